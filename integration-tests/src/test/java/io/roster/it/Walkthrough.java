@@ -340,6 +340,7 @@ final class Walkthrough implements AutoCloseable {
                 .redirectOutput(ProcessBuilder.Redirect.to(output.toFile()));
         Map<String, String> environment = builder.environment();
         environment.keySet().removeIf(name -> name.startsWith("ROSTER_"));
+        environment.put("ROSTER_CHECKED_NETWORKS", "127.0.0.0/8");
         environment.merge(
                 "PATH",
                 Path.of(System.getProperty("java.home"), "bin").toString(),
