@@ -24,8 +24,14 @@ SPDX-License-Identifier: Apache-2.0
 
   <modules>
     <module>proto</module>
+    <module>proto/server</module>
     <module>server</module>
     <module>client-sdk</module>
+    <module>integration-tests/src/test/nacos-client/1.4.8</module>
+    <module>integration-tests/src/test/nacos-client/2.1.2</module>
+    <module>integration-tests/src/test/nacos-client/2.5.1</module>
+    <module>integration-tests/src/test/nacos-client/3.0.3</module>
+    <module>integration-tests/src/test/nacos-client/3.2.1</module>
     <module>integration-tests</module>
   </modules>
 
@@ -58,13 +64,12 @@ SPDX-License-Identifier: Apache-2.0
     <jspecify.version>1.0.1</jspecify.version>
 
     <!-- What Roster is tested with. -->
-    <!-- jqwik 1.10 is built on the platform of JUnit 5.14; the two move together. -->
     <junit.version>5.14.4</junit.version>
-    <jqwik.version>1.10.1</jqwik.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
     <bouncycastle.version>1.84</bouncycastle.version>
+    <japicmp.version>0.27.0</japicmp.version>
     <jmh.version>1.37</jmh.version>
     <xchart.version>4.0.3</xchart.version>
 
@@ -79,10 +84,23 @@ SPDX-License-Identifier: Apache-2.0
          classfile   complains about annotations inside other people's jars. -->
     <lint>all,-processing,-classfile</lint>
     <test.heap>512m</test.heap>
+    <!-- Tests are short programs: the second compiler of the JVM would cost more than it saves. -->
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm>
     <!-- How many processes run unit tests at the same time. -->
     <test.forks>1</test.forks>
     <!-- Flags that only newer JDKs know; see the profiles. -->
     <test.jvm.flags></test.jvm.flags>
+    <!-- Tests with this tag run only with -Pfull. "none" runs all tests without the other checks. -->
+    <test.excluded>long</test.excluded>
+    <!-- The first seed of tests with random values, and how many times as many values they try. -->
+    <roster.seed>1</roster.seed>
+    <roster.tries>1</roster.tries>
+    <!-- Whether to leave out what only -Pfull needs: other clients than those in Java, the list of the jar's contents. -->
+    <full.skip>true</full.skip>
+    <cyclonedx.skip>true</cyclonedx.skip>
+    <spotless.check.skip>true</spotless.check.skip>
+    <!-- Whether to leave out the benchmark harness, target/roster-bench.jar; see the profile bench. -->
+    <bench.skip>true</bench.skip>
     <!-- Given, the long forms of the fault suites run, too; see the profile soak. -->
     <roster.soak.minutes></roster.soak.minutes>
     <!-- Whether each test of Nacos clients uses all their versions, or only some. -->
@@ -96,6 +114,11 @@ SPDX-License-Identifier: Apache-2.0
       <dependency>
         <groupId>io.roster</groupId>
         <artifactId>roster-proto</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.roster</groupId>
+        <artifactId>roster-proto-server</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -253,11 +276,6 @@ SPDX-License-Identifier: Apache-2.0
         <version>${awaitility.version}</version>
       </dependency>
       <dependency>
-        <groupId>net.jqwik</groupId>
-        <artifactId>jqwik</artifactId>
-        <version>${jqwik.version}</version>
-      </dependency>
-      <dependency>
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
@@ -345,6 +363,29 @@ SPDX-License-Identifier: Apache-2.0
           <artifactId>protobuf-maven-plugin</artifactId>
           <!-- 4.x and 5.x need Maven 3.9. -->
           <version>3.10.3</version>
+          <configuration>
+            <protocVersion>${protobuf.version}</protocVersion>
+            <sourceDirectories>
+              <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
+            </sourceDirectories>
+            <embedSourcesInClassOutputs>true</embedSourcesInClassOutputs>
+            <binaryMavenPlugins>
+              <binaryMavenPlugin>
+                <groupId>io.grpc</groupId>
+                <artifactId>protoc-gen-grpc-java</artifactId>
+                <version>${grpc-generator.version}</version>
+                <!-- Leaves out the one annotation that would need a library of its own. -->
+                <options>@generated=omit</options>
+              </binaryMavenPlugin>
+            </binaryMavenPlugins>
+          </configuration>
+          <executions>
+            <execution>
+              <goals>
+                <goal>generate</goal>
+              </goals>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.cyclonedx</groupId>
@@ -365,26 +406,11 @@ SPDX-License-Identifier: Apache-2.0
               <arg>-Xdoclint:all/protected,-missing</arg>
               <!-- The JVM would otherwise create the code of each concatenation at its first use, which delays the first requests. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.roster -XepOpt:NullAway:HandleTestAssertionLibraries=true</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
+            <proc>none</proc>
           </configuration>
         </plugin>
 
-        <!-- The parameters of jqwik are also read from system properties: each fork needs a database of its own. -->
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
@@ -392,12 +418,12 @@ SPDX-License-Identifier: Apache-2.0
             <forkCount>${test.forks}</forkCount>
             <reuseForks>true</reuseForks>
             <trimStackTrace>true</trimStackTrace>
-            <argLine>-Xmx${test.heap} -ea ${test.jvm.flags} -Djqwik.database=target/jqwik-database-${surefire.forkNumber}</argLine>
-            <properties>
-              <configurationParameters>
-                jqwik.reporting.onlyfailures = true
-              </configurationParameters>
-            </properties>
+            <excludedGroups>${test.excluded}</excludedGroups>
+            <systemPropertyVariables>
+              <roster.seed>${roster.seed}</roster.seed>
+              <roster.tries>${roster.tries}</roster.tries>
+            </systemPropertyVariables>
+            <argLine>${test.jvm} -Xmx${test.heap} -ea ${test.jvm.flags}</argLine>
           </configuration>
         </plugin>
         <!-- One fork at a time: two cores, and tests that measure must not disturb each other. -->
@@ -408,13 +434,8 @@ SPDX-License-Identifier: Apache-2.0
             <forkCount>1</forkCount>
             <reuseForks>true</reuseForks>
             <trimStackTrace>true</trimStackTrace>
-            <argLine>-Xmx${test.heap} -ea ${test.jvm.flags}</argLine>
-            <properties>
-              <configurationParameters>
-                jqwik.database = target/jqwik-database
-                jqwik.reporting.onlyfailures = true
-              </configurationParameters>
-            </properties>
+            <excludedGroups>${test.excluded}</excludedGroups>
+            <argLine>${test.jvm} -Xmx${test.heap} -ea ${test.jvm.flags}</argLine>
           </configuration>
         </plugin>
       </plugins>
@@ -446,8 +467,7 @@ SPDX-License-Identifier: Apache-2.0
         </executions>
       </plugin>
 
-      <!-- Runs between the unit tests and the integration tests, so that a formatting error fails the build early.
-           `mvn spotless:apply` corrects the format. -->
+      <!-- Checks the format with -Pfull; `mvn spotless:apply` corrects it. -->
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
@@ -483,13 +503,64 @@ SPDX-License-Identifier: Apache-2.0
 
   <profiles>
     <profile>
+      <!-- Everything: Error Prone, NullAway, the format, the benchmark harness, and the tests that take minutes. -->
+      <id>full</id>
+      <properties>
+        <test.excluded>none</test.excluded>
+        <roster.seed>random</roster.seed>
+        <roster.tries>3</roster.tries>
+        <full.skip>${skipITs}</full.skip>
+        <cyclonedx.skip>false</cyclonedx.skip>
+        <spotless.check.skip>false</spotless.check.skip>
+        <bench.skip>false</bench.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.roster -XepOpt:NullAway:HandleTestAssertionLibraries=true</arg>
+                </compilerArgs>
+                <proc>full</proc>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- The benchmark harness: mvn package -Pbench -Dmaven.test.skip -->
+      <id>bench</id>
+      <properties>
+        <bench.skip>false</bench.skip>
+      </properties>
+    </profile>
+    <profile>
       <!-- The long forms of the fault suites and nothing else: mvn verify -Psoak -Droster.soak.minutes=5 -->
       <id>soak</id>
       <properties>
+        <test.excluded>none</test.excluded>
+        <full.skip>${skipITs}</full.skip>
         <roster.soak.minutes>5</roster.soak.minutes>
         <test>NoUnitTest</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-        <it.test>FaultSoakIT,ClusterFaultSoakIT</it.test>
+        <it.test>FaultSoakIT,StrangersIT,ClusterFaultSoakIT</it.test>
       </properties>
     </profile>
     <profile>

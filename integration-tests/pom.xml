@@ -78,13 +78,15 @@ SPDX-License-Identifier: Apache-2.0
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>net.jqwik</groupId>
-      <artifactId>jqwik</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- Compares the public classes with those of released states. -->
+    <dependency>
+      <groupId>com.github.siom79.japicmp</groupId>
+      <artifactId>japicmp</artifactId>
+      <version>${japicmp.version}</version>
       <scope>test</scope>
     </dependency>
     <!-- Only to compile NacosScenario, which runs in a process of its own with the jars of several versions. -->
@@ -112,6 +114,43 @@ SPDX-License-Identifier: Apache-2.0
         </exclusion>
       </exclusions>
     </dependency>
+
+    <!-- These modules fetch the jars of the Nacos clients. They stand here so that Maven builds them first. -->
+    <dependency>
+      <groupId>io.roster</groupId>
+      <artifactId>nacos-program-1.4.8</artifactId>
+      <version>1</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.roster</groupId>
+      <artifactId>nacos-program-2.1.2</artifactId>
+      <version>1</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.roster</groupId>
+      <artifactId>nacos-program-2.5.1</artifactId>
+      <version>1</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.roster</groupId>
+      <artifactId>nacos-program-3.0.3</artifactId>
+      <version>1</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.roster</groupId>
+      <artifactId>nacos-program-3.2.1</artifactId>
+      <version>1</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -135,6 +174,8 @@ SPDX-License-Identifier: Apache-2.0
               <goal>compile</goal>
             </goals>
             <configuration>
+              <skipMain>${bench.skip}</skipMain>
+              <proc>full</proc>
               <includes>
                 <include>io/roster/bench/micro/**</include>
               </includes>
@@ -166,7 +207,7 @@ SPDX-License-Identifier: Apache-2.0
               <goal>run</goal>
             </goals>
             <configuration>
-              <skip>${skipITs}</skip>
+              <skip>${full.skip}</skip>
               <target xmlns:unless="ant:unless">
                 <uptodate property="buf.installed"
                           srcfile="${project.basedir}/package-lock.json"
@@ -180,15 +221,16 @@ SPDX-License-Identifier: Apache-2.0
               </target>
             </configuration>
           </execution>
-          <!-- Fetches the versions of the Nacos client under test, each with its jars in target/nacos-clients/<version>. -->
+          <!-- Compiles the Spring Cloud, Dubbo and maintainer programs, each in target/<program> with its jars: their libraries
+               clash with each other and with ours. Builds the released servers, too. -->
           <execution>
-            <id>fetch-nacos-clients</id>
+            <id>make-programs</id>
             <phase>pre-integration-test</phase>
             <goals>
               <goal>run</goal>
             </goals>
             <configuration>
-              <skip>${skipITs}</skip>
+              <skip>${full.skip}</skip>
               <target xmlns:unless="ant:unless" xmlns:if="ant:if">
                 <condition property="mvn" value="mvn.cmd" else="mvn">
                   <os family="windows"/>
@@ -196,27 +238,6 @@ SPDX-License-Identifier: Apache-2.0
                 <condition property="offline">
                   <istrue value="${settings.offline}"/>
                 </condition>
-                <macrodef name="fetch">
-                  <attribute name="version"/>
-                  <attribute name="jars" default="${project.build.directory}/nacos-clients/@{version}"/>
-                  <sequential>
-                    <available property="fetched.@{version}" file="@{jars}/nacos-client-@{version}.jar"/>
-                    <exec unless:set="fetched.@{version}" executable="${maven.home}/bin/${mvn}" failonerror="true"
-                          dir="${project.basedir}/src/test/nacos-client">
-                      <arg line="-B -ntp -q"/>
-                      <arg if:set="offline" value="-o"/>
-                      <arg value="-Dnacos.version=@{version}"/>
-                      <arg value="-Dnacos.jars=@{jars}"/>
-                      <arg value="dependency:copy-dependencies"/>
-                    </exec>
-                  </sequential>
-                </macrodef>
-                <fetch version="1.4.8"/>
-                <fetch version="2.1.2"/>
-                <fetch version="2.5.1"/>
-                <fetch version="3.0.3"/>
-                <fetch version="3.2.1-2026.03.30"/>
-                <!-- Compiles the Spring Cloud, Dubbo and maintainer programs, each in target/<program> with its jars. -->
                 <macrodef name="make">
                   <attribute name="program"/>
                   <attribute name="name" default="@{program}"/>
@@ -243,7 +264,62 @@ SPDX-License-Identifier: Apache-2.0
                 <make program="spring-program" name="spring-3-program" profile="spring-boot-3"/>
                 <make program="dubbo-program"/>
                 <make program="maintainer-program"/>
+                <exec executable="bash" failonerror="true">
+                  <arg value="${project.basedir}/src/test/build-released-servers"/>
+                  <arg value="${project.build.directory}/released-servers"/>
+                  <arg value="${maven.home}/bin/mvn"/>
+                  <arg if:set="offline" value="-o"/>
+                </exec>
               </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
+      <!-- The benchmark harness with everything in it. -->
+      <plugin>
+        <artifactId>maven-shade-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <skip>${bench.skip}</skip>
+              <outputFile>${project.build.directory}/roster-bench.jar</outputFile>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <filters>
+                <filter>
+                  <artifact>*:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/*.SF</exclude>
+                    <exclude>META-INF/*.DSA</exclude>
+                    <exclude>META-INF/*.RSA</exclude>
+                    <exclude>META-INF/INDEX.LIST</exclude>
+                    <exclude>META-INF/MANIFEST.MF</exclude>
+                    <exclude>META-INF/maven/**</exclude>
+                    <exclude>META-INF/proguard/**</exclude>
+                    <exclude>META-INF/com.android.tools/**</exclude>
+                    <exclude>**/module-info.class</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+              <transformers>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"/>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
+                  <addHeader>false</addHeader>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
+                  <manifestEntries>
+                    <Main-Class>io.roster.bench.Main</Main-Class>
+                    <Implementation-Version>${project.version}</Implementation-Version>
+                    <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+                    <Multi-Release>true</Multi-Release>
+                  </manifestEntries>
+                </transformer>
+              </transformers>
             </configuration>
           </execution>
         </executions>
@@ -320,64 +396,6 @@ SPDX-License-Identifier: Apache-2.0
                     <fetch peer="zookeeper"/>
                     <fetch peer="eureka"/>
                   </target>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <id>bench-jar</id>
-      <activation>
-        <file>
-          <exists>${basedir}/src/main/java/io/roster/bench/Main.java</exists>
-        </file>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-shade-plugin</artifactId>
-            <executions>
-              <execution>
-                <phase>package</phase>
-                <goals>
-                  <goal>shade</goal>
-                </goals>
-                <configuration>
-                  <outputFile>${project.build.directory}/roster-bench.jar</outputFile>
-                  <createDependencyReducedPom>false</createDependencyReducedPom>
-                  <filters>
-                    <filter>
-                      <artifact>*:*</artifact>
-                      <excludes>
-                        <exclude>META-INF/*.SF</exclude>
-                        <exclude>META-INF/*.DSA</exclude>
-                        <exclude>META-INF/*.RSA</exclude>
-                        <exclude>META-INF/INDEX.LIST</exclude>
-                        <exclude>META-INF/MANIFEST.MF</exclude>
-                        <exclude>META-INF/maven/**</exclude>
-                        <exclude>META-INF/proguard/**</exclude>
-                        <exclude>META-INF/com.android.tools/**</exclude>
-                        <exclude>**/module-info.class</exclude>
-                      </excludes>
-                    </filter>
-                  </filters>
-                  <transformers>
-                    <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                    <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"/>
-                    <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
-                      <addHeader>false</addHeader>
-                    </transformer>
-                    <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                      <manifestEntries>
-                        <Main-Class>io.roster.bench.Main</Main-Class>
-                        <Implementation-Version>${project.version}</Implementation-Version>
-                        <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
-                        <Multi-Release>true</Multi-Release>
-                      </manifestEntries>
-                    </transformer>
-                  </transformers>
                 </configuration>
               </execution>
             </executions>

@@ -15,7 +15,7 @@ SPDX-License-Identifier: Apache-2.0
   </parent>
 
   <artifactId>roster-proto</artifactId>
-  <name>Roster: the wires</name>
+  <name>Roster: the protocols of its clients</name>
 
   <dependencies>
     <dependency>
@@ -37,29 +37,6 @@ SPDX-License-Identifier: Apache-2.0
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
-        <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
-          <sourceDirectories>
-            <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
-          </sourceDirectories>
-          <embedSourcesInClassOutputs>true</embedSourcesInClassOutputs>
-          <binaryMavenPlugins>
-            <binaryMavenPlugin>
-              <groupId>io.grpc</groupId>
-              <artifactId>protoc-gen-grpc-java</artifactId>
-              <version>${grpc-generator.version}</version>
-              <!-- Leaves out the one annotation that would need a library of its own. -->
-              <options>@generated=omit</options>
-            </binaryMavenPlugin>
-          </binaryMavenPlugins>
-        </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>generate</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
 
       <!-- Nothing here is written by hand: no lints, no checkers. -->

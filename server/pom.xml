@@ -26,6 +26,11 @@ SPDX-License-Identifier: Apache-2.0
       <groupId>io.roster</groupId>
       <artifactId>roster-proto</artifactId>
     </dependency>
+    <!-- Other registries' protocols, messages between servers, and saved data. -->
+    <dependency>
+      <groupId>io.roster</groupId>
+      <artifactId>roster-proto-server</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty-shaded</artifactId>
@@ -149,11 +154,6 @@ SPDX-License-Identifier: Apache-2.0
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>net.jqwik</groupId>
-      <artifactId>jqwik</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -347,6 +347,7 @@ SPDX-License-Identifier: Apache-2.0
                 <chmod file="${project.build.directory}/roster" perm="755"/>
                 <exec executable="${java.home}/bin/java" failonerror="true" timeout="60000"
                       output="${project.build.directory}/class-archive.log">
+                  <arg value="-XX:TieredStopAtLevel=1"/>
                   <arg value="-XX:ArchiveClassesAtExit=${project.build.directory}/roster-server.jsa"/>
                   <arg value="-cp"/>
                   <arg value="${project.build.directory}/roster-server.jar"/>
@@ -382,4 +383,42 @@ SPDX-License-Identifier: Apache-2.0
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Writes the commit of the build for ServerVersion, if the sources are a Git work tree of their own. -->
+    <profile>
+      <id>git</id>
+      <activation>
+        <file>
+          <exists>${basedir}/../.git</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>write-commit</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <exec executable="git" failifexecutionfails="false" errorproperty="git.error"
+                          output="${project.build.outputDirectory}/io/roster/server/operator/commit">
+                      <arg value="--git-dir=${basedir}/../.git"/>
+                      <arg value="--work-tree=${basedir}/.."/>
+                      <arg line="describe --always --abbrev=12 --exclude=* --dirty"/>
+                    </exec>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -16,7 +16,12 @@ groups:
         expr: roster_durable_writable == 0
         for: 1m
         annotations:
-          summary: "{{ $labels.instance }} cannot write durable data; GetServer returns the reason"
+          summary: "{{ $labels.instance }} cannot write durable data; /health/ready returns the reason"
+      - alert: RosterDurableCopySilent
+        expr: roster_durable_silent_voters > 0
+        for: 1m
+        annotations:
+          summary: "{{ $value }} servers do not follow the durable log; /health/ready of {{ $labels.instance }} names them"
       - alert: RosterRemovalsHeld
         expr: roster_held_removals > 0
         for: 2m

@@ -251,7 +251,22 @@ const scenarios = {
     assert.equal(status, 403);
     await click('Log out');
     await logIn('operator', 'secret');
+    await open('config/public/DEFAULT_GROUP/shop.yaml');
+    await page.getByRole('textbox', { name: 'Content' }).fill('password: secret');
+    const drafts = () => page.evaluate(() => Object.keys(localStorage).filter((key) => key.startsWith('draft ')).length);
+    assert.equal(await drafts(), 1);
+    await click('Log out');
+    await page.getByLabel('Password', { exact: true }).waitFor();
+    assert.equal(await drafts(), 0, 'the next user of the browser must not find drafts');
+    await logIn('operator', 'secret');
+    await page.getByRole('link', { name: 'Access' }).waitFor();
+    const operate = (method, request) => page.evaluate(([path, body]) =>
+      fetch(path, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body }).then((answer) => answer.text()),
+    [`/roster.v1.Operator/${method}`, JSON.stringify(request)]);
+    await operate('SetUserRole', { role: { name: 'shop', grants: [{ role: 'ROLE_WRITE', namespace: 'public', configPrefix: 'G/shop' }] } });
+    await operate('SetUser', { name: 'bob', password: 'secret', roles: ['shop', 'ROLE_ADMIN'] });
     await open('access');
+    await see('shop: write in public (Configurations: G/shop*); ROLE_ADMIN: operate in *');
     await page.getByLabel('Name', { exact: true }).fill('prometheus');
     await page.getByLabel('Namespace').fill('*');
     await click('Create');

@@ -3,7 +3,7 @@
 SPDX-FileCopyrightText: The Roster authors
 SPDX-License-Identifier: Apache-2.0
 
-A program that uses the Nacos client of version ${nacos.version} and nothing else: says which jars that takes. The versions
+Programs that use one version of the Nacos client and nothing else: each module fetches the jars that this takes. The versions
 cannot live beside each other in one class path, nor beside gRPC and Jackson as Roster has them.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
@@ -16,17 +16,25 @@ cannot live beside each other in one class path, nor beside gRPC and Jackson as 
   <version>1</version>
   <packaging>pom</packaging>
 
+  <properties>
+    <!-- Each module has its own. -->
+    <nacos.version>1.4.8</nacos.version>
+  </properties>
+
+  <!-- Optional: they must stay out of the class path of the tests. -->
   <dependencies>
     <dependency>
       <groupId>com.alibaba.nacos</groupId>
       <artifactId>nacos-client</artifactId>
       <version>${nacos.version}</version>
+      <optional>true</optional>
     </dependency>
     <!-- Left to the program by the clients before 3.x. -->
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
       <version>1.7.36</version>
+      <optional>true</optional>
     </dependency>
   </dependencies>
 
@@ -34,11 +42,26 @@ cannot live beside each other in one class path, nor beside gRPC and Jackson as 
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.8.1</version>
-        <configuration>
-          <includeScope>runtime</includeScope>
-          <outputDirectory>${nacos.jars}</outputDirectory>
-        </configuration>
+        <version>3.9.0</version>
+        <executions>
+          <execution>
+            <id>fetch</id>
+            <phase>generate-test-resources</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <skip>${maven.test.skip}</skip>
+              <includeScope>runtime</includeScope>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- `mvn spotless:apply` runs in each module. There is nothing to format in these. -->
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <version>3.11.0</version>
       </plugin>
     </plugins>
   </build>

@@ -7,8 +7,18 @@ import { call, useCall } from './api.js';
 import { access, Action, Failure, Form, mayEverywhere, Table } from './parts.js';
 import { clock, t } from './text.js';
 
-const grantText = ({ role, namespace, servicePrefix }) => t('{0} in {1}', t(role.replace('ROLE_', '').toLowerCase()), namespace)
-  + (servicePrefix ? ` (${servicePrefix}*)` : '');
+const grantText = ({ role, namespace, servicePrefix, configPrefix }) => t('{0} in {1}', t(role.replace('ROLE_', '').toLowerCase()), namespace)
+  + (servicePrefix ? ` (${servicePrefix}*)` : '')
+  + (configPrefix ? ` (${t('Configurations')}: ${configPrefix.replace(/\*?$/, '*')})` : '');
+
+/** The role that always exists and is not in the list. */
+const ADMIN = { name: 'ROLE_ADMIN', grants: [{ role: 'ROLE_OPERATE', namespace: '*' }] };
+
+/** What a user may do by its own grants, and by each of its roles. */
+const mayText = ({ grants = [], roles = [] }, known) => [
+  ...grants.map(grantText),
+  ...roles.map((name) => `${name}: ${(known.find((role) => role.name === name)?.grants ?? []).map(grantText).join(', ') || '-'}`),
+].join('; ');
 
 function Password() {
   const [isChanged, setChanged] = useState(false);
@@ -28,6 +38,7 @@ function Password() {
 
 function Principals() {
   const { data, error, reload } = useCall('Operator/ListPrincipals');
+  const { data: roles, error: rolesError } = useCall('Operator/ListUserRoles');
   const [token, setToken] = useState('');
   const create = async ({ name, role, namespace, servicePrefix }) => {
     const created = await call('Operator/CreateToken', { name, grants: [{ role, namespace, servicePrefix }] });
@@ -40,11 +51,11 @@ function Principals() {
   };
   const kinds = { KIND_USER: t('user'), KIND_TOKEN: t('token'), KIND_CERTIFICATE: t('certificate') };
   const rows = (data?.principals ?? []).map((each) => ({ ...each, key: each.name }));
-  return html`<section class="card"><h2>${t('Users, tokens and certificates')}</h2><${Failure} error=${error} />
-    ${data && html`<${Table} caption=${t('Users, tokens and certificates')} rows=${rows} empty=${t('The server requires no authentication.')} columns=${[
+  return html`<section class="card"><h2>${t('Users, tokens and certificates')}</h2><${Failure} error=${error ?? rolesError} />
+    ${data && roles && html`<${Table} caption=${t('Users, tokens and certificates')} rows=${rows} empty=${t('The server requires no authentication.')} columns=${[
       [t('Name'), (row) => row.name],
       [t('Kind'), (row) => kinds[row.kind]],
-      [t('May'), (row) => (row.grants ?? []).map(grantText).join('; ')],
+      [t('May'), (row) => mayText(row, [ADMIN, ...(roles.roles ?? [])])],
       ['', (row) => row.kind === 'KIND_TOKEN' && html`<${Action} label=${t('Revoke {0}', row.name)} run=${remove(row.name)}>${t('Revoke')}<//>`, 'actions'],
     ]} />`}
     ${rows.length > 0 && html`<h2>${t('New token for a program')}</h2><${Form} submit=${create} button=${t('Create')}>

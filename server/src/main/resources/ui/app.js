@@ -10,7 +10,7 @@ import { Overview } from './overview.js';
 import { Services } from './services.js';
 import { Service } from './service.js';
 import { Client, Clients } from './clients.js';
-import { Config, Configs } from './configs.js';
+import { Config, Configs, keepDraftsOf } from './configs.js';
 import { Cluster, HeldRemovals, Namespaces, Settings } from './server.js';
 import { Access, Audit } from './access.js';
 
@@ -91,6 +91,7 @@ function App() {
   const start = async () => {
     try {
       Object.assign(access, await session());
+      keepDraftsOf(access.user);
       setState('ready');
       setError(null);
     } catch (failure) {
@@ -128,6 +129,8 @@ function App() {
   document.title = `${rest.length ? rest[rest.length - 1] : title} - Roster`;
   const leave = async () => {
     await logOut();
+    keepDraftsOf('');
+    forgetCalls();
     setState('login');
   };
   const skip = (event) => {

@@ -143,6 +143,16 @@ function Difference({ before, after }) {
   })}</pre>`;
 }
 
+/** What the keys of drafts begin with. */
+const DRAFT = 'draft ';
+
+/** Removes the drafts of everybody else who has used this browser. After a logout the user is ''. */
+export function keepDraftsOf(user) {
+  if ((localStorage.getItem('drafts of') ?? '') === user) return;
+  Object.keys(localStorage).filter((key) => key.startsWith(DRAFT)).forEach((key) => localStorage.removeItem(key));
+  localStorage.setItem('drafts of', user);
+}
+
 /** Edits the content and publishes it, if nobody else has published another one meanwhile. */
 function Editor({ id, current }) {
   const [base, setBase] = useState(null);
@@ -152,7 +162,7 @@ function Editor({ id, current }) {
   const [message, setMessage] = useState('');
   const [error, setError] = useState(null);
   const revision = current?.revision ?? '0';
-  const draft = `draft ${pathOf(id)}`;
+  const draft = `${DRAFT}${pathOf(id)}`;
   const edit = (next) => {
     setText(next);
     if (next.length < MAX_DRAFT) localStorage.setItem(draft, next);

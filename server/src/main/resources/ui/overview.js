@@ -37,6 +37,12 @@ function Notices({ server }) {
       <a href="#/held">${t('Decide')}</a></div>`}`;
 }
 
+function DurableNotice() {
+  const { data } = useCall('Operator/ListMembers', {}, 'tick');
+  const problem = data?.durableLog?.problem;
+  return problem && html`<div class="notice" role="status"><span>${t('Durable data: {0}', problem)}</span></div>`;
+}
+
 export function Overview() {
   const { data: server, error } = useCall('Operator/GetServer', {}, 'tick');
   const [changes, heartbeats] = useRates(server, ['publishedLists', 'heartbeats']);
@@ -56,6 +62,7 @@ export function Overview() {
       <span class="soft">${t('Version {0}, running for {1}, {2} used by the registry', server.version, duration(server.uptimeMs), bytes(server.registryBytes))}</span></div>
     <${Failure} error=${error} />
     <${Notices} server=${server} />
+    <${DurableNotice} />
     <div class="tiles">${tiles.map(([title, value]) => html`<div class="tile"><strong>${count(value)}</strong><span>${title}</span></div>`)}</div>
     <div class="plots">
       <${Plot} title=${t('Changed lists per second')} points=${changes} />

@@ -96,6 +96,8 @@ export function Settings() {
   return html`<div class="head"><h1>${t('Settings')}</h1></div><${Failure} error=${error} />
     ${data && html`<section class="card"><h2>${t('Memory in use')}</h2><dl>
         <dt>${t('Services and instances')}</dt><dd>${bytes(data.registryBytes)} (max-registry-bytes: ${bytes(data.limits?.['max-registry-bytes'])})</dd>
+        <dt>${t('Configurations without their contents')}</dt><dd>${bytes(data.configBytes)} (max-held-bytes: ${bytes(data.limits?.['max-held-bytes'])})</dd>
+        <dt>${t('Names that clients listen to')}</dt><dd>${bytes(data.listeningBytes)} (max-held-bytes / 2: ${bytes(data.limits?.['max-held-bytes'] / 2)})</dd>
         <dt>${t('Unread responses')}</dt><dd>${bytes(data.unreadBytes)} (max-unread-bytes: ${bytes(data.limits?.['max-unread-bytes'])})</dd>
         <dt>${t('Incomplete messages')}</dt><dd>${bytes(data.partialMessageBytes)}</dd></dl></section>
       ${principals.length > 0 && html`<section class="card"><h2>${t('Who uses it')}</h2><${Table} caption=${t('Who uses it')} rows=${principals} empty="" columns=${[
@@ -103,7 +105,8 @@ export function Settings() {
         [t('Clients'), (row) => count(row.clients), 'number'],
         [t('Instances'), (row) => count(row.instances), 'number'],
         [t('Subscriptions'), (row) => count(row.subscriptions), 'number'],
-        [t('Memory'), (row) => bytes(row.registryBytes), 'number'],
+        [t('Memory of instances'), (row) => bytes(row.registryBytes), 'number'],
+        [t('Configurations and listeners'), (row) => bytes(row.heldBytes), 'number'],
       ]} /></section>`}
       <section class="card"><h2>${t('Settings in force')}</h2><${Table} caption=${t('Settings in force')} rows=${limits} empty="" columns=${[
         [t('Setting'), (row) => html`<code>${row.name}</code>`],

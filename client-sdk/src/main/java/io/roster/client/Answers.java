@@ -9,22 +9,15 @@ import io.roster.client.internal.session.Calls;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** Hands the answers to calls over to the threads of the program. Any thread. */
 final class Answers {
-    /** Added to an operation's own timeout, which the loop enforces; it only passes if the loop hangs. */
-    static final long LOOP_MARGIN_MS = 1_000;
-
     private final EventLoop loop;
     private final Calls calls;
-    private final long timeoutMs;
 
-    Answers(EventLoop loop, Calls calls, long timeoutMs) {
+    Answers(EventLoop loop, Calls calls) {
         this.loop = loop;
         this.calls = calls;
-        this.timeoutMs = timeoutMs;
     }
 
     /** Waits for a call and takes it back if it fails, so that it has no effect that the program does not know of. */
@@ -37,15 +30,17 @@ final class Answers {
         }
     }
 
+    /**
+     * Waits for an answer. Only the loop limits the time: on a busy machine it may come to a call late, and the call can still
+     * succeed.
+     */
     <T> T await(CompletableFuture<T> answer) {
         assert !loop.inLoop();
         try {
-            return answer.get(timeoutMs + LOOP_MARGIN_MS, TimeUnit.MILLISECONDS);
+            return answer.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new RosterException(Code.INTERRUPTED, "interrupted while waiting for the server", null, e);
-        } catch (TimeoutException e) {
-            throw new RosterException(Code.TIMEOUT, "the event loop of the client does not answer", null, e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RosterException failure
                     ? failure.withCallerStack()

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
  * java.util.concurrent.ForkJoinPool#commonPool}. On a machine with one or two processors this pool may have only one thread: run
  * dependent stages that block for long on an executor of their own, or they delay other futures.
  *
- * <p>Cancelling the future of a registration or subscription has the effect of {@link RosterException.Code#TIMEOUT}: the client
+ * <p>Cancelling the future of a registration or subscription has the effect of {@link RosterException.Code#INTERRUPTED}: the client
  * takes the operation back. The same holds if the program completes the future with an exception, as {@link
  * CompletableFuture#orTimeout} does. Cancelling a dependent stage has no effect on the operation.
  */

@@ -86,11 +86,11 @@ final class ClientConfigs implements Configs {
         }
 
         @Override
-        protected void onFailure(Status status) {
+        protected void onRefusal(Status status) {
             if (status.getCode() == Status.Code.NOT_FOUND) {
                 answer().complete(Optional.empty());
             } else {
-                super.onFailure(status);
+                super.onRefusal(status);
             }
         }
     }
@@ -112,13 +112,14 @@ final class ClientConfigs implements Configs {
         protected void sendOn(Session session) {
             PublishConfigRequest.Builder request = PublishConfigRequest.newBuilder()
                     .setKey(ConfigMessages.key(name))
-                    .setContent(content);
+                    .setContent(content)
+                    .setRequestKey(requestKey());
             if (expectedRevision != null) {
                 if (isSent) {
-                    // It would be refused if the first request has taken effect.
+                    // A server that knows no request keys would refuse it if the first request has taken effect.
                     fail(new RosterException(
                             RosterException.Code.TIMEOUT,
-                            operation() + ": the connection broke before the answer; it may have been published"));
+                            operation() + ": no answer; it may have been published" + lastError()));
                     return;
                 }
                 isSent = true;
@@ -143,6 +144,7 @@ final class ClientConfigs implements Configs {
         @Override
         protected void sendOn(Session session) {
             DeleteConfigRequest request = DeleteConfigRequest.newBuilder()
+                    .setRequestKey(requestKey())
                     .setKey(ConfigMessages.key(name))
                     .build();
             request(session, ConfigGrpc.getDeleteMethod(), request, response -> answer().complete(null));

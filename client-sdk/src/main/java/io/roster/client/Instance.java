@@ -39,6 +39,24 @@ public record Instance(
         metadata = Map.copyOf(metadata);
     }
 
+    /**
+     * Makes an ephemeral instance.
+     *
+     * @deprecated use {@link #builder}, which stays the same when instances get more values
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // The SDK has no library for this annotation.
+    public Instance(
+            String ip,
+            int port,
+            String cluster,
+            double weight,
+            boolean enabled,
+            boolean healthy,
+            Map<String, String> metadata) {
+        this(ip, port, cluster, weight, enabled, healthy, true, metadata);
+    }
+
     /** A healthy instance of weight 1 in the default cluster, without metadata. */
     public static Instance of(String ip, int port) {
         return builder(ip, port).build();

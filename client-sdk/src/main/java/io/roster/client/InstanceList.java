@@ -70,6 +70,17 @@ public final class InstanceList extends AbstractList<Instance> implements Random
     }
 
     /**
+     * The former name of {@link #isSelfPreserving}.
+     *
+     * @deprecated use {@link #isSelfPreserving}
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // The SDK has no library for this annotation.
+    public boolean isGuarded() {
+        return isSelfPreserving();
+    }
+
+    /**
      * The instances that take requests: those of weight above 0 that are healthy, or those that are not. All instances of a
      * {@linkplain #isProtected protected} list count as healthy.
      */

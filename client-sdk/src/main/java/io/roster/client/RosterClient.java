@@ -77,7 +77,7 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
         Executor listeners = ownExecutor == null ? Objects.requireNonNull(settings.listenerExecutor()) : ownExecutor;
         String namespace = settings.namespace();
         calls = new Calls(loop, settings.timeoutMs(), () -> serverStatus().summary());
-        answers = new Answers(loop, calls, settings.timeoutMs());
+        answers = new Answers(loop, calls);
         registrations = new Registrations(loop, calls, settings.lifetime(), random);
         subscriptions = new Subscriptions(loop, calls, listeners, random, namespace);
         configSubscriptions = new ConfigSubscriptions(loop, calls, listeners, settings.labels(), random);
@@ -216,7 +216,7 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
     @Override
     public void close() {
         try {
-            disconnect().get(Session.LEAVE_TIMEOUT_MS + Answers.LOOP_MARGIN_MS, TimeUnit.MILLISECONDS);
+            disconnect().get(2 * Session.LEAVE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
@@ -263,6 +263,7 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
                 .putAllLabels(settings.labels())
                 .setGracePeriodMs(settings.gracePeriodMs())
                 .setSendsReceipts(true)
+                .setAcceptsParts(true)
                 .build();
     }
 }

@@ -82,6 +82,17 @@ public final class RosterClientBuilder {
     }
 
     /**
+     * The former name of {@link #gracePeriod}.
+     *
+     * @deprecated use {@link #gracePeriod}
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // The SDK has no library for this annotation.
+    public RosterClientBuilder grace(Duration value) {
+        return gracePeriod(value);
+    }
+
+    /**
      * Keeps the client's instances registered by heartbeats instead of its connection. When heartbeats are missing, the server
      * first marks an instance unhealthy and later removes it. Default: by the connection, see {@link #gracePeriod}.
      */

@@ -35,7 +35,7 @@ public final class RosterException extends RuntimeException {
         TIMEOUT,
         /** The client was closed before there was an answer. */
         CLOSED,
-        /** The waiting thread was interrupted; its interrupt flag is set again. The effect is that of {@link #TIMEOUT}. */
+        /** The waiting thread was interrupted; its interrupt flag is set again. The client takes the operation back. */
         INTERRUPTED
     }
 

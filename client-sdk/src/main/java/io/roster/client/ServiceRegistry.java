@@ -13,12 +13,14 @@ import java.util.Optional;
  * RosterException.Code#TIMEOUT} if no answer arrives in time, with {@link RosterException.Code#RESOURCE_EXHAUSTED} if too many
  * operations are waiting.
  *
- * <p>A registration or subscription that fails has no lasting effect, whatever the exception. After {@link
- * RosterException.Code#TIMEOUT} or {@link RosterException.Code#INTERRUPTED}, the server may still carry it out, because the
- * request may be on its way. The client then takes it back as soon as the server answers: it deregisters the instance, or
- * registers the earlier one with the same key again if the server had confirmed one. Until then, other programs may see the
- * instance. If the client never reaches this server again, the server removes the instance after the grace period, or when its
- * heartbeats time out. The client does not repeat a failed registration; the program may call again.
+ * <p>To register an ephemeral instance means to keep it registered, so programs and servers can start in any order. After {@link
+ * RosterException.Code#TIMEOUT}, the client goes on and registers each instance as soon as a server answers; {@link
+ * #deregisterInstance(ServiceName, Instance)} withdraws it. If that server refuses an instance, the client logs a warning and gives it up.
+ *
+ * <p>After any other exception a registration has no lasting effect, and neither has a subscription that fails. After {@link
+ * RosterException.Code#INTERRUPTED}, the server may still carry it out, because the request may be on its way. The client then takes it
+ * back as soon as the server answers: it deregisters the instance, or registers the earlier one with the same key again. Until then,
+ * other programs may see the instance.
  *
  * <p>A deregistration without an answer in time continues: the client deregisters the instance as soon as it can.
  */

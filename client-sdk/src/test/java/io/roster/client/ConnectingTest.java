@@ -16,6 +16,7 @@ import io.roster.proto.v1.Reply;
 import io.roster.proto.v1.ServerMessage;
 import io.roster.proto.v1.Servers;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -43,6 +44,7 @@ final class ConnectingTest {
         assertThat(hello.getApp()).isEqualTo("shop");
         assertThat(hello.getNamespace()).isEqualTo("blue");
         assertThat(hello.getLabelsMap()).containsEntry("zone", "z1");
+        assertThat(hello.getAcceptsParts()).isTrue();
         assertThat(client.serverStatus())
                 .isEqualTo(new ServerStatus(ServerStatus.State.CONNECTED, "a:1", "s1", "c1", null));
     }
@@ -369,6 +371,24 @@ final class ConnectingTest {
                         .code())
                 .as("after the pending calls have ended")
                 .isEqualTo(Code.TIMEOUT);
+    }
+
+    /** On a busy machine the loop may look at a call after the call's timeout. A timeout of the caller would have passed then. */
+    @Test
+    void onlyTheLoopLimitsTheTimeOfABlockingCall() throws Exception {
+        FakeServer server = network.server("a:1");
+        RosterClient client = network.client("a:1");
+        Thread caller = new Thread(() -> client.registerInstance("orders", "10.0.0.7", 1));
+        caller.start();
+        while (!Set.of(Thread.State.WAITING, Thread.State.TIMED_WAITING).contains(caller.getState())) {
+            Thread.onSpinWait();
+        }
+        assertThat(caller.getState()).isEqualTo(Thread.State.WAITING);
+
+        network.run();
+
+        caller.join();
+        assertThat(server.stream().received(BodyCase.REGISTER)).hasSize(1);
     }
 
     @Test

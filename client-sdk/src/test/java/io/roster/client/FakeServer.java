@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.client;
 
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.roster.client.internal.session.InstanceKey;
 import io.roster.client.internal.session.ProtoMapper;
@@ -135,6 +136,9 @@ final class FakeServer extends RegistryGrpc.RegistryImplBase {
             .build();
     /** Answers a message; null means that the server does not answer. */
     Function<ClientMessage, Reply.Builder> answers = message -> ok();
+
+    /** Whether unary calls are answered with UNAVAILABLE. */
+    boolean isUnavailable;
     /** Whether the server ends its side of a stream that the client has half-closed. */
     boolean endsHalfClosedStreams = true;
     /** Whether a snapshot for a client with a list of an earlier epoch has the startup grace flag. */
@@ -222,6 +226,10 @@ final class FakeServer extends RegistryGrpc.RegistryImplBase {
 
     @Override
     public void listServices(ListServicesRequest request, StreamObserver<ListServicesResponse> out) {
+        if (isUnavailable) {
+            out.onError(Status.UNAVAILABLE.withDescription("not now").asException());
+            return;
+        }
         List<String> names = new ArrayList<>(lists.keySet());
         names.removeIf(name -> !name.startsWith(request.getNamePrefix()));
         int from = request.getPageToken().isEmpty() ? 0 : Integer.parseInt(request.getPageToken());

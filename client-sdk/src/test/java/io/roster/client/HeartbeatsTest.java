@@ -49,6 +49,20 @@ final class HeartbeatsTest {
     }
 
     @Test
+    void sendsThreeHeartbeatsWithinAShortTimeout() {
+        network.answer(client.registerInstanceAsync(
+                "orders",
+                Instance.builder("10.0.0.7", 1)
+                        .metadata("preserved.heart.beat.interval", "0")
+                        .metadata("preserved.heart.beat.timeout", "3000")
+                        .build()));
+
+        network.advance(20_000);
+
+        assertThat(beats()).isEqualTo(20);
+    }
+
+    @Test
     void sendsNoHeartbeatsWithoutAnInstance() {
         network.advance(20_000);
 

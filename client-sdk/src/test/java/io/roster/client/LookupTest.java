@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.proto.v1.ClientMessage.BodyCase;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -65,5 +66,26 @@ final class LookupTest {
         assertThat(first.services()).hasSize(3);
         assertThat(second.services()).hasSize(2);
         assertThat(second.nextPageToken()).isNull();
+    }
+
+    @Test
+    void repeatsACallThatTheServerCannotAnswerNow() {
+        server.list("orders", 1);
+        server.isUnavailable = true;
+        CompletableFuture<List<ServiceName>> services = client.getServicesAsync("");
+        network.run();
+
+        server.isUnavailable = false;
+        network.advance(2_000);
+
+        assertThat(network.answer(services)).hasSize(1);
+    }
+
+    @Test
+    void aTimeoutSaysWhyTheLastAttemptFailed() {
+        server.isUnavailable = true;
+
+        assertThat(network.failureOf(client.getServicesAsync(""), 60_000))
+                .hasMessageEndingWith("the last attempt failed: not now");
     }
 }

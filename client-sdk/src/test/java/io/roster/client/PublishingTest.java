@@ -93,7 +93,7 @@ final class PublishingTest {
     }
 
     @Test
-    void aRegistrationThatTimesOutFailsAndIsNotRepeated() {
+    void aRegistrationThatTimesOutFailsAndIsRepeated() {
         server.answers = message -> message.hasRegister() ? null : FakeServer.ok();
         CompletableFuture<Void> registered = client.registerInstanceAsync("orders", "10.0.0.7", 1);
         network.advance(TestNetwork.TIMEOUT_MS);
@@ -106,7 +106,25 @@ final class PublishingTest {
                 .hasMessageContaining("5000 ms")
                 .hasMessageContaining("CONNECTED to a:1");
         reconnect();
-        assertThat(server.stream().received(BodyCase.REGISTER)).isEmpty();
+        assertThat(server.stream().received(BodyCase.REGISTER)).hasSize(1);
+    }
+
+    @Test
+    void aResumedSessionIsCompleteWhenAllIsRepeated() {
+        network.answer(client.registerInstanceAsync("orders", "10.0.0.7", 1));
+        server.welcome =
+                server.welcome.toBuilder().setResumed(true).setSessionNumber(2).build();
+        server.answers = message ->
+                message.hasRegister() ? FakeServer.refused(Reply.Code.CODE_RESOURCE_EXHAUSTED, "") : FakeServer.ok();
+
+        reconnect();
+        assertThat(server.stream().received.get(0).getHello().getSessionNumber())
+                .isEqualTo(2);
+        assertThat(server.stream().received(BodyCase.REGISTRATIONS_COMPLETE)).isEmpty();
+
+        server.answers = message -> FakeServer.ok();
+        network.advance(Registrations.RETRY_MAX_MS);
+        assertThat(server.stream().received(BodyCase.REGISTRATIONS_COMPLETE)).hasSize(1);
     }
 
     @Test

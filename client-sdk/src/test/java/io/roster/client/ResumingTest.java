@@ -118,9 +118,12 @@ final class ResumingTest {
     }
 
     @Test
-    void aRegistrationThatTimedOutIsDeregisteredAfterTheReconnect() {
+    void aCancelledRegistrationIsDeregisteredAfterTheReconnect() {
         server.answers = message -> message.hasRegister() ? null : FakeServer.ok();
-        network.failureOf(client.registerInstanceAsync("orders", "10.0.0.7", 1), TestNetwork.TIMEOUT_MS);
+        var cancelled = client.registerInstanceAsync("orders", "10.0.0.7", 1);
+        network.run();
+        cancelled.cancel(false);
+        network.run();
         server.answers = message -> FakeServer.ok();
         reconnect(true);
         assertThat(server.stream().received(BodyCase.DEREGISTER)).hasSize(1);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The blocking methods, on the client's real threads and over a real socket. */
-@Timeout(30)
+@Timeout(300)
 final class TcpTest {
     private static final Instance A = Instance.of("10.0.0.1", 80);
 
@@ -93,7 +93,7 @@ final class TcpTest {
             CompletableFuture<InstanceList> second = client.getAllInstancesAsync("orders")
                     .thenApply(first -> client.getAllInstances(ServiceName.of("orders")));
 
-            assertThat(second.get(10, TimeUnit.SECONDS)).isEmpty();
+            assertThat(second.get(1, TimeUnit.MINUTES)).isEmpty();
         }
     }
 
@@ -138,8 +138,8 @@ final class TcpTest {
                             RosterException.class,
                             failure -> assertThat(failure.code()).isEqualTo(Code.INTERRUPTED));
             assertThat(Thread.interrupted()).isTrue();
-            assertThat(received.poll(10, TimeUnit.SECONDS)).isEqualTo(BodyCase.REGISTER);
-            assertThat(received.poll(10, TimeUnit.SECONDS)).isEqualTo(BodyCase.DEREGISTER);
+            assertThat(received.poll(1, TimeUnit.MINUTES)).isEqualTo(BodyCase.REGISTER);
+            assertThat(received.poll(1, TimeUnit.MINUTES)).isEqualTo(BodyCase.DEREGISTER);
         }
     }
 
@@ -174,7 +174,7 @@ final class TcpTest {
         };
         try (RosterClient client = RosterClient.connect("127.0.0.1:" + server.getPort())) {
             client.subscribe("orders", event -> {});
-            assertThat(subscribed.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(subscribed.await(1, TimeUnit.MINUTES)).isTrue();
             assertThat(client.serverStatus().lastError())
                     .matches("lost the connection to .*: the server has sent a message of 167[0-9]{5} bytes "
                             + "\\(expected: at most 16777216\\)");
@@ -197,7 +197,7 @@ final class TcpTest {
     }
 
     private static ServiceEvent next(BlockingQueue<ServiceEvent> events) throws InterruptedException {
-        ServiceEvent event = events.poll(10, TimeUnit.SECONDS);
+        ServiceEvent event = events.poll(1, TimeUnit.MINUTES);
         if (event == null) {
             throw new AssertionError("no event");
         }

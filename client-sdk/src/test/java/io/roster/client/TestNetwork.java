@@ -111,7 +111,7 @@ final class TestNetwork implements AutoCloseable {
     <T> T answer(CompletableFuture<T> future) {
         run();
         try {
-            return future.get(10, TimeUnit.SECONDS);
+            return future.get(1, TimeUnit.MINUTES);
         } catch (ExecutionException | InterruptedException | TimeoutException e) {
             throw new AssertionError(e);
         }
@@ -121,7 +121,7 @@ final class TestNetwork implements AutoCloseable {
     RosterException failure(CompletableFuture<?> future) {
         run();
         try {
-            Object answer = future.get(10, TimeUnit.SECONDS);
+            Object answer = future.get(1, TimeUnit.MINUTES);
             throw new AssertionError("answered " + answer);
         } catch (ExecutionException e) {
             assertThat(e.getCause()).isInstanceOf(RosterException.class);

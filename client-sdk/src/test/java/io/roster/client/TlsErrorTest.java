@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a program learns when the TLS handshake with the server fails. */
-@Timeout(30)
+@Timeout(300)
 final class TlsErrorTest {
     @TempDir
     Path directory;

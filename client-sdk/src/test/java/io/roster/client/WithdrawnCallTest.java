@@ -5,9 +5,11 @@ package io.roster.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.client.RosterException.Code;
+import io.roster.client.internal.registration.Registrations;
 import io.roster.client.internal.session.ProtoMapper;
 import io.roster.proto.v1.ClientMessage;
 import io.roster.proto.v1.ClientMessage.BodyCase;
+import io.roster.proto.v1.Reply;
 import io.roster.proto.v1.ServerMessage;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Calls that time out or are cancelled have no lasting effect, even if the server carries them out later. */
+/** A registration that times out goes on. Cancelled calls have no lasting effect, even if the server carries them out later. */
 final class WithdrawnCallTest {
     private static final Instance LIGHT = Instance.of("10.0.0.7", 1);
     private static final Instance HEAVY =
@@ -32,35 +34,58 @@ final class WithdrawnCallTest {
     }
 
     @Test
-    void aRegistrationThatIsAnsweredAfterItsTimeoutIsDeregistered() {
+    void aRegistrationThatIsAnsweredAfterItsTimeoutStays() {
         pause();
         RosterException failure = network.failureOf(register(LIGHT), TestNetwork.TIMEOUT_MS);
         assertThat(failure.code()).isEqualTo(Code.TIMEOUT);
-        assertThat(deregistrations()).isEmpty();
+        assertThat(failure).hasMessageContaining("registers as soon as a server answers; deregisterInstance withdraws");
 
         resume();
 
-        assertThat(deregistrations()).hasSize(1);
-        assertThat(deregistrations().get(0).getDeregister().getInstancesList())
-                .extracting(ProtoMapper::key)
-                .extracting(key -> key.ip() + ":" + key.port())
-                .containsExactly("10.0.0.7:1");
+        assertThat(registered()).containsExactly(LIGHT);
+        assertThat(deregistrations()).isEmpty();
         reconnect();
+        assertThat(registered()).containsExactly(LIGHT);
+    }
+
+    @Test
+    void aDeregistrationWithdrawsARegistrationThatHasTimedOut() {
+        pause();
+        network.failureOf(register(LIGHT), TestNetwork.TIMEOUT_MS);
+        network.failureOf(client.deregisterInstanceAsync("orders", "10.0.0.7", 1), TestNetwork.TIMEOUT_MS);
+
+        resume();
+        reconnect();
+
         assertThat(registered()).isEmpty();
     }
 
     @Test
-    void aChangeThatIsAnsweredAfterItsTimeoutIsReplacedByTheConfirmedInstance() {
-        network.answer(register(LIGHT));
+    void anAnswerThatArrivesWhileTheClientIsBusyIsInTime() {
         pause();
-        network.failureOf(register(HEAVY), TestNetwork.TIMEOUT_MS);
+        CompletableFuture<Void> registered = register(LIGHT);
+        network.run();
+        network.loop.stall(TestNetwork.TIMEOUT_MS);
 
         resume();
 
-        assertThat(registered()).containsExactly(LIGHT, HEAVY, LIGHT);
+        network.answer(registered);
         assertThat(deregistrations()).isEmpty();
+    }
+
+    @Test
+    void aChangeThatIsRefusedAfterItsTimeoutIsReplacedByTheConfirmedInstance() {
+        network.answer(register(LIGHT));
+        pause();
+        network.failureOf(register(HEAVY), TestNetwork.TIMEOUT_MS);
+        server.answers = message -> message.getRegister().getInstancesList().contains(ProtoMapper.message(HEAVY))
+                ? FakeServer.refused(Reply.Code.CODE_RESOURCE_EXHAUSTED, "")
+                : FakeServer.ok();
+
         reconnect();
-        assertThat(registered()).containsExactly(LIGHT);
+        network.advance(10 * Registrations.RETRY_MAX_MS);
+
+        assertThat(registered()).containsExactly(HEAVY, LIGHT);
     }
 
     @Test

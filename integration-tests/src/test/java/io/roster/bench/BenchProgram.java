@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.roster.it.ServerProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** The packaged benchmark program, which runs in a process of its own. */
@@ -29,7 +31,8 @@ final class BenchProgram {
                 System.getProperty("roster.bench.jar", "target/roster-bench.jar"),
                 "--jvm-arg=" + QUICK_START));
         command.addAll(arguments);
-        Process bench = new ProcessBuilder(command)
+        Process bench = ServerProgram.process(command, Map.of())
+                .redirectErrorStream(false)
                 .redirectOutput(output.toFile())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();

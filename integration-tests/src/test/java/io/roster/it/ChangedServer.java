@@ -27,8 +27,7 @@ final class ChangedServer {
      * @return the environment of a server that uses the result
      */
     static Map<String, String> with(String file, String expression, String replacement) throws Exception {
-        Path jar = Path.of(System.getProperty("roster.server.jar", "../server/target/roster-server.jar"))
-                .toAbsolutePath();
+        Path jar = ServerProgram.JAR;
         Path source =
                 jar.resolve("../../src/main/java/io/roster/server").normalize().resolve(file);
         String text = Files.readString(source);

@@ -10,11 +10,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Clients of other projects that know all three servers of a cluster, while one server after the other restarts. */
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class ClusterClientsIT {
 

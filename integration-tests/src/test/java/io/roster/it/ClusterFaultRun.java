@@ -33,6 +33,8 @@ final class ClusterFaultRun implements AutoCloseable {
     private final ClusterFaults faults;
     private final AcknowledgedChanges acknowledged;
     private final MovingSubscriber moving;
+    private final ListReaders readers = new ListReaders();
+    private final List<NacosProgram> programs = new ArrayList<>();
 
     /** The times from the end of a fault until all lists were the same. */
     private final Map<ClusterFault, List<Long>> convergedMs = new EnumMap<>(ClusterFault.class);
@@ -52,6 +54,16 @@ final class ClusterFaultRun implements AutoCloseable {
         // The first durable change needs all servers.
         cluster.durable().check();
         moving.start();
+        readers.start(cluster.calls(), cluster.expected());
+    }
+
+    /** Starts programs with real Nacos clients, before the other clients. They have no grace period, so the machine must not be overloaded. */
+    void startNacosPrograms() {
+        for (NacosVersion version : List.of(NacosVersion.V2_5_1, NacosVersion.V3_2_1)) {
+            String address = cluster.newAddress();
+            programs.add(NacosProgram.living(version, cluster.processes().ports(), address));
+            cluster.expected().living().add(address);
+        }
     }
 
     /** Makes a fault on one of the servers and checks all promises. */
@@ -131,6 +143,10 @@ final class ClusterFaultRun implements AutoCloseable {
 
     /** Ends the programs of all instances, checks that nothing is left, and prints the figures of all faults. */
     void finish() {
+        readers.close();
+        assertThat(readers.lists()).isPositive();
+        cluster.expected().living().clear();
+        programs.forEach(NacosProgram::close);
         cluster.checkTheEnd();
         convergedMs.forEach((kind, times) -> {
             List<Long> sorted = times.stream().sorted().toList();
@@ -139,13 +155,19 @@ final class ClusterFaultRun implements AutoCloseable {
                     kind, sorted.size(), sorted.get((sorted.size() - 1) / 2), sorted.get(sorted.size() - 1));
         });
         System.out.printf(
-                "%d durable changes, %d acknowledged removals, %d moves of a subscriber;"
+                "%d lists of all servers, %d durable changes, %d acknowledged removals, %d moves of a subscriber;"
                         + " beside a paused server, changes reached subscribers within %d ms%n",
-                cluster.durable().changes(), cluster.expected().removals(), moving.moves(), faults.longestNoticeMs());
+                readers.lists(),
+                cluster.durable().changes(),
+                cluster.expected().removals(),
+                moving.moves(),
+                faults.longestNoticeMs());
     }
 
     @Override
     public void close() {
+        readers.close();
+        programs.forEach(NacosProgram::close);
         moving.close();
         cluster.close();
     }

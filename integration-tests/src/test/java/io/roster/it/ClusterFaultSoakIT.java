@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * The long form of {@link ClusterFaultSuiteIT}: all kinds of faults again and again for a number of minutes. It prints
  * one line of figures for each kind.
  */
+@Tag("long")
 @EnabledIfSystemProperty(named = "roster.soak.minutes", matches = "\\d+")
 class ClusterFaultSoakIT {
 
@@ -27,6 +29,7 @@ class ClusterFaultSoakIT {
         long endNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(Long.getLong("roster.soak.minutes", 5));
         Random random = new Random(SEED);
         try (ClusterFaultRun run = new ClusterFaultRun(SEED, ClusterFault.Form.LONG)) {
+            run.startNacosPrograms();
             run.startClients();
             Iterator<ClusterFault> kinds = ClusterFault.shuffled(random).iterator();
             while (System.nanoTime() < endNs) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * Three servers with faults, one after the other, while instances come and go. The promises:
  *
  * <ul>
- *   <li>no subscriber ever misses an instance whose program lives
+ *   <li>no subscriber and no server, not even a disturbed one, ever misses an instance whose program lives
  *   <li>after each fault, all servers have the same lists, and none that has started answers before it has them
  *   <li>an instance that was acknowledged by all servers is listed by all
  *   <li>a subscriber that connects to another server gets no list that is older than the one it has
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  *
  * This is the short form with some of the faults; {@link ClusterFaultSoakIT} is the long form.
  */
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class ClusterFaultSuiteIT {
 

@@ -22,13 +22,16 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** One server of a cluster checks each persistent instance; if it ends, another one does. */
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class ClusterHealthCheckIT {
 
@@ -82,21 +85,27 @@ class ClusterHealthCheckIT {
         return !instances.isEmpty() && instances.get(0).getHealthy();
     }
 
-    private InstanceCheck check(int member) {
+    private List<InstanceCheck> checks(int member) {
         return OperatorGrpc.newBlockingStub(channels.get(member))
                 .listHealthChecks(
                         ListHealthChecksRequest.newBuilder().setService(SERVICE).build())
-                .getChecks(0);
+                .getChecksList();
     }
 
-    /** The member that checks the instance: it has a result, and names no other server. */
+    /**
+     * The member that checks the instance: it has a result, and names no other server. While members connect, none or several may do
+     * so.
+     */
     private int responsible() {
-        for (int member = 0; member < SIZE; member++) {
-            if (check(member).getCheckedBy().isEmpty()) {
-                return member;
-            }
-        }
-        throw new AssertionError("no server checks the instance");
+        return await().atMost(Timeouts.EVENT)
+                .until(
+                        () -> IntStream.range(0, SIZE)
+                                .filter(member -> checks(member).stream()
+                                        .anyMatch(check -> check.getCheckedBy().isEmpty()))
+                                .boxed()
+                                .toList(),
+                        members -> members.size() == 1)
+                .get(0);
     }
 
     @Test

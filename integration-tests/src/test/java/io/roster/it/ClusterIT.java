@@ -27,6 +27,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -105,6 +106,7 @@ class ClusterIT {
     }
 
     /** The clients of the killed server connect to another one: no list becomes shorter, and no change of a configuration is lost. */
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"restart", "configs-restart"})
     void nacosClientsSurviveTheLossOfAMember(String scenario) throws Exception {
@@ -136,6 +138,7 @@ class ClusterIT {
      * All clients are given the address of the first server only. This server sends them the addresses of the others, and
      * asks some clients to connect there.
      */
+    @Tag("long")
     @Test
     void clientsSpreadOverTheMembersAndStayListed() throws Exception {
         List<RosterClient> providers = new ArrayList<>();
@@ -159,6 +162,7 @@ class ClusterIT {
     }
 
     /** As in Kubernetes: the servers have one name, and each has an address of its own. */
+    @Tag("long")
     @Test
     void serversFindEachOtherByDns() throws Exception {
         int port = RosterProcess.freePorts();
@@ -231,6 +235,7 @@ class ClusterIT {
     }
 
     /** Otherwise, the other members would list instances that this one would refuse. */
+    @Tag("long")
     @Test
     void aMemberWithOtherLimitsIsReported() throws Exception {
         try (MemberCalls calls = new MemberCalls(cluster.server(0).grpcPort())) {

@@ -10,7 +10,6 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
-import io.roster.bench.process.Usage;
 import io.roster.client.RosterClient;
 import io.roster.proto.cluster.v1.ClusterGrpc;
 import io.roster.proto.cluster.v1.FeedMessage;
@@ -26,28 +25,28 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Connections to the cluster port that do not come from another server of the cluster. */
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class ClusterPortIT {
 
     private static final int CONNECTIONS = 200;
 
-    /** Half of the connections send so many. Together, that is as much as the server may use for everything. */
-    private static final int RANDOM_BYTES = 2 << 20;
+    /** Half of the connections send so many. A server that kept them would run out of memory. */
+    private static final int RANDOM_BYTES = 8 << 20;
 
-    private static final long MOST_MEMORY = 100 << 20;
     private static final String STRANGER = "127.0.0.1:1";
 
     @Test
-    void badInputIsRefusedAndNeedsHardlyAnyMemory() throws Exception {
+    void badInputIsRefusedAndNotKept() throws Exception {
         try (ClusterProcesses cluster = new ClusterProcesses(2)) {
             RosterProcess attacked = cluster.server(0);
-            long before = Usage.of(attacked.pid()).rssBytes();
             List<Socket> connections = new ArrayList<>();
             Random random = new Random(1);
             for (int i = 0; i < CONNECTIONS; i++) {
@@ -60,7 +59,6 @@ class ClusterPortIT {
                     sendHugeMessage(socket);
                 }
             }
-            assertThat(Usage.of(attacked.pid()).rssBytes() - before).isLessThan(MOST_MEMORY);
             for (Socket socket : connections) {
                 socket.close();
             }

@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The server program as a person or a supervisor starts it. */
+/** The server program as a person or a supervisor starts it. Its exit codes are promised. */
 class CommandLineIT {
 
     @TempDir
@@ -37,13 +37,25 @@ class CommandLineIT {
     }
 
     @Test
+    void aCommandThatFailsEndsWithExitCodeOne() throws InterruptedException {
+        Map<String, String> nowhere = Map.of("ROSTER_SERVER", "127.0.0.1:" + RosterProcess.freePorts());
+        try (RosterProcess command = RosterProcess.run(nowhere, "services")) {
+            assertThat(command.exitCode()).isEqualTo(1);
+        }
+    }
+
+    @Test
     void helpAndVersionArePrinted() throws InterruptedException {
         try (RosterProcess help = RosterProcess.run(Map.of(), "--help");
                 RosterProcess version = RosterProcess.run(Map.of(), "--version")) {
             assertThat(help.exitCode()).isZero();
             assertThat(String.join("\n", help.output())).contains("--bind", "--port", "--grpc-port", "--config");
             assertThat(version.exitCode()).isZero();
-            assertThat(version.output()).singleElement().asString().startsWith("Roster ");
+            assertThat(version.output())
+                    .singleElement()
+                    .asString()
+                    .as("the version and the commit of the build")
+                    .matches("Roster [0-9][^+ ]*\\+([0-9a-f]{12,}(-dirty)?|without-git)");
         }
     }
 

@@ -6,26 +6,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.roster.bench.process.ServerProcess;
 import io.roster.client.RosterClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of {@code roster} against a real server. */
+@Tag("long")
 class CommandsIT {
 
-    private static final Path ROSTER = Path.of(
-                    System.getProperty("roster.server.jar", "../server/target/roster-server.jar"))
-            .resolveSibling("roster")
-            .toAbsolutePath();
+    private static final Path ROSTER = ServerProgram.JAR.resolveSibling("roster");
 
     @TempDir
     private Path folder;
@@ -34,13 +35,13 @@ class CommandsIT {
     private record Result(int code, String output) {}
 
     private static ProcessBuilder command(RosterProcess server, Map<String, String> environment, String... arguments) {
-        ProcessBuilder builder = new ProcessBuilder(Stream.concat(Stream.of(ROSTER.toString()), Stream.of(arguments))
-                        .toList())
-                .redirectErrorStream(true);
-        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        builder.environment().put("ROSTER_SERVER", "127.0.0.1:" + server.grpcPort());
-        builder.environment().putAll(environment);
-        return builder;
+        Map<String, String> variables = new HashMap<>(Map.of(
+                "JAVA_HOME", System.getProperty("java.home"), "ROSTER_SERVER", "127.0.0.1:" + server.grpcPort()));
+        variables.putAll(environment);
+        return ServerProgram.process(
+                Stream.concat(Stream.of(ROSTER.toString()), Stream.of(arguments))
+                        .toList(),
+                variables);
     }
 
     private static Result run(RosterProcess server, Map<String, String> environment, String... arguments)
@@ -99,8 +100,11 @@ class CommandsIT {
     void theCommandServerStartsAServerWithTheClassArchive() throws Exception {
         assertThat(outputUntil("serves on 127.0.0.1: main port", ROSTER.toString(), "server"))
                 .doesNotContain("half the time", "warning");
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        outputUntil("with the JVM option -XX:SharedArchiveFile=", java, "-jar", ROSTER + "-server.jar");
+        outputUntil(
+                "with the JVM option -XX:SharedArchiveFile=",
+                ServerProcess.java(),
+                "-jar",
+                ServerProgram.JAR.toString());
     }
 
     /** Starts a server, stops it when it has printed a text, and returns its output. */
@@ -109,10 +113,9 @@ class CommandsIT {
         List<String> arguments = new ArrayList<>(List.of(command));
         arguments.addAll(
                 List.of("--port", Integer.toString(RosterProcess.freePorts()), "--data-dir", folder + "/data"));
-        ProcessBuilder builder =
-                new ProcessBuilder(arguments).redirectErrorStream(true).redirectOutput(output.toFile());
-        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        Process server = builder.start();
+        Process server = ServerProgram.process(arguments, Map.of("JAVA_HOME", System.getProperty("java.home")))
+                .redirectOutput(output.toFile())
+                .start();
         try {
             await().atMost(Timeouts.PROCESS)
                     .until(() -> Files.readString(output).contains(expected));

@@ -13,11 +13,13 @@ import io.roster.client.RosterException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What only some clients can do with configurations; {@link ConfigClusterClientsIT} checks what all of them do. */
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class ConfigClientsIT {
 

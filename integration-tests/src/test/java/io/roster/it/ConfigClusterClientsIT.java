@@ -16,12 +16,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * Clients of all kinds share configurations on a cluster that acknowledges a change when all servers have it. The tests
  * use the same clients, because their start takes most of the time.
  */
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class ConfigClusterClientsIT {
 
@@ -103,7 +106,19 @@ class ConfigClusterClientsIT {
         publishQuickly(1_000);
         try (ConfigCalls.RosterGrpc grpc =
                 new ConfigCalls.RosterGrpc(cluster.server(0).grpcPort())) {
+            // A change without an answer may still take effect, but not after a later one of the same server.
+            await().atMost(Timeouts.PROCESS).ignoreExceptions().untilAsserted(() -> grpc.publish("later", "1"));
+            assertThat(grpc.get(ConfigClients.SHARED)).startsWith("limit=quick-");
             clients.awaitContent(grpc.get(ConfigClients.SHARED));
+        }
+    }
+
+    /** A busy server may need longer for the change than the others wait for it. */
+    private static void awaitChange(Future<?> answer) throws Exception {
+        try {
+            answer.get(Timeouts.PROCESS.toSeconds(), TimeUnit.SECONDS);
+        } catch (ExecutionException late) {
+            assertThat(late).hasMessageContaining("UNAVAILABLE");
         }
     }
 
@@ -124,7 +139,7 @@ class ConfigClusterClientsIT {
                                 .build()));
             }
             for (Future<?> answer : answers) {
-                answer.get(Timeouts.PROCESS.toSeconds(), TimeUnit.SECONDS);
+                awaitChange(answer);
             }
         } finally {
             channel.shutdownNow();

@@ -29,12 +29,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Reads configurations while others publish and servers are killed. No read may return a content that is older than the last one
  * that was acknowledged before the read began.
  */
+@Tag("long")
 class ConfigHistoryIT {
 
     private static final long SEED =

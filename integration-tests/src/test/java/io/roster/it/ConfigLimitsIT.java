@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * The longest contents, the longest lists of listeners, and malformed requests, on each protocol for configurations.
  */
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class ConfigLimitsIT {
 
@@ -184,6 +186,31 @@ class ConfigLimitsIT {
                     .sum();
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
+        }
+    }
+
+    @Execution(ExecutionMode.SAME_THREAD)
+    @Test
+    void allContentsTogetherMayBeLargerThanTheHeap() throws Exception {
+        int port = RosterProcess.freePorts();
+        String filler = "x".repeat(4 << 20);
+        try (RosterProcess first = RosterProcess.startOn(port).openLog();
+                RosterClient client = first.client().build()) {
+            for (int i = 0; i < 80; i++) {
+                client.configs().publish("large-" + i % 2, i + filler);
+            }
+            try (RosterProcess backup = RosterProcess.run(
+                    Map.of(),
+                    "backup",
+                    "all.backup",
+                    "--data-dir=" + first.directory().resolve("roster-data"))) {
+                assertThat(backup.exitCode()).as("%s", backup.output()).isZero();
+            }
+        }
+
+        try (RosterProcess again = RosterProcess.startOn(port);
+                RosterClient client = again.client().build()) {
+            assertThat(client.configs().get("large-1").orElseThrow().content()).startsWith("79x");
         }
     }
 }

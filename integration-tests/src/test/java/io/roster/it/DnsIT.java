@@ -24,12 +24,14 @@ import javax.naming.directory.Attribute;
 import javax.naming.directory.InitialDirContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** DNS clients and resolvers of other projects find services. */
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class DnsIT {
 
@@ -94,16 +96,9 @@ class DnsIT {
         ServiceName service = ServiceName.of("com.example.Orders:v1");
         client.registerInstance(service, Instance.of("10.0.0.1", 80));
         String name = "com.example.orders--3av1.default_group.public.svc.roster.";
-        assertThat(run(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-jar",
-                        System.getProperty("roster.server.jar"),
-                        "explain",
-                        service.name(),
-                        "10.0.0.1:80",
-                        "--server",
-                        "127.0.0.1:" + server.grpcPort()))
-                .anyMatch(line -> line.contains(name));
+        assertThat(Secured.command(
+                        "", "explain", service.name(), "10.0.0.1:80", "--server", "127.0.0.1:" + server.grpcPort()))
+                .contains(name);
         assertThat(dig(server.dnsPort(), name)).containsExactly("10.0.0.1");
     }
 

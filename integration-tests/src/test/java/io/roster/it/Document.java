@@ -15,10 +15,7 @@ import java.util.stream.Stream;
 /** A Markdown file of the project. */
 record Document(Path path, List<String> lines) {
 
-    static final Path ROOT = Path.of(System.getProperty("roster.server.jar", "../server/target/roster-server.jar"))
-            .toAbsolutePath()
-            .resolve("../../..")
-            .normalize();
+    static final Path ROOT = ServerProgram.JAR.resolve("../../..").normalize();
 
     private static final String FENCE = "```";
 

@@ -12,15 +12,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A health check over a network that loses all packets: a network namespace of its own, which only the server is in. */
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class DroppedPacketsIT {
 
@@ -59,25 +62,11 @@ class DroppedPacketsIT {
     @BeforeEach
     void start() throws Exception {
         assumeTrue(isPossible(), "this system allows no network namespaces");
-        String jar = Path.of(System.getProperty("roster.server.jar", "../server/target/roster-server.jar"))
-                .toAbsolutePath()
-                .toString();
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        server = new ProcessBuilder(
-                        "unshare",
-                        "-rn",
-                        "sh",
-                        "-c",
-                        NETWORK + " && exec \"$@\"",
-                        "sh",
-                        java,
-                        "-Xmx256m",
-                        "-jar",
-                        jar,
-                        "--bind=0.0.0.0",
-                        "--insecure=true")
+        List<String> command =
+                new ArrayList<>(List.of("unshare", "-rn", "sh", "-c", NETWORK + " && exec \"$@\"", "sh"));
+        command.addAll(ServerProgram.with("--bind=0.0.0.0", "--insecure=true").command());
+        server = ServerProgram.process(command, Map.of("ROSTER_CHECKED_NETWORKS", TARGET))
                 .directory(folder.toFile())
-                .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("server.log").toFile())
                 .start();
         await().atMost(Timeouts.PROCESS)

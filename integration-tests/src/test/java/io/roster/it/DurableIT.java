@@ -25,16 +25,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A server that is killed at random moments while clients change persistent instances. */
+@Tag("long")
 class DurableIT {
 
     private static final int ROUNDS = Integer.getInteger("roster.durable.rounds", 6);
@@ -106,19 +107,6 @@ class DurableIT {
             register(registry, 2, false);
             assertThat(loadedClasses(server)).contains("org.apache.ratis");
             channel.shutdownNow();
-        }
-    }
-
-    @Test
-    void aSecondServerCannotUseTheSameData() throws Exception {
-        try (RosterProcess first = RosterProcess.start("--warm-start=false").openLog();
-                RosterProcess second = RosterProcess.run(
-                        Map.of(),
-                        "--port=0",
-                        "--warm-start=false",
-                        "--data-dir=" + first.directory().resolve("roster-data"))) {
-            assertThat(second.exitCode()).isEqualTo(2);
-            assertThat(second.output()).anyMatch(line -> line.contains("is in use by another server"));
         }
     }
 

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  * A third-party program in a process of its own, with its own libraries and home directory. Closing it kills the
  * process.
  */
-final class ExternalProgram implements AutoCloseable {
+public final class ExternalProgram implements AutoCloseable {
 
     private final Process process;
     private final List<String> output = new CopyOnWriteArrayList<>();
@@ -43,6 +43,15 @@ final class ExternalProgram implements AutoCloseable {
     /** Starts a Java program with additional JVM options. */
     static ExternalProgram java(
             List<String> options, String classes, String jars, String mainClass, String... arguments) {
+        String classPath = ProgramHome.PROGRAMS.resolve(classes)
+                + File.pathSeparator
+                + ProgramHome.PROGRAMS.resolve(jars).resolve("*");
+        return onClassPath(options, classPath, mainClass, arguments);
+    }
+
+    /** Starts a Java program with any class path. */
+    public static ExternalProgram onClassPath(
+            List<String> options, String classPath, String mainClass, String... arguments) {
         Path home = ProgramHome.create();
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -50,12 +59,7 @@ final class ExternalProgram implements AutoCloseable {
                 "-XX:TieredStopAtLevel=1",
                 "-Duser.home=" + home));
         command.addAll(options);
-        command.addAll(List.of(
-                "-cp",
-                ProgramHome.PROGRAMS.resolve(classes)
-                        + File.pathSeparator
-                        + ProgramHome.PROGRAMS.resolve(jars).resolve("*"),
-                mainClass));
+        command.addAll(List.of("-cp", classPath, mainClass));
         command.addAll(List.of(arguments));
         return start(command, home);
     }
@@ -70,6 +74,8 @@ final class ExternalProgram implements AutoCloseable {
     private static ExternalProgram start(List<String> command, Path home) {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("HOME", home.toString());
+        // With one thread, the Rust client 0.8 can deadlock while a configuration changes: nacos-sdk-rust#309.
+        builder.environment().put("NACOS_CLIENT_COMMON_THREAD_CORES", "4");
         // Otherwise all npm clients of this machine would use the connection and the user of the first one.
         builder.environment().put("NODE_CLUSTER_CLIENT_PORT", String.valueOf(RosterProcess.freePorts()));
         try {
@@ -130,7 +136,7 @@ final class ExternalProgram implements AutoCloseable {
      * @param answer how that line begins
      * @return the rest of that line
      */
-    String ask(String command, String answer) {
+    public String ask(String command, String answer) {
         int next = output.size();
         writeLine(command);
         long end = System.nanoTime() + Timeouts.PROCESS.toNanos();

@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A command-line gRPC client with server reflection, against the real jar with default settings. */
+@Tag("long")
 class GrpcurlIT {
 
     private static final String REGISTRY = "roster.v1.Registry/";

@@ -7,11 +7,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.roster.client.RosterClient;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A client whose connection is lost without FIN or RST. */
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class HalfOpenIT {
 

@@ -60,7 +60,7 @@ final class HealthServer implements AutoCloseable {
     /** Calls one of these servers. */
     static void call(ManagedChannel channel) {
         var unused = HealthGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(30, TimeUnit.SECONDS)
+                .withDeadlineAfter(Timeouts.PROCESS.toMillis(), TimeUnit.MILLISECONDS)
                 .check(HealthCheckRequest.getDefaultInstance());
     }
 

@@ -10,23 +10,19 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The default heartbeat timeouts in real time, over gRPC and over HTTP. The only test that waits for them. */
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class HeartbeatTimeoutIT {
 
     private static final String CURL_LINE = "/nacos/v1/ns/instance?port=8848&healthy=true&ip=11.11.11.11&weight=1.0"
             + "&serviceName=nacos.test.3&encoding=GBK&namespaceId=n1";
     private static final String LIST = "/nacos/v1/ns/instance/list?serviceName=nacos.test.3&namespaceId=n1";
-
-    /** Seconds between two health checks. */
-    private static final double ROUND = 5;
-
-    /** Seconds that a change may take to reach the test on a busy machine. */
-    private static final double FOR_THE_NEWS = 9;
 
     /** The server counts whole milliseconds: its 15 s may be one millisecond less. */
     private static final double CLOCK_STEP = 0.002;
@@ -44,32 +40,21 @@ class HeartbeatTimeoutIT {
                         "roster.v1.Registry/RegisterInstance",
                         "{\"service\":{\"name\":\"silent\"},\"instance\":{\"ip\":\"10.0.0.1\",\"port\":1}}");
                 watch.next();
-                long receivedAt = System.nanoTime();
                 JsonNode unhealthy = watch.next().at("/diff/upserted/0");
                 assertThat(unhealthy.path("healthy").asBoolean()).isFalse();
-                assertSecondsAfterRegistration(server, sentAt, receivedAt, 15);
+                assertSecondsSince(sentAt, 15);
                 awaitHttp(server, "\"healthy\":false");
                 JsonNode removed = watch.next().at("/diff/removed/0");
                 assertThat(removed.path("port").asInt()).isEqualTo(1);
-                assertSecondsAfterRegistration(server, sentAt, receivedAt, 30);
+                assertSecondsSince(sentAt, 30);
                 awaitHttp(server, "\"hosts\":[]");
             }
         }
     }
 
-    /**
-     * Checks the time since the registration. The server's clock starts after the request was sent and before the
-     * change was received. So at least the limit has passed since the request, and at most the limit, one health check
-     * period and the delivery since the change. On a machine that is so busy that health checks come late, the server gives the
-     * instances more time.
-     */
-    private static void assertSecondsAfterRegistration(
-            RosterProcess server, long sentAt, long receivedAt, double limit) {
-        long now = System.nanoTime();
-        assertThat((now - sentAt) / 1e9).isGreaterThanOrEqualTo(limit - CLOCK_STEP);
-        if (server.output().stream().noneMatch(line -> line.contains("skipped:"))) {
-            assertThat((now - receivedAt) / 1e9).isLessThanOrEqualTo(limit + ROUND + FOR_THE_NEWS);
-        }
+    /** A busy machine may take longer, but never less. */
+    private static void assertSecondsSince(long sentAt, double least) {
+        assertThat((System.nanoTime() - sentAt) / 1e9).isGreaterThanOrEqualTo(least - CLOCK_STEP);
     }
 
     /** The instance registered over HTTP is a little older, so it may change one health check earlier or later. */

@@ -20,7 +20,7 @@ import java.nio.ByteBuffer;
  * A gRPC call as single HTTP/2 frames (RFC 9113), so that a test can send what no library sends. The call is the only
  * one of its connection.
  */
-final class Http2Call {
+public final class Http2Call {
 
     private static final int DATA = 0;
     private static final int HEADERS = 1;
@@ -38,7 +38,7 @@ final class Http2Call {
      *
      * @param method the service and the method, with a slash between them
      */
-    Http2Call(Socket socket, String method) throws IOException {
+    public Http2Call(Socket socket, String method) throws IOException {
         this.output = socket.getOutputStream();
         this.input = new DataInputStream(socket.getInputStream());
         output.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII));
@@ -74,7 +74,7 @@ final class Http2Call {
     }
 
     /** Sends a part of the request: at most 16,384 bytes. */
-    void send(byte[] part) throws IOException {
+    public void send(byte[] part) throws IOException {
         write(DATA, 0, 1, part);
     }
 
@@ -83,7 +83,7 @@ final class Http2Call {
      *
      * @return the status and its message, or the error code of HTTP/2
      */
-    String awaitEnd() throws IOException, Http2Exception {
+    public String awaitEnd() throws IOException, Http2Exception {
         while (true) {
             int length = input.readUnsignedByte() << 16 | input.readUnsignedShort();
             int type = input.readUnsignedByte();

@@ -8,6 +8,7 @@ import java.lang.ref.Reference;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,6 +19,9 @@ import java.util.List;
 final class ListeningPrograms implements AutoCloseable {
 
     private static final String READY = "registered";
+
+    /** Longer than any test, which therefore does not wait for its end. The server must allow it. */
+    static final Duration GRACE_PERIOD = Duration.ofHours(1);
 
     private final Process process;
 
@@ -33,6 +37,7 @@ final class ListeningPrograms implements AutoCloseable {
             RosterClient client = RosterClient.builder()
                     .servers("127.0.0.1:" + args[0])
                     .timeout(Timeouts.EVENT)
+                    .gracePeriod(GRACE_PERIOD)
                     .build();
             opened.add(listener);
             opened.add(client);

@@ -4,11 +4,13 @@ package io.roster.it;
 
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The unmodified client with which operators manage namespaces, services and instances of Nacos 3. */
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class MaintainerClientIT {
 

@@ -25,14 +25,14 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /** Single calls to one server of a cluster: each says what this server knows. Thread: any. */
-final class MemberCalls implements AutoCloseable {
+public final class MemberCalls implements AutoCloseable {
 
     private final ManagedChannel channel;
 
     /**
      * @param port the gRPC port of the server
      */
-    MemberCalls(int port) {
+    public MemberCalls(int port) {
         this.channel = Grpc.newChannelBuilder("127.0.0.1:" + port, InsecureChannelCredentials.create())
                 .build();
     }
@@ -111,7 +111,7 @@ final class MemberCalls implements AutoCloseable {
     }
 
     /** Whether the server is connected to all others and knows their registrations. */
-    boolean isConnectedToAll() {
+    public boolean isConnectedToAll() {
         return members().stream()
                 .allMatch(member -> member.getState() == Member.State.STATE_SELF
                         || member.getState() == Member.State.STATE_CONNECTED);

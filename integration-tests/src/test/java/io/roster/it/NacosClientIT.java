@@ -5,9 +5,11 @@ package io.roster.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -17,6 +19,19 @@ class NacosClientIT {
     /** Startup grace of the second server: on a busy machine clients need more than the default 10 s to return. */
     private static final String RESTART_GRACE = "--startup-grace=30000";
 
+    @Execution(ExecutionMode.CONCURRENT)
+    @ParameterizedTest
+    @CsvSource({"V1_4_8, over-http", "V3_2_1, subscribing"})
+    void theOldestAndTheNewestClientFindInstancesAndConfigurations(NacosVersion version, String naming)
+            throws Exception {
+        try (RosterProcess server =
+                        RosterProcess.start("--startup-grace", "600000").openLog();
+                NacosProgram program = NacosProgram.start(version, server.port(), naming, "configs")) {
+            assertThat(program.passes()).as("%s", program.output()).isTrue();
+        }
+    }
+
+    @Tag("long")
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @EnumSource
@@ -29,6 +44,7 @@ class NacosClientIT {
         }
     }
 
+    @Tag("long")
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("io.roster.it.NacosVersion#overGrpc")
@@ -36,6 +52,7 @@ class NacosClientIT {
         returns(version, RosterProcess::kill);
     }
 
+    @Tag("long")
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @EnumSource(names = {"V2_5_1", "V3_2_1"})
@@ -43,6 +60,7 @@ class NacosClientIT {
         returns(version, RosterProcess::stop);
     }
 
+    @Tag("long")
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("io.roster.it.NacosVersion#representatives")
@@ -50,6 +68,7 @@ class NacosClientIT {
         returns(version, "persistent-restart", RosterProcess::kill);
     }
 
+    @Tag("long")
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("io.roster.it.NacosVersion#representatives")

@@ -21,11 +21,16 @@ final class NacosProgram implements AutoCloseable {
 
     /** Starts a scenario with clients that know all servers of a cluster. */
     static NacosProgram start(NacosVersion version, List<Integer> ports, String scenario) {
-        return start(
-                version,
-                List.of(),
-                ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",")),
-                scenario);
+        return start(version, List.of(), addresses(ports), scenario);
+    }
+
+    /** Starts a program that keeps an instance of {@code orders} registered with a cluster. */
+    static NacosProgram living(NacosVersion version, List<Integer> ports, String ip) {
+        return start(version, List.of("-Droster.ip=" + ip), addresses(ports), "living");
+    }
+
+    private static String addresses(List<Integer> ports) {
+        return ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
     }
 
     /** Starts the scenarios with a user and a password, over TLS if this version supports it. */

@@ -61,6 +61,10 @@ final class NacosScenario {
             case "many" -> new NacosSubscribeScenarios(this).many();
             case "granted" -> new NacosPublishScenarios(this).granted();
             case "wrong-password" -> new NacosPublishScenarios(this).wrongPassword();
+            case "living" -> {
+                naming.registerInstance("orders", System.getProperty("roster.ip"), 80);
+                var unused = System.in.read();
+            }
             case "restart" -> new NacosPublishScenarios(this).restart();
             case "restart-over-http" -> new NacosPublishScenarios(this).restartOverHttp();
             case "persistent" -> new NacosPersistentScenarios(this).persistent();

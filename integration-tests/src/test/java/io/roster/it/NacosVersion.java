@@ -24,7 +24,7 @@ enum NacosVersion {
                     + " configs configs-cas configs-cipher"),
 
     V3_2_1(
-            "3.2.1-2026.03.30",
+            "3.2.1",
             "publishing batches batch-parts reading subscribing selectors fuzzy many persistent"
                     + " configs configs-cas configs-cipher configs-fuzzy configs-many");
 
@@ -55,7 +55,7 @@ enum NacosVersion {
 
     /** The directory of its jars, relative to the build directory. */
     String jars() {
-        return "nacos-clients/" + number;
+        return "../src/test/nacos-client/" + number + "/target/dependency";
     }
 
     String[] scenarios() {

@@ -11,10 +11,10 @@ import java.nio.file.Path;
  * Home directories of started programs. Nacos clients and Dubbo keep caches, locks and logs in the home directory; two
  * programs that share one disturb each other.
  */
-final class ProgramHome {
+public final class ProgramHome {
 
     /** What the build has made for the started programs, each in a directory of its own. */
-    static final Path PROGRAMS = Path.of(System.getProperty("roster.programs", "target"));
+    public static final Path PROGRAMS = Path.of(System.getProperty("roster.programs", "target"));
 
     private ProgramHome() {}
 

@@ -22,12 +22,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Prometheus reads the metrics and finds instances; the dashboard and the alert rules use metrics that exist. */
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class PrometheusIT {
 

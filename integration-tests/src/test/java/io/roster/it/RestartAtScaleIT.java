@@ -33,6 +33,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * <p>The short form has 800 streams and a low limit. The long form has the default settings of the server:
  * {@code -Droster.it.streams=20000}.
  */
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class RestartAtScaleIT {
 

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -20,9 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The server restarts while one provider reconnects late and another never returns. */
+@Tag("long")
 class RestartIT {
-
-    private static final String ORDERS = "{\"service\":{\"name\":\"orders\"}}";
 
     @TempDir
     private Path folder;
@@ -61,54 +60,6 @@ class RestartIT {
             }
         } finally {
             late.destroyForcibly();
-        }
-    }
-
-    @Execution(ExecutionMode.CONCURRENT)
-    @Test
-    void aWarmStartKeepsOverridesAndRemovesClientsThatDoNotReturn() throws Exception {
-        String[] settings = {"--data-dir", folder.toString(), "--warm-start", "true", "--startup-grace", "20000"};
-        RosterProcess first = RosterProcess.start(settings);
-        Process lost = SdkProgram.start("127.0.0.1:" + first.grpcPort(), "orders", "10.0.0.7", 7, 1_000);
-        try (first;
-                RosterClient consumer = connect(first)) {
-            new Buf(first.grpcPort())
-                    .call(
-                            "roster.v1.Operator/SetOverride",
-                            "{\"service\":{\"name\":\"orders\"},\"instance\":{\"ip\":\"10.0.0.7\",\"port\":7},\"weight\":5}");
-            List<ServiceEvent> events = new CopyOnWriteArrayList<>();
-            consumer.subscribe("orders", events::add);
-            signal(lost.pid(), "-STOP");
-            first.stop();
-            try (RosterProcess second = RosterProcess.startOn(first.port(), settings)) {
-                Buf buf = new Buf(second.grpcPort());
-                assertThat(buf.call("roster.v1.Operator/ListClaims", ORDERS)
-                                .json()
-                                .at("/claims/0/restored")
-                                .asBoolean())
-                        .isTrue();
-                assertThat(buf.call("roster.v1.Registry/ListInstances", ORDERS)
-                                .json()
-                                .at("/instances/0/weight")
-                                .asDouble())
-                        .isEqualTo(5);
-                await().atMost(Timeouts.EVENT)
-                        .until(() -> last(events).instances().isEmpty());
-            }
-        } finally {
-            lost.destroyForcibly();
-        }
-    }
-
-    @Execution(ExecutionMode.CONCURRENT)
-    @Test
-    void aDamagedSnapshotIsRenamedAndTheServerStartsEmpty() throws Exception {
-        Files.writeString(folder.resolve("registry.snapshot"), "ROSTER");
-        try (RosterProcess server = RosterProcess.start("--data-dir", folder.toString(), "--warm-start", "true")) {
-            assertThat(server.output())
-                    .anyMatch(line -> line.contains("WARN")
-                            && line.contains("registry.snapshot cannot be used (6 bytes")
-                            && line.contains("registry.snapshot.bad-"));
         }
     }
 

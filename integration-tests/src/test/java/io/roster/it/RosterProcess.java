@@ -5,6 +5,7 @@ package io.roster.it;
 import static org.awaitility.Awaitility.await;
 
 import io.roster.bench.process.FreePort;
+import io.roster.bench.process.ServerProcess;
 import io.roster.client.RosterClient;
 import io.roster.client.RosterClientBuilder;
 import java.io.BufferedReader;
@@ -22,7 +23,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -55,6 +55,9 @@ public final class RosterProcess implements AutoCloseable {
     /** A directory with classes that the server uses instead of its own. */
     static final String CHANGED_CLASSES = "CHANGED_CLASSES";
 
+    /** The jar of another version than today's. */
+    public static final String SERVER_JAR = "SERVER_JAR";
+
     private static final String SMALL_DISK =
             "mkdir -p roster-data && mount -t tmpfs -o size=$" + DISK_BYTES + " tmpfs roster-data";
 
@@ -76,11 +79,9 @@ public final class RosterProcess implements AutoCloseable {
         if (environment.containsKey(DISK_BYTES)) {
             command.addAll(List.of("unshare", "-rm", "sh", "-c", SMALL_DISK + " && exec \"$@\"", "sh"));
         }
-        String jar = Path.of(System.getProperty("roster.server.jar", "../server/target/roster-server.jar"))
-                .toAbsolutePath()
-                .toString();
+        String jar = environment.getOrDefault(SERVER_JAR, ServerProgram.JAR.toString());
         command.addAll(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                ServerProcess.java(),
                 "-Xmx256m",
                 "-XX:TieredStopAtLevel=1",
                 // The class archive halves the time of a start. Without a usable one, the JVM would print a warning.
@@ -92,12 +93,10 @@ public final class RosterProcess implements AutoCloseable {
                         ? List.of("-jar", jar)
                         : List.of("-cp", changed + File.pathSeparator + jar, "io.roster.server.cli.Main"));
         command.addAll(arguments);
-        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.environment().keySet().removeIf(name -> name.startsWith("ROSTER_"));
-        builder.environment().putAll(environment);
         directory = DIRECTORIES.resolve(port == 0 ? "run-" + UNNUMBERED.incrementAndGet() : Integer.toString(port));
         try {
-            process = builder.directory(Files.createDirectories(directory).toFile())
+            process = ServerProgram.process(command, environment)
+                    .directory(Files.createDirectories(directory).toFile())
                     .start();
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
@@ -108,7 +107,7 @@ public final class RosterProcess implements AutoCloseable {
     }
 
     /** Runs the program; the caller waits for its exit code. */
-    static RosterProcess run(Map<String, String> environment, String... arguments) {
+    public static RosterProcess run(Map<String, String> environment, String... arguments) {
         return new RosterProcess(0, environment, List.of(arguments));
     }
 
@@ -179,13 +178,10 @@ public final class RosterProcess implements AutoCloseable {
     }
 
     /** Starts a server with these environment variables; see {@link #startOn(int, String...)}. */
-    static RosterProcess startOn(int port, Map<String, String> environment, String... more) {
+    public static RosterProcess startOn(int port, Map<String, String> environment, String... more) {
         List<String> arguments = new ArrayList<>(List.of("--port", Integer.toString(port)));
         arguments.addAll(List.of(more));
-        Map<String, String> variables = new HashMap<>(environment);
-        // Most tests register addresses that do not exist.
-        variables.put("ROSTER_CHECKED_NETWORKS", "127.0.0.0/8");
-        RosterProcess server = new RosterProcess(port, variables, arguments);
+        RosterProcess server = new RosterProcess(port, environment, arguments);
         try {
             if (!server.serving.await(Timeouts.PROCESS.toSeconds(), TimeUnit.SECONDS) || !server.process.isAlive()) {
                 server.close();
@@ -212,7 +208,7 @@ public final class RosterProcess implements AutoCloseable {
      *
      * @param data the data directory of the server
      */
-    static void awaitSavedState(Path data) {
+    public static void awaitSavedState(Path data) {
         // This file exists while the server has unsaved changes. It may appear a moment after the last change.
         await().atMost(Timeouts.PROCESS)
                 .during(Duration.ofSeconds(1))
@@ -243,7 +239,7 @@ public final class RosterProcess implements AutoCloseable {
     }
 
     /** The working directory of the server; its state is in {@code roster-data}. */
-    Path directory() {
+    public Path directory() {
         return directory;
     }
 
@@ -297,7 +293,7 @@ public final class RosterProcess implements AutoCloseable {
     }
 
     /** Waits for the process to end by itself. */
-    int exitCode() throws InterruptedException {
+    public int exitCode() throws InterruptedException {
         if (!process.waitFor(Timeouts.PROCESS.toSeconds(), TimeUnit.SECONDS)
                 || !outputEnded.await(Timeouts.EVENT.toSeconds(), TimeUnit.SECONDS)) {
             throw new IllegalStateException("the program did not end: " + output);
@@ -306,7 +302,7 @@ public final class RosterProcess implements AutoCloseable {
     }
 
     /** Sends SIGTERM and waits for the end of the process and of its output. */
-    int stop() throws InterruptedException {
+    public int stop() throws InterruptedException {
         process.toHandle().destroy();
         return exitCode();
     }

@@ -7,12 +7,14 @@ import static org.awaitility.Awaitility.await;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The Nacos client for Rust, through its Node.js binding, against the real server. */
+@Tag("long")
 class RustClientIT {
 
     private static final Path PROGRAM = Path.of("src", "test", "js", "rust-naming.mjs");

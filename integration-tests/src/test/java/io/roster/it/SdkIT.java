@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The SDK against the real jar, while clients and the server are killed. */
@@ -21,6 +22,7 @@ class SdkIT {
     /** The server counts whole milliseconds. */
     private static final long CLOCK_STEP_MS = 2;
 
+    @Tag("long")
     @Test
     void aSubscriberReceivesARegistration() {
         try (RosterProcess server = RosterProcess.start();
@@ -34,6 +36,7 @@ class SdkIT {
         }
     }
 
+    @Tag("long")
     @Test
     void aKilledProgramStaysListedForItsGracePeriodAndNoLonger() throws Exception {
         long graceMs = 5_000;
@@ -56,6 +59,7 @@ class SdkIT {
         }
     }
 
+    @Tag("long")
     @Test
     void aReconnectWithinTheGracePeriodCausesNoPush() throws Exception {
         try (RosterProcess server = RosterProcess.start();
@@ -120,6 +124,7 @@ class SdkIT {
         }
     }
 
+    @Tag("long")
     @Test
     void clientsReturnToAStoppedServerAndNoListBecomesEmpty() throws Exception {
         RosterProcess first = RosterProcess.start();
@@ -141,6 +146,7 @@ class SdkIT {
         }
     }
 
+    @Tag("long")
     @Test
     void aClientWithTwoServersSwitchesToTheOther() throws Exception {
         try (RosterProcess one = RosterProcess.start();
@@ -158,8 +164,9 @@ class SdkIT {
         }
     }
 
+    @Tag("long")
     @Test
-    void aRegistrationThatTimedOutAtAPausedServerIsNotListedAfterwards() throws Exception {
+    void aRegistrationThatTimedOutAtAPausedServerStaysUntilItIsDeregistered() throws Exception {
         try (RosterProcess server = RosterProcess.start();
                 RosterClient consumer = connect(server);
                 RosterClient provider =
@@ -173,6 +180,10 @@ class SdkIT {
             signal(server, "-CONT");
             // The server handles this registration after the one that has timed out.
             registerRepeatedly(provider, "10.0.0.8");
+            await().atMost(Timeouts.EVENT).until(() -> has(events, "10.0.0.8") && has(events, "10.0.0.7"));
+            await().atMost(Timeouts.EVENT)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> provider.deregisterInstance("orders", "10.0.0.7", 8080));
             await().atMost(Timeouts.EVENT).until(() -> has(events, "10.0.0.8") && !has(events, "10.0.0.7"));
             assertThat(has(events, "10.0.0.6")).isTrue();
         }

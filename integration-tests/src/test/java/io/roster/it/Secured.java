@@ -31,27 +31,22 @@ final class Secured {
         this.gateway = SelfSignedCertificate.make(folder, "gateway");
         String hash = command(PASSWORD + '\n', "hash-password").strip();
         Files.writeString(folder.resolve("users.json"), """
-                {
-                  "users": [
-                    {"name": "alice", "password": "HASH", "grants": [{"role": "write", "namespace": "*"}]},
-                    {"name": "bob", "password": "HASH",
-                     "grants": [{"role": "read", "namespace": "public", "service": "public-"}]}
-                  ],
-                  "certificates": [
-                    {"name": "gateway", "subject": "CN=gateway", "grants": [{"role": "operate", "namespace": "*"}]}
-                  ]
-                }
-                """.replace("HASH", hash));
+            {
+              "users": [
+                {"name": "alice", "password": "HASH", "grants": [{"role": "write", "namespace": "*"}]},
+                {"name": "bob", "password": "HASH",
+                 "grants": [{"role": "read", "namespace": "public", "service": "public-"}]}
+              ],
+              "certificates": [
+                {"name": "gateway", "subject": "CN=gateway", "grants": [{"role": "operate", "namespace": "*"}]}
+              ]
+            }
+            """.replace("HASH", hash));
     }
 
     /** Runs a command of the server program and returns its output. */
     static String command(String input, String... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-jar",
-                System.getProperty("roster.server.jar", "../server/target/roster-server.jar")));
-        command.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        Process process = ServerProgram.with(arguments).start();
         process.getOutputStream().write(input.getBytes(StandardCharsets.UTF_8));
         process.getOutputStream().close();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

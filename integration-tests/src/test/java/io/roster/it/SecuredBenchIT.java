@@ -8,8 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -18,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The benchmark's clients against a server with authentication, compared with one without and with the ceiling. */
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class SecuredBenchIT {
 
@@ -71,7 +74,7 @@ class SecuredBenchIT {
                 "--server-arg=--data-dir=" + folder.resolve("data")));
         access.serverOptions().forEach(option -> command.add("--server-arg=" + option));
         command.addAll(SMALL);
-        Process bench = new ProcessBuilder(command).redirectErrorStream(true).start();
+        Process bench = ServerProgram.process(command, Map.of()).start();
         String output = new String(bench.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(bench.waitFor(1, TimeUnit.MINUTES)).isTrue();
         return output;

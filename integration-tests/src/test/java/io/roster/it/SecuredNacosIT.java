@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Unmodified Nacos clients with authentication and TLS: all scenarios of {@link NacosClientIT}, and what a user may
  * not do. Clients without TLS support (see {@link NacosVersion}) log in over plain text.
  */
+@Tag("long")
 class SecuredNacosIT {
 
     @TempDir

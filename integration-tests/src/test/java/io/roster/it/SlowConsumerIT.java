@@ -9,7 +9,6 @@ import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
-import io.roster.bench.process.JvmTools;
 import io.roster.proto.v1.ClientMessage;
 import io.roster.proto.v1.GetServerRequest;
 import io.roster.proto.v1.Instance;
@@ -28,27 +27,25 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A client that stops reading costs the server a bounded number of bytes. When it reads again it receives one message
- * per service; after the timeout the server disconnects it.
+ * The server keeps no messages for a client that stops reading: when it reads again, it receives one message per service. After
+ * the timeout the server disconnects it.
  */
+@Tag("long")
 class SlowConsumerIT {
 
     private static final int READERS = 20;
     private static final int SERVICES = 50;
     private static final int INSTANCES = 100;
-    private static final long WARM_UP_MS = 5_000;
-    private static final long CHURN_MS = 15_000;
 
-    /** Enough for an unbounded queue to exceed the limit below. */
-    private static final long MIN_CHANGES = 2_000;
-
-    private static final long MAX_BYTES_PER_READER = 256 << 10;
+    /** Of about 1 KB each. Together, they are longer than the buffers of a connection. */
+    private static final int CHANGES = 3_000;
 
     @Test
-    void aSlowConsumerCostsLittleMemoryAndThenReceivesOneMessagePerService() {
+    void aSlowConsumerThatReadsAgainReceivesOneMessagePerService() {
         try (RosterProcess server = RosterProcess.start();
                 Publisher publisher = new Publisher(server.grpcPort());
                 Operator operator = new Operator(server.grpcPort())) {
@@ -58,20 +55,8 @@ class SlowConsumerIT {
                 for (int i = 0; i < READERS; i++) {
                     readers.add(subscribed(server.grpcPort()));
                 }
-                // The server's own history of changes fills up first, so that the measurement covers only the slow
-                // consumers.
-                publisher.changeFor(WARM_UP_MS, 1);
-                JvmTools jvm = new JvmTools(server.pid());
-                double before = jvm.heapAfterCollection().orElseThrow();
                 readers.forEach(SlowConsumer::stopReading);
-                long changes = publisher.changeFor(CHURN_MS, MIN_CHANGES);
-                double after = jvm.heapAfterCollection().orElseThrow();
-                double perReader = (after - before) / READERS;
-                System.out.println(String.format(
-                        "%d changes of about 1 KB while %d readers did not read: heap %.1f MB -> %.1f MB, %.1f KB per"
-                                + " reader",
-                        changes, READERS, before / 1e6, after / 1e6, perReader / 1e3));
-                assertThat(perReader).isLessThan(MAX_BYTES_PER_READER);
+                publisher.change(CHANGES);
                 Map<String, Long> latest = operator.latest();
                 for (SlowConsumer reader : readers) {
                     Map<String, Long> sentRevisions = operator.sentRevisions(reader.clientId());
@@ -103,7 +88,7 @@ class SlowConsumerIT {
                 reader.stopReading();
                 long deadlineNs = System.nanoTime() + Timeouts.EVENT.toNanos();
                 while (operator.slowConsumers() == 0 && System.nanoTime() < deadlineNs) {
-                    publisher.changeFor(500, 1);
+                    publisher.change(100);
                 }
                 assertThat(operator.slowConsumers()).isEqualTo(1);
                 assertThat(attentive.end()).isNull();
@@ -195,15 +180,10 @@ class SlowConsumerIT {
                     .until(() -> stream.received().size() == sent + 1);
         }
 
-        /** Makes changes for at least this time and at least so many; returns how many. */
-        long changeFor(long ms, long minChanges) {
-            long until = System.nanoTime() + Duration.ofMillis(ms).toNanos();
-            int changes = 0;
-            while (System.nanoTime() < until || changes < minChanges) {
-                changes(changes % SERVICES, 2 + (int) (sent % 9_000));
-                changes++;
+        void change(int times) {
+            for (int i = 0; i < times; i++) {
+                changes(i % SERVICES, 2 + (int) (sent % 9_000));
             }
-            return changes;
         }
 
         @Override

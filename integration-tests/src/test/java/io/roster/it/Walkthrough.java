@@ -45,9 +45,10 @@ final class Walkthrough implements AutoCloseable {
             + "(?:-H \"authorization: Bearer \\$TOKEN\" )?-d '(\\{.*})' 127\\.0\\.0\\.1:9848 ([\\w.]+/\\w+)");
     private static final Pattern ASSIGNMENT = Pattern.compile("([A-Z_]+)=.*");
     private static final Pattern PROGRAM = Pattern.compile("java -cp \\S+ (\\w+\\.java)");
-    /** What a program prints: the addresses that it registers, the contents that it publishes, and the service that it calls. */
+    /** What a program prints: the address of its instance of orders, contents that it publishes, a service that it calls, a text. */
     private static final Pattern SHOWN =
-            Pattern.compile("\"(10\\.\\d+\\.\\d+\\.\\d+)\"|publish\\(\"[^\"]+\", \"([^\"]+)\"\\)|\"roster:///(\\w+)\"");
+            Pattern.compile("\"orders\", \"([^\"]+)\"|publish\\(\"[^\"]+\", \"([^\"]+)\"\\)"
+                    + "|\"roster:///(\\w+)\"|println\\(\"([^\"]+)\"\\)");
 
     /** The cluster ports and the main port in the command that starts a member of a cluster. */
     private static final Pattern PORT = Pattern.compile("(127\\.0\\.0\\.1:|--port )(\\d+)");
@@ -121,10 +122,9 @@ final class Walkthrough implements AutoCloseable {
     }
 
     private String onFreePorts(String text) {
-        return text.replace(":8848", ":" + port)
-                .replace(":9848", ":" + (port + 1_000))
-                .replace(", 9848)", ", " + (port + 1_000) + ")")
-                .replace(" 8053", " " + dnsPort);
+        return text.replaceAll("\\b8848\\b", Integer.toString(port))
+                .replaceAll("\\b9848\\b", Integer.toString(port + 1_000))
+                .replaceAll("\\b8053\\b", Integer.toString(dnsPort));
     }
 
     private void run(String command) throws Exception {
@@ -284,7 +284,7 @@ final class Walkthrough implements AutoCloseable {
                         .findFirst()
                         .orElseThrow())
                 .toList();
-        assertThat(shown).as("addresses and contents in %s", source).isNotEmpty();
+        assertThat(shown).as("what %s prints", source).isNotEmpty();
         Path output = folder.resolve(source + ".log");
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
             Process program = start("exec " + command, output);
@@ -304,7 +304,7 @@ final class Walkthrough implements AutoCloseable {
                 .as("a grpcurl command that this test can run: %s", line)
                 .isTrue();
         String authority = command.group(1);
-        String body = command.group(2);
+        String body = onFreePorts(command.group(2));
         String method = command.group(3);
         Buf buf = new Buf(port + 1_000);
         if (method.endsWith("/Watch")) {
@@ -333,21 +333,17 @@ final class Walkthrough implements AutoCloseable {
     }
 
     private Process start(String command, Path output) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder("sh", "-c", onFreePorts(command))
+        ProcessBuilder builder = ServerProgram.process(List.of("sh", "-c", onFreePorts(command)), variables)
                 .directory(folder.toFile())
                 .redirectInput(folder.resolve(INPUT).toFile())
-                .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.to(output.toFile()));
         Map<String, String> environment = builder.environment();
-        environment.keySet().removeIf(name -> name.startsWith("ROSTER_"));
-        environment.put("ROSTER_CHECKED_NETWORKS", "127.0.0.0/8");
         environment.merge(
                 "PATH",
                 Path.of(System.getProperty("java.home"), "bin").toString(),
                 (path, jdk) -> jdk + File.pathSeparator + path);
         environment.put("ROSTER_SERVER", "127.0.0.1:" + (port + 1_000));
         environment.put("CURL_HOME", folder.toString());
-        environment.putAll(variables);
         return builder.start();
     }
 

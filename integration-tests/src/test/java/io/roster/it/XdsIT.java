@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Proxyless gRPC: a stock channel finds the instances of a service with xDS, without any code of Roster. */
@@ -101,6 +102,7 @@ class XdsIT {
         });
     }
 
+    @Tag("long")
     @Test
     void otherNamespacesAndGroupsHaveLongerNames() throws Exception {
         HealthServer program = program();
@@ -113,6 +115,7 @@ class XdsIT {
         assertThat(program.calls()).isEqualTo(1);
     }
 
+    @Tag("long")
     @Test
     void unhealthyInstancesGetNoCalls() throws Exception {
         HealthServer healthy = program();
@@ -124,6 +127,7 @@ class XdsIT {
     }
 
     /** The channel keeps its instances while the registry is away, and follows it again afterwards. */
+    @Tag("long")
     @Test
     void callsGoOnWhileTheRegistryRestarts() throws Exception {
         HealthServer first = program();
@@ -142,6 +146,7 @@ class XdsIT {
         });
     }
 
+    @Tag("long")
     @Test
     void operatorsSeeWhatAClientHasAccepted() throws Exception {
         client.registerInstance("orders", program().instance().build());
@@ -163,6 +168,7 @@ class XdsIT {
         });
     }
 
+    @Tag("long")
     @Test
     void aServiceWithoutInstancesFailsCallsClearly() {
         ManagedChannel channel = channel("nothing");

@@ -83,11 +83,12 @@ final class Protocols implements AutoCloseable {
         return router;
     }
 
-    /** Asks some clients to connect to another server of the cluster. */
+    /** Sends the clients the addresses of new servers. */
     void announceServers() {
         roster.announceServers();
     }
 
+    /** Asks some clients to connect to another server of the cluster. */
     void moveClients(int count) {
         roster.moveClients(count);
     }

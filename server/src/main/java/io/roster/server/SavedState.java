@@ -84,6 +84,11 @@ final class SavedState implements AutoCloseable {
         return earlier == EarlierState.RESTORED && !isComplete ? EarlierState.OUTDATED : earlier;
     }
 
+    /** Whether anything is saved. */
+    boolean isOn() {
+        return store != null;
+    }
+
     /** Saves the state soon if it has changed. Returns at once. */
     void save() {
         if (store != null) {

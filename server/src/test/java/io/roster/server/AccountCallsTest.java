@@ -14,7 +14,9 @@ import io.roster.proto.v1.CreateTokenRequest;
 import io.roster.proto.v1.DeleteTokenRequest;
 import io.roster.proto.v1.DeleteUserRequest;
 import io.roster.proto.v1.DeleteUserRoleRequest;
+import io.roster.proto.v1.ExplainRequest;
 import io.roster.proto.v1.Grant;
+import io.roster.proto.v1.InstanceKey;
 import io.roster.proto.v1.ListPrincipalsRequest;
 import io.roster.proto.v1.ListServicesRequest;
 import io.roster.proto.v1.ListUserRolesRequest;
@@ -22,6 +24,7 @@ import io.roster.proto.v1.LoginRequest;
 import io.roster.proto.v1.OperatorGrpc;
 import io.roster.proto.v1.Principal;
 import io.roster.proto.v1.RegistryGrpc;
+import io.roster.proto.v1.ServiceRef;
 import io.roster.proto.v1.SetUserRequest;
 import io.roster.proto.v1.SetUserRoleRequest;
 import io.roster.proto.v1.UserRole;
@@ -33,11 +36,9 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Users, roles and tokens that operators manage with the Operator service. */
-@Timeout(60)
 class AccountCallsTest {
 
     private static final Grant READ =
@@ -148,6 +149,32 @@ class AccountCallsTest {
         operator().deleteToken(removal);
         assertThat(refusal(() -> list(program))).isEqualTo(Status.Code.UNAUTHENTICATED);
         assertThat(refusal(() -> operator().deleteToken(removal))).isEqualTo(Status.Code.NOT_FOUND);
+    }
+
+    @Test
+    void onlyOperatorsOfTheWholeServerLearnWhichUsersExist() {
+        OperatorGrpc.OperatorBlockingStub ofOneNamespace = OperatorGrpc.newBlockingStub(server.as(server.outsider));
+        assertThat(permission(ofOneNamespace, "nobody")).isEqualTo("user nobody may not read the service");
+        assertThat(permission(ofOneNamespace, "partly")).isEqualTo("user partly may not read the service");
+        assertThat(permission(ofOneNamespace, "reader")).isEqualTo("user reader may read the service");
+        assertThat(refusal(() -> permission(operator(), "nobody"))).isEqualTo(Status.Code.NOT_FOUND);
+    }
+
+    private static String permission(OperatorGrpc.OperatorBlockingStub operator, String user) {
+        return operator
+                .explain(ExplainRequest.newBuilder()
+                        .setService(ServiceRef.newBuilder()
+                                .setNamespace("elsewhere")
+                                .setName("orders"))
+                        .setInstance(InstanceKey.newBuilder().setIp("127.0.0.1").setPort(80))
+                        .setUser(user)
+                        .build())
+                .getFactsList()
+                .stream()
+                .filter(fact -> fact.getTopic().equals("PERMISSION"))
+                .findFirst()
+                .orElseThrow()
+                .getText();
     }
 
     @Test

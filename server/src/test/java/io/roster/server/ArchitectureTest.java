@@ -13,9 +13,11 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The rules for dependencies between the server's packages, checked on the compiled classes. */
+@Tag("long")
 class ArchitectureTest {
 
     private static final String ROOT = "io.roster.server";
@@ -50,8 +52,9 @@ class ArchitectureTest {
             List.of(".core.state"),
             List.of(".config"),
             List.of(".core.command"),
-            List.of(".core.model", ".client"),
-            List.of(".loop"));
+            List.of(".core.model"),
+            List.of(".client"),
+            List.of(".loop", ".files", ".outcome", ".text"));
 
     private static final JavaClasses SERVER = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
@@ -96,7 +99,6 @@ class ArchitectureTest {
                 .check(SERVER);
     }
 
-    /** Transports serve all protocols, so they do not depend on any. */
     @Test
     void onlyOnePackageUsesRatis() {
         noClasses()
@@ -122,7 +124,7 @@ class ArchitectureTest {
     /** The registry has no dependency on Netty, gRPC, protobuf or JSON, so it can be tested without a network. */
     @Test
     void theRegistryUsesOnlyTheJdk() {
-        for (String name : List.of(".loop", ".client", ".core", ".health", ".push")) {
+        for (String name : List.of(".outcome", ".loop", ".client", ".core", ".health", ".push")) {
             classes()
                     .that()
                     .resideInAPackage(ROOT + name + "..")

@@ -4,29 +4,37 @@ package io.roster.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.roster.proto.cluster.v1.ClusterGrpc;
 import io.roster.proto.cluster.v1.FeedMessage;
 import io.roster.proto.cluster.v1.FollowRequest;
 import io.roster.proto.cluster.v1.FollowerMessage;
+import io.roster.proto.cluster.v1.Question;
 import io.roster.proto.v1.AddMemberRequest;
+import io.roster.proto.v1.ConfigGrpc;
+import io.roster.proto.v1.ConfigKey;
 import io.roster.proto.v1.ForgetMemberRequest;
+import io.roster.proto.v1.GetConfigRequest;
 import io.roster.proto.v1.Instance;
+import io.roster.proto.v1.ListConfigsRequest;
 import io.roster.proto.v1.ListInstancesRequest;
 import io.roster.proto.v1.OperatorGrpc;
+import io.roster.proto.v1.PublishConfigRequest;
 import io.roster.proto.v1.RegisterInstanceRequest;
 import io.roster.proto.v1.RegistryGrpc;
 import io.roster.proto.v1.RemoveMemberRequest;
 import io.roster.proto.v1.ServiceRef;
+import io.roster.server.fixture.Ports;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.file.Files;
@@ -39,14 +47,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Servers that are added to a cluster and removed from it while it works. */
 @Execution(ExecutionMode.CONCURRENT)
-@Timeout(120)
 class ChangingClusterTest {
 
     private static final ServiceRef SERVICE =
@@ -62,12 +68,6 @@ class ChangingClusterTest {
     void stop() {
         channels.forEach(ManagedChannel::shutdownNow);
         servers.forEach(RosterServer::close);
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 
     /** Starts a server with a file that contains these members. */
@@ -116,8 +116,8 @@ class ChangingClusterTest {
 
     @Test
     void aServerAloneBecomesTheFirstOfSeveral() throws Exception {
-        int firstPort = freePort();
-        int secondPort = freePort();
+        int firstPort = Ports.free();
+        int secondPort = Ports.free();
         String firstName = "127.0.0.1:" + firstPort;
         String secondName = "127.0.0.1:" + secondPort;
         ManagedChannel first = start(firstPort, firstName);
@@ -148,6 +148,76 @@ class ChangingClusterTest {
         assertThat(folder.resolve("members-" + firstPort)).hasContent(firstName);
     }
 
+    @Test
+    void aServerThatStartsEmptyAndAloneDoesNotSayThatAConfigurationIsMissing() throws Exception {
+        int firstPort = Ports.free();
+        int secondPort = Ports.free();
+        String[] members = {"127.0.0.1:" + firstPort, "127.0.0.1:" + secondPort};
+        ManagedChannel first = start(firstPort, members);
+        assertThat(refusalOfRead(first)).startsWith("UNAVAILABLE: waiting for a majority");
+
+        start(secondPort, members);
+
+        eventually(() -> refusalOfRead(first).startsWith("NOT_FOUND"));
+    }
+
+    private static String refusalOfRead(ManagedChannel server) {
+        GetConfigRequest request = GetConfigRequest.newBuilder()
+                .setKey(ConfigKey.newBuilder().setDataId("db"))
+                .build();
+        return String.valueOf(assertThrows(
+                        StatusRuntimeException.class,
+                        () -> ConfigGrpc.newBlockingStub(server).get(request))
+                .getMessage());
+    }
+
+    @Test
+    void aQuestionOfANewerServerIsUnimplemented() throws Exception {
+        int port = Ports.free();
+        start(port, "127.0.0.1:" + port);
+        ManagedChannel member = Grpc.newChannelBuilder("127.0.0.1:" + port, InsecureChannelCredentials.create())
+                .build();
+        channels.add(member);
+        ClusterGrpc.ClusterBlockingStub calls = ClusterGrpc.newBlockingStub(member);
+
+        assertThat(calls.ask(Question.newBuilder().setHeldRun(1).build()).next().hasClaims())
+                .isTrue();
+        assertThatThrownBy(() -> calls.ask(Question.getDefaultInstance()).next())
+                .hasMessageStartingWith("UNIMPLEMENTED");
+    }
+
+    /** It is far above the limit that gRPC has for messages by default. */
+    @Test
+    void theLongestConfigurationReachesTheOtherServers() throws Exception {
+        int firstPort = Ports.free();
+        int secondPort = Ports.free();
+        String[] members = {"127.0.0.1:" + firstPort, "127.0.0.1:" + secondPort};
+        ManagedChannel first = start(firstPort, members);
+        ManagedChannel second = start(secondPort, members);
+        PublishConfigRequest longest = PublishConfigRequest.newBuilder()
+                .setKey(ConfigKey.newBuilder().setDataId("longest"))
+                .setContent("x".repeat(10 << 20))
+                .build();
+
+        for (int attempt = 1; !isPublished(second, longest); attempt++) {
+            assertThat(attempt).as("attempts while the log is created").isLessThan(10);
+        }
+
+        eventually(() -> ConfigGrpc.newBlockingStub(first)
+                        .list(ListConfigsRequest.getDefaultInstance())
+                        .getConfigsCount()
+                == 1);
+    }
+
+    private static boolean isPublished(ManagedChannel server, PublishConfigRequest request) {
+        try {
+            return ConfigGrpc.newBlockingStub(server).publish(request).getRevision() > 0;
+        } catch (StatusRuntimeException refusal) {
+            assertThat(refusal.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+            return false;
+        }
+    }
+
     /** Sends the first message of a call and returns how the server ends the call. */
     private static Status follow(ManagedChannel cluster, FollowerMessage message) throws Exception {
         CompletableFuture<Status> ended = new CompletableFuture<>();
@@ -166,12 +236,12 @@ class ChangingClusterTest {
             }
         });
         call.onNext(message);
-        return ended.get(30, TimeUnit.SECONDS);
+        return ended.get(1, TimeUnit.MINUTES);
     }
 
     @Test
     void strangersOnTheClusterPortAreRefused() throws Exception {
-        int port = freePort();
+        int port = Ports.free();
         ManagedChannel server = start(port, "127.0.0.1:" + port);
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             byte[] garbage = new byte[100_000];
@@ -192,7 +262,7 @@ class ChangingClusterTest {
                                 FollowerMessage.newBuilder().setFollow(request).build())
                         .getDescription())
                 .contains("10.0.0.9:7848 is not another member");
-        String tooLong = "x".repeat(10_000_000);
+        String tooLong = "x".repeat(13 << 20);
         assertThat(follow(
                                 cluster,
                                 FollowerMessage.newBuilder()

@@ -5,6 +5,10 @@ package io.roster.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -28,17 +32,19 @@ import io.roster.proto.v1.ServerMessage;
 import io.roster.proto.v1.ServiceRef;
 import io.roster.proto.v1.SetOverrideRequest;
 import io.roster.proto.v1.WatchRequest;
+import io.roster.server.fixture.Ports;
 import io.roster.server.fixture.TestCertificates;
 import io.roster.server.security.UsersText;
 import io.roster.server.settings.ConfigException;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -49,14 +55,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.slf4j.LoggerFactory;
 
 /** Two servers that are connected over real ports. */
 @Execution(ExecutionMode.CONCURRENT)
-@Timeout(60)
 class ClusterTest {
 
     private static final ServiceRef SERVICE =
@@ -70,12 +75,6 @@ class ClusterTest {
     @AfterEach
     void stop() {
         servers.forEach(RosterServer::close);
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 
     private RosterServer start(int port, String members, Map<Setting, Object> more) throws IOException {
@@ -149,8 +148,8 @@ class ClusterTest {
     private void startTwo(TestCertificates authority, TestCertificates ofSecond, Map<Setting, Object> more)
             throws IOException {
         Path trusted = authority.certificateIn(folder.resolve("ca.pem"));
-        int first = freePort();
-        int second = freePort();
+        int first = Ports.free();
+        int second = Ports.free();
         String members = "127.0.0.1:" + first + ",127.0.0.1:" + second;
         Map<Setting, Object> settings = new HashMap<>(more);
         settings.putAll(certificate(authority, "one", trusted));
@@ -212,6 +211,33 @@ class ClusterTest {
     }
 
     @Test
+    void anInstanceCanBeDisabledBeforeItIsRegistered() throws Exception {
+        int port = Ports.free();
+        RosterServer server = start(port, "127.0.0.1:" + port, Map.of(Setting.DATA_DIR, folder));
+        assertThat(call(server, "POST", "?serviceName=orders&ip=10.0.0.1&port=80"))
+                .isEqualTo("ok");
+        assertThat(call(server, "PUT", "?serviceName=orders&ip=10.0.0.1&port=81&enabled=false"))
+                .isEqualTo("ok");
+        assertThat(call(server, "POST", "?serviceName=orders&ip=10.0.0.1&port=81"))
+                .isEqualTo("ok");
+        assertThat(call(server, "GET", "/list?serviceName=orders"))
+                .contains("\"port\":80")
+                .doesNotContain("\"port\":81");
+    }
+
+    /** Sends a request about instances over the HTTP API of Nacos, and returns the answer. */
+    private static String call(RosterServer server, String method, String request) throws Exception {
+        URI uri = URI.create("http://127.0.0.1:" + server.port() + "/nacos/v1/ns/instance" + request);
+        return HttpClient.newHttpClient()
+                .send(
+                        HttpRequest.newBuilder(uri)
+                                .method(method, HttpRequest.BodyPublishers.noBody())
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString())
+                .body();
+    }
+
+    @Test
     void drainingAnInstanceWaitsForTheSubscribersOfAllServers() throws Exception {
         TestCertificates authority = new TestCertificates("Cluster");
         startTwo(authority, authority, Map.of(Setting.DURABLE, true, Setting.DATA_DIR, folder.resolve("one")));
@@ -244,16 +270,16 @@ class ClusterTest {
 
     /** Starts two members without TLS; the second one after a step. */
     private void startTwo(Map<Setting, Object> more, Runnable between) throws IOException {
-        int first = freePort();
-        int second = freePort();
+        int first = Ports.free();
+        int second = Ports.free();
         String members = "127.0.0.1:" + first + ",127.0.0.1:" + second;
         Map<Setting, Object> settings = new HashMap<>(more);
         settings.put(Setting.DATA_DIR, folder.resolve("one"));
-        settings.put(Setting.GRPC_PORT, freePort());
+        settings.put(Setting.GRPC_PORT, Ports.free());
         start(first, members, settings);
         between.run();
         settings.put(Setting.DATA_DIR, folder.resolve("two"));
-        settings.put(Setting.GRPC_PORT, freePort());
+        settings.put(Setting.GRPC_PORT, Ports.free());
         start(second, members, settings);
     }
 
@@ -404,6 +430,79 @@ class ClusterTest {
                             .statusCode())
                     .isEqualTo(200);
         }
+    }
+
+    @Test
+    void theLoginTokensOfAServerEndWhenItIsRemoved() throws Exception {
+        TestCertificates authority = new TestCertificates("Cluster");
+        Path trusted = authority.certificateIn(folder.resolve("ca.pem"));
+        int first = Ports.free();
+        int second = Ports.free();
+        Path members = Files.writeString(folder.resolve("members"), "127.0.0.1:" + first + "\n127.0.0.1:" + second);
+        Path users = new UsersText().user("alice", "read *").in(folder.resolve("users.json"));
+        for (int port : List.of(first, second)) {
+            Map<Setting, Object> settings = certificate(authority, "on-" + port, trusted);
+            settings.put(Setting.USERS, users);
+            settings.put(Setting.DATA_DIR, folder.resolve("data-" + port));
+            start(port, "file:" + members, settings);
+        }
+        HttpClient http = HttpClient.newBuilder()
+                .sslContext(authority.clientContext(null))
+                .build();
+        String login = send(http, servers.get(0), "POST", "/v1/auth/login?username=alice&password=secret")
+                .body();
+        String list = "/v1/ns/instance/list?serviceName=orders&accessToken="
+                + login.replaceAll(".*\"accessToken\":\"([^\"]+)\".*", "$1");
+        assertThat(send(http, servers.get(1), "GET", list).statusCode()).isEqualTo(200);
+        Files.writeString(members, "127.0.0.1:" + second);
+        // 403 is Nacos's answer to an invalid token.
+        while (send(http, servers.get(1), "GET", list).statusCode() != 403) {
+            TimeUnit.MILLISECONDS.sleep(100);
+        }
+    }
+
+    @Test
+    void theOthersNameTheExpiredCertificateOfAServer() throws Exception {
+        TestCertificates authority = new TestCertificates("Cluster");
+        Path trusted = authority.certificateIn(folder.resolve("ca.pem"));
+        int first = Ports.free();
+        int second = Ports.free();
+        String members = "127.0.0.1:" + first + ",127.0.0.1:" + second;
+        Logger logger = logger("io.roster.server.cluster.Link");
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.setLevel(Level.WARN);
+        logger.setAdditive(false);
+        logger.addAppender(lines);
+        try {
+            start(first, members, certificate(authority, "one", trusted));
+            TestCertificates.Issued late = authority.issue("CN=late", Duration.ofHours(-1));
+            start(
+                    second,
+                    members,
+                    Map.of(
+                            Setting.TLS_CERT, late.certificateIn(folder.resolve("late.pem")),
+                            Setting.TLS_KEY, late.keyIn(folder.resolve("late.key")),
+                            Setting.CLUSTER_CA, trusted));
+            while (List.copyOf(lines.list).stream()
+                    .map(ILoggingEvent::getFormattedMessage)
+                    .noneMatch(line -> line.startsWith("member 127.0.0.1:" + second + " is not connected")
+                            && line.contains("CertificateExpired"))) {
+                TimeUnit.MILLISECONDS.sleep(50);
+            }
+        } finally {
+            logger.detachAppender(lines);
+            logger.setLevel(null);
+            logger.setAdditive(true);
+        }
+    }
+
+    /** While another test initializes SLF4J, it returns something else. */
+    private static Logger logger(String name) throws InterruptedException {
+        while (!(LoggerFactory.getLogger(name) instanceof Logger)) {
+            TimeUnit.MILLISECONDS.sleep(10);
+        }
+        return (Logger) LoggerFactory.getLogger(name);
     }
 
     private static HttpResponse<String> send(HttpClient http, RosterServer server, String method, String path)

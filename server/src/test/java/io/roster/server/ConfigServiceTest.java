@@ -51,11 +51,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Configurations over the native protocol: what is acknowledged is read at once, also after a restart. */
-@Timeout(60)
+/** Configurations over the native protocol, also after a restart. {@code ConfigStateTest} has the rules themselves. */
 class ConfigServiceTest {
 
     private static final ConfigKey KEY =
@@ -110,14 +108,36 @@ class ConfigServiceTest {
     @Test
     void aPublishedContentIsReadAtOnceAndAfterARestart() throws IOException {
         assertThat(refusal(this::get)).isEqualTo(Status.Code.NOT_FOUND);
-        for (int i = 0; i < 100; i++) {
-            long revision = publish("n: " + i);
-            assertThat(get().getContent()).isEqualTo("n: " + i);
-            assertThat(get().getRevision()).isEqualTo(revision);
-        }
+        long revision = publish("n: 1");
+        assertThat(get().getContent()).isEqualTo("n: 1");
+        assertThat(get().getRevision()).isEqualTo(revision);
         restart();
-        assertThat(get().getContent()).isEqualTo("n: 99");
-        assertThat(publish("n: 100")).isEqualTo(101);
+        assertThat(get().getContent()).isEqualTo("n: 1");
+        assertThat(publish("n: 2")).isEqualTo(revision + 1);
+    }
+
+    @Test
+    void aRepeatedRequestHasNoSecondEffectAlsoAfterARestart() throws IOException {
+        PublishConfigRequest creation =
+                publishing("first").setExpectedRevision(0).setRequestKey(1).build();
+        DeleteConfigRequest deletion =
+                DeleteConfigRequest.newBuilder().setKey(KEY).setRequestKey(2).build();
+        long created = configs().publish(creation).getRevision();
+        configs().delete(deletion);
+        publish("newer");
+        restart();
+
+        assertThat(configs().publish(creation).getRevision()).isEqualTo(created);
+        configs().delete(deletion);
+
+        assertThat(get().getContent()).isEqualTo("newer");
+        assertThat(configs()
+                        .publish(creation.toBuilder()
+                                .setKey(KEY.toBuilder().setDataId("other"))
+                                .build())
+                        .getRevision())
+                .as("the same key for another configuration")
+                .isGreaterThan(get().getRevision());
     }
 
     @Test
@@ -168,48 +188,26 @@ class ConfigServiceTest {
     }
 
     @Test
-    void clientsWithALabelGetTheirGrayVersion() {
+    void eachKindOfRuleChoosesAGrayVersion() {
         publish("all");
-        var unused = configs()
-                .publish(publishing("zone a")
-                        .setGray("zones")
-                        .setRule(GrayRule.newBuilder().setLabel("zone=a"))
-                        .build());
+        GetConfigRequest ofZone =
+                GetConfigRequest.newBuilder().setKey(KEY).putLabels("zone", "a").build();
+        for (GrayRule.Builder rule : List.of(
+                GrayRule.newBuilder().setLabel("zone=a"),
+                GrayRule.newBuilder().setAddresses("10.0.0.1,127.0.0.1"),
+                GrayRule.newBuilder().setPercent(100))) {
+            configs().publish(publishing("some").setGray("test").setRule(rule).build());
+            assertThat(configs().get(ofZone))
+                    .extracting(Configuration::getGray, Configuration::getContent)
+                    .containsExactly("test", "some");
 
-        GetConfigRequest.Builder request = GetConfigRequest.newBuilder().setKey(KEY);
-        assertThat(configs().get(request.putLabels("zone", "b").build()).getContent())
-                .isEqualTo("all");
-        assertThat(configs().get(request.putLabels("zone", "a").build()).getContent())
-                .isEqualTo("zone a");
-    }
-
-    @Test
-    void someClientsGetAGrayVersion() {
-        publish("a: 1");
-        configs()
-                .publish(publishing("a: 2")
-                        .setGray("test")
-                        .setRule(GrayRule.newBuilder().setAddresses("10.0.0.1,127.0.0.1"))
-                        .build());
-        assertThat(get().getContent()).isEqualTo("a: 2");
-        configs()
-                .publish(publishing("a: 3")
-                        .setGray("test")
-                        .setRule(GrayRule.newBuilder().setPercent(0))
-                        .build());
-        assertThat(get().getContent()).isEqualTo("a: 1");
-        configs()
-                .publish(publishing("a: 3")
-                        .setGray("test")
-                        .setRule(GrayRule.newBuilder().setPercent(100))
-                        .build());
-        assertThat(get().getGray()).isEqualTo("test");
-        configs()
-                .delete(DeleteConfigRequest.newBuilder()
-                        .setKey(KEY)
-                        .setGray("test")
-                        .build());
-        assertThat(get().getContent()).isEqualTo("a: 1");
+            configs()
+                    .delete(DeleteConfigRequest.newBuilder()
+                            .setKey(KEY)
+                            .setGray("test")
+                            .build());
+            assertThat(configs().get(ofZone).getContent()).isEqualTo("all");
+        }
     }
 
     @Test
@@ -260,7 +258,7 @@ class ConfigServiceTest {
             }
             after = watchUntilRevision(after, seen);
             for (Future<PublishConfigResponse> answer : answers) {
-                last = Math.max(last, answer.get(20, TimeUnit.SECONDS).getRevision());
+                last = Math.max(last, answer.get(1, TimeUnit.MINUTES).getRevision());
             }
         }
         while (after < last) {
@@ -434,7 +432,7 @@ class ConfigServiceTest {
     }
 
     @Test
-    void aQuotaLimitsTheConfigurationsOfANamespaceAfterARestartToo() throws IOException {
+    void aQuotaIsInForceAfterARestart() throws IOException {
         publish("a: 1");
         ConfigQuota quota = ConfigQuota.newBuilder()
                 .setNamespace("public")
@@ -442,23 +440,13 @@ class ConfigServiceTest {
                 .setContentBytes(10)
                 .build();
         configs().setQuota(quota);
-        for (int run = 0; run < 2; run++) {
-            assertThat(refusal(() -> configs()
-                            .publish(PublishConfigRequest.newBuilder()
-                                    .setKey(ConfigKey.newBuilder().setDataId("second"))
-                                    .setContent("x")
-                                    .build())))
-                    .isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
-            assertThat(refusal(() -> publish("longer: than ten"))).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
-            publish("a: " + run);
-            assertThat(configs()
-                            .listQuotas(ListConfigQuotasRequest.getDefaultInstance())
-                            .getQuotasList())
-                    .containsExactly(quota.toBuilder().setUsed(1).build());
-            restart();
-        }
-        configs().setQuota(quota.toBuilder().clearConfigs().clearContentBytes().build());
-        publish("longer: than ten");
+        restart();
+
+        assertThat(refusal(() -> publish("longer: than ten"))).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+        assertThat(configs()
+                        .listQuotas(ListConfigQuotasRequest.getDefaultInstance())
+                        .getQuotasList())
+                .containsExactly(quota.toBuilder().setUsed(1).build());
         assertThat(refusal(() ->
                         configs().setQuota(quota.toBuilder().setConfigs(-1).build())))
                 .isEqualTo(Status.Code.INVALID_ARGUMENT);

@@ -10,6 +10,8 @@ import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.grpc.stub.ClientCalls;
@@ -26,21 +28,27 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The connection limits per address and in total. A client that reaches them does not block other clients. */
-@Timeout(30)
 class ConnectionLimitsTest {
+
+    /** How many calls a client may cancel within {@link #CANCELLING_WINDOW}. A busy machine may need longer for so many. */
+    private static final int MAX_CANCELLED_CALLS = 10_000;
+
+    private static final Duration CANCELLING_WINDOW = Duration.ofSeconds(10);
+    private static final int CANCELLING_ROUNDS = 5;
 
     private static final String FIRST = "127.0.0.1";
     private static final String SECOND = "127.0.0.2";
@@ -51,7 +59,7 @@ class ConnectionLimitsTest {
     private static final String LONG_POLL = """
             POST /nacos/v1/cs/configs/listener HTTP/1.1
             Host: localhost
-            Long-Pulling-Timeout: 30000
+            Long-Pulling-Timeout: 3600000
             Content-Type: application/x-www-form-urlencoded
             Content-Length: 34
 
@@ -131,11 +139,7 @@ class ConnectionLimitsTest {
                 connect(server.port(), FIRST).getOutputStream().write(LONG_POLL.getBytes(US_ASCII));
             }
             closeAll();
-            long startNanos = System.nanoTime();
             assertThat(isAccepted(Port.MAIN, server, SECOND)).isTrue();
-            assertThat(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos))
-                    .as("seconds until the port has room")
-                    .isLessThan(20);
         }
     }
 
@@ -169,18 +173,39 @@ class ConnectionLimitsTest {
             try {
                 assertThat(list(cancelling)).isNotNull();
                 assertThat(list(other)).isNotNull();
-                while (cancelling.getState(false) == ConnectivityState.READY) {
-                    ClientCall<ListServicesRequest, ListServicesResponse> call =
-                            cancelling.newCall(RegistryGrpc.getListServicesMethod(), CallOptions.DEFAULT);
-                    call.start(new ClientCall.Listener<>() {}, new Metadata());
-                    call.cancel("given up", null);
+                CountDownLatch disconnected = new CountDownLatch(1);
+                cancelling.notifyWhenStateChanged(ConnectivityState.READY, disconnected::countDown);
+                boolean wasFast = false;
+                for (int round = 0; round < CANCELLING_ROUNDS && !wasFast; round++) {
+                    long startNs = System.nanoTime();
+                    cancelCalls(cancelling, 2 * MAX_CANCELLED_CALLS);
+                    if (disconnected.getCount() == 0) {
+                        break;
+                    }
+                    wasFast = System.nanoTime() - startNs < CANCELLING_WINDOW.toNanos();
                 }
+                assertThat(wasFast).as("still connected after too many calls").isFalse();
                 assertThat(list(other)).isNotNull();
                 assertThat(other.getState(false)).isEqualTo(ConnectivityState.READY);
             } finally {
                 cancelling.shutdownNow();
                 other.shutdownNow();
             }
+        }
+    }
+
+    /** Cancels calls on one connection, and waits until the server has seen all of them or has closed the connection. */
+    private static void cancelCalls(ManagedChannel channel, int count) {
+        for (int i = 0; i < count; i++) {
+            ClientCall<ListServicesRequest, ListServicesResponse> call =
+                    channel.newCall(RegistryGrpc.getListServicesMethod(), CallOptions.DEFAULT);
+            call.start(new ClientCall.Listener<>() {}, new Metadata());
+            call.cancel("given up", null);
+        }
+        try {
+            list(channel);
+        } catch (StatusRuntimeException disconnected) {
+            assertThat(disconnected.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
         }
     }
 

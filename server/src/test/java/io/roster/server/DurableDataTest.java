@@ -13,9 +13,12 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.roster.proto.v1.ClientKind;
 import io.roster.proto.v1.ClientMessage;
+import io.roster.proto.v1.ConfigGrpc;
+import io.roster.proto.v1.ConfigKey;
 import io.roster.proto.v1.DeleteNamespaceRequest;
 import io.roster.proto.v1.DeleteServiceRequest;
 import io.roster.proto.v1.DeregisterInstanceRequest;
+import io.roster.proto.v1.GetConfigRequest;
 import io.roster.proto.v1.GetServiceRequest;
 import io.roster.proto.v1.Hello;
 import io.roster.proto.v1.Instance;
@@ -24,6 +27,7 @@ import io.roster.proto.v1.ListInstancesRequest;
 import io.roster.proto.v1.ListNamespacesRequest;
 import io.roster.proto.v1.Namespace;
 import io.roster.proto.v1.OperatorGrpc;
+import io.roster.proto.v1.PublishConfigRequest;
 import io.roster.proto.v1.Register;
 import io.roster.proto.v1.RegisterInstanceRequest;
 import io.roster.proto.v1.RegisterInstanceResponse;
@@ -50,14 +54,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What survives a restart of the server, through the native protocol. */
 @Execution(ExecutionMode.CONCURRENT)
-@Timeout(60)
 class DurableDataTest {
 
     private static final ServiceRef DATABASE =
@@ -73,7 +75,11 @@ class DurableDataTest {
 
     @BeforeEach
     void start() throws IOException {
-        server = start(folder);
+        start(RosterServer.builder());
+    }
+
+    private void start(RosterServer.Builder settings) throws IOException {
+        server = start(settings, folder);
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.grpcPort())
                 .usePlaintext()
                 .build();
@@ -81,8 +87,11 @@ class DurableDataTest {
 
     /** Starts a server that keeps its durable data in a folder. */
     static RosterServer start(Path folder) throws IOException {
-        return RosterServer.builder()
-                .port(0)
+        return start(RosterServer.builder(), folder);
+    }
+
+    private static RosterServer start(RosterServer.Builder settings, Path folder) throws IOException {
+        return settings.port(0)
                 .set(Setting.SHUTDOWN_GRACE, 0)
                 .set(Setting.STARTUP_GRACE, 0)
                 .set(Setting.DURABLE, true)
@@ -173,7 +182,7 @@ class DurableDataTest {
             assertThat(files.backUp(folder, folder.resolve("backup"))).contains("1 persistent instances");
         }
         isOver.set(true);
-        writer.get(10, TimeUnit.SECONDS);
+        writer.get(1, TimeUnit.MINUTES);
     }
 
     @Test
@@ -239,6 +248,55 @@ class DurableDataTest {
         assertThat(list()).isEmpty();
         restart();
         assertThat(list()).isEmpty();
+    }
+
+    @Test
+    void whatExceedsThePresentLimitsSurvivesARestart() throws IOException {
+        register();
+        ServiceRef other = ServiceRef.newBuilder().setName("other").build();
+        RegisterInstanceRequest second = RegisterInstanceRequest.newBuilder()
+                .setService(other)
+                .setInstance(Instance.newBuilder().setIp("10.0.0.2").setPort(1).setEphemeral(false))
+                .build();
+        registry().registerInstance(second);
+        operator()
+                .setOverride(SetOverrideRequest.newBuilder()
+                        .setService(DATABASE)
+                        .setInstance(KEY)
+                        .setWeight(3)
+                        .build());
+        PublishConfigRequest config = PublishConfigRequest.newBuilder()
+                .setKey(ConfigKey.newBuilder().setGroup("g").setDataId("app"))
+                .setContent("a: 1")
+                .setDescription("long ".repeat(20))
+                .build();
+        ConfigGrpc.newBlockingStub(channel).publish(config);
+        stop();
+
+        start(RosterServer.builder()
+                .set(Setting.MAX_INSTANCES, 1)
+                .set(Setting.MAX_SERVICES, 1)
+                .set(Setting.MAX_OVERRIDES, 1)
+                .set(Setting.MAX_METADATA_LENGTH, 1)
+                .set(Setting.MAX_REGISTRY_BYTES, 1)
+                .set(Setting.MAX_HELD_BYTES, 1));
+
+        assertThat(list()).singleElement().satisfies(each -> {
+            assertThat(each.getWeight()).isEqualTo(3);
+            assertThat(each.getMetadataMap()).containsEntry("role", "primary");
+        });
+        assertThat(registry()
+                        .listInstances(ListInstancesRequest.newBuilder()
+                                .setService(other)
+                                .build())
+                        .getInstancesCount())
+                .isEqualTo(1);
+        assertThat(ConfigGrpc.newBlockingStub(channel)
+                        .get(GetConfigRequest.newBuilder()
+                                .setKey(config.getKey())
+                                .build())
+                        .getContent())
+                .isEqualTo("a: 1");
     }
 
     @Test

@@ -17,9 +17,12 @@ import io.roster.proto.v1.ListInstancesRequest;
 import io.roster.proto.v1.Query;
 import io.roster.proto.v1.Register;
 import io.roster.proto.v1.RegistryGrpc;
+import io.roster.proto.v1.Reply;
 import io.roster.proto.v1.ServerMessage;
 import io.roster.proto.v1.ServiceRef;
 import io.roster.proto.v1.Snapshot;
+import io.roster.proto.v1.Subscribe;
+import io.roster.proto.v1.View;
 import io.roster.proto.v1.WatchRequest;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
@@ -29,15 +32,19 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A list that is longer than the limits of clients. gRPC clients accept messages of 4 MiB by default. */
-@Timeout(60)
 class LongListTest {
 
     private static final int INSTANCES = 3_000;
     private static final ServiceRef ORDERS =
             ServiceRef.newBuilder().setName("orders").build();
+
+    private static final CallOptions LARGE = CallOptions.DEFAULT.withMaxInboundMessageSize(16 << 20);
+    private static final ClientMessage QUERY = ClientMessage.newBuilder()
+            .setRequestId(2)
+            .setQuery(Query.newBuilder().setService(ORDERS))
+            .build();
 
     private RosterServer server;
     private ManagedChannel channel;
@@ -50,11 +57,7 @@ class LongListTest {
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.grpcPort())
                 .usePlaintext()
                 .build();
-        stream = ClientCalls.asyncBidiStreamingCall(
-                channel.newCall(RegistryGrpc.getConnectMethod(), CallOptions.DEFAULT), replies);
-        stream.onNext(ClientMessage.newBuilder()
-                .setHello(Hello.newBuilder().setClientKind(ClientKind.CLIENT_KIND_CONNECTION))
-                .build());
+        stream = connect(Hello.newBuilder().setAcceptsParts(true), replies);
         Register.Builder register = Register.newBuilder().setService(ORDERS);
         for (int i = 0; i < INSTANCES; i++) {
             register.addInstances(Instance.newBuilder()
@@ -69,6 +72,16 @@ class LongListTest {
         }
     }
 
+    /** Opens a stream whose client accepts messages of 16 MiB, as all versions of the SDK do. */
+    private StreamObserver<ClientMessage> connect(Hello.Builder hello, ReceivedStream<ServerMessage> received) {
+        StreamObserver<ClientMessage> opened =
+                ClientCalls.asyncBidiStreamingCall(channel.newCall(RegistryGrpc.getConnectMethod(), LARGE), received);
+        opened.onNext(ClientMessage.newBuilder()
+                .setHello(hello.setClientKind(ClientKind.CLIENT_KIND_CONNECTION))
+                .build());
+        return opened;
+    }
+
     @AfterEach
     void stop() {
         channel.shutdownNow();
@@ -80,21 +93,73 @@ class LongListTest {
         ReceivedStream<ServerMessage> watched = new ReceivedStream<>();
         ClientCalls.asyncServerStreamingCall(
                 channel.newCall(RegistryGrpc.getWatchMethod(), CallOptions.DEFAULT),
-                WatchRequest.newBuilder().setService(ORDERS).build(),
+                WatchRequest.newBuilder()
+                        .setService(ORDERS)
+                        .setAcceptsParts(true)
+                        .build(),
                 watched);
         assertParts(parts(watched, ServerMessage::getSnapshot));
     }
 
     @Test
     void theAnswerToAQueryIsSplitIntoSeveralReplies() throws InterruptedException {
-        stream.onNext(ClientMessage.newBuilder()
-                .setRequestId(2)
-                .setQuery(Query.newBuilder().setService(ORDERS))
-                .build());
-        assertParts(parts(replies, message -> {
+        stream.onNext(QUERY);
+        assertParts(queried(replies));
+    }
+
+    private static List<Snapshot> queried(ReceivedStream<ServerMessage> replies) throws InterruptedException {
+        return parts(replies, message -> {
             assertThat(message.getReply().getRequestId()).isEqualTo(2);
             return message.getReply().getSnapshot();
-        }));
+        });
+    }
+
+    /** The SDK confirms lists since it knows parts; earlier versions take the first part for the whole list. */
+    @Test
+    void aClientThatConfirmsListsGetsParts() throws InterruptedException {
+        ReceivedStream<ServerMessage> received = new ReceivedStream<>();
+        connect(Hello.newBuilder().setSendsReceipts(true), received).onNext(QUERY);
+        awaitWelcome(received);
+        assertParts(queried(received));
+    }
+
+    private static void awaitWelcome(ReceivedStream<ServerMessage> received) throws InterruptedException {
+        assertThat(received.next().hasWelcome()).isTrue();
+        assertThat(received.next().getReply().getCode()).isEqualTo(Reply.Code.CODE_OK);
+    }
+
+    @Test
+    void aClientThatDoesNotKnowPartsGetsEachListInOneMessage() throws InterruptedException {
+        ReceivedStream<ServerMessage> received = new ReceivedStream<>();
+        StreamObserver<ClientMessage> old = connect(Hello.newBuilder(), received);
+        awaitWelcome(received);
+        old.onNext(QUERY);
+        assertWhole(received.next().getReply().getSnapshot());
+        View view = View.newBuilder().addClusters("DEFAULT").build();
+        old.onNext(ClientMessage.newBuilder()
+                .setRequestId(3)
+                .setSubscribe(Subscribe.newBuilder().setService(ORDERS).setView(view))
+                .build());
+        assertThat(received.next().getReply().getRequestId()).isEqualTo(3);
+        Snapshot pushed = received.next().getSnapshot();
+        assertWhole(pushed);
+        assertThat(pushed.getView()).isEqualTo(view);
+    }
+
+    @Test
+    void aWatchThatDoesNotAskForPartsGetsTheListInOneMessage() throws InterruptedException {
+        ReceivedStream<ServerMessage> watched = new ReceivedStream<>();
+        ClientCalls.asyncServerStreamingCall(
+                channel.newCall(RegistryGrpc.getWatchMethod(), LARGE),
+                WatchRequest.newBuilder().setService(ORDERS).build(),
+                watched);
+        assertWhole(watched.next().getSnapshot());
+    }
+
+    private static void assertWhole(Snapshot list) {
+        assertThat(list.getMore()).isFalse();
+        assertThat(list.getInstancesCount()).isEqualTo(INSTANCES);
+        assertThat(list.getUnknownFields().asMap()).isEmpty();
     }
 
     private static List<Snapshot> parts(
@@ -119,12 +184,14 @@ class LongListTest {
 
     @Test
     void theAnswerToAUnaryCallIsOneMessage() {
+        View view = View.newBuilder().addClusters("DEFAULT").build();
         Snapshot list = RegistryGrpc.newBlockingStub(channel)
                 .withMaxInboundMessageSize(64 << 20)
-                .listInstances(
-                        ListInstancesRequest.newBuilder().setService(ORDERS).build());
-        assertThat(list.getMore()).isFalse();
-        assertThat(list.getInstancesCount()).isEqualTo(INSTANCES);
-        assertThat(list.getUnknownFields().asMap()).isEmpty();
+                .listInstances(ListInstancesRequest.newBuilder()
+                        .setService(ORDERS)
+                        .setView(view)
+                        .build());
+        assertWhole(list);
+        assertThat(list.getView()).isEqualTo(view);
     }
 }

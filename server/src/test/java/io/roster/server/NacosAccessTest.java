@@ -99,6 +99,19 @@ class NacosAccessTest {
         assertThat(text(inbox.next())).contains("10.0.0.1", "\"name\":\"stock\"");
     }
 
+    @Test
+    void aLongCompressedRequestIsOnlyInflatedForAKnownCaller() throws InterruptedException {
+        setUp();
+        String body = "{\"pageSize\":10,\"more\":\"" + "x".repeat(1 << 20) + "\"}";
+        CallOptions gzip = CallOptions.DEFAULT.withCompression("gzip");
+        assertThat(ask("ServiceListRequest", server.writer.secret(), body, gzip))
+                .contains("do not compress it");
+        assertThat(ask("ServiceListRequest", server.writer.secret(), "{\"pageSize\":10}"))
+                .contains("\"resultCode\":200");
+        assertThat(ask("ServiceListRequest", server.writer.secret(), body, gzip))
+                .contains("\"resultCode\":200");
+    }
+
     private int subscribersOf(String service) {
         return ClientCalls.blockingUnaryCall(
                         server.as(server.operator),
@@ -125,10 +138,14 @@ class NacosAccessTest {
     }
 
     private String ask(String type, String token, String body) {
+        return ask(type, token, body, CallOptions.DEFAULT);
+    }
+
+    private String ask(String type, String token, String body, CallOptions options) {
         return text(ClientCalls.blockingUnaryCall(
                 server.channel(),
                 RequestGrpc.getRequestMethod(),
-                CallOptions.DEFAULT.withDeadlineAfter(10, TimeUnit.SECONDS),
+                options.withDeadlineAfter(10, TimeUnit.SECONDS),
                 payload(type, token, body)));
     }
 

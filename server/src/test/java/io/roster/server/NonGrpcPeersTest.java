@@ -21,13 +21,11 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Connections to the gRPC port that do not use gRPC, such as port scanners and load balancer probes. */
-@Timeout(30)
 class NonGrpcPeersTest {
 
     private static final int CONNECTIONS = 20;

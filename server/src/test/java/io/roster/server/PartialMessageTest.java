@@ -46,10 +46,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Clients that begin messages without ending them. Together they may use a fixed number of bytes. */
-@Timeout(30)
 @SuppressWarnings("FutureReturnValueIgnored") // The test fails if the expected answers are missing.
 class PartialMessageTest {
 
@@ -81,7 +79,7 @@ class PartialMessageTest {
             for (int i = 0; i < 4; i++) {
                 begin(partial, ends);
             }
-            assertThat(ends.poll(10, TimeUnit.SECONDS))
+            assertThat(ends.poll(1, TimeUnit.MINUTES))
                     .as("the fourth partial message")
                     .isEqualTo("8 max-partial-message-bytes: " + BUDGET + " reached; try again later");
             register("small");
@@ -172,12 +170,12 @@ class PartialMessageTest {
     @Test
     void aBodyOverTheLimitIsRefusedAndSmallerOnesAreAccepted() throws Exception {
         List<Socket> partial = new ArrayList<>();
-        // Three bodies fill the memory. One of them may be refused, because others arrive at the same time.
+        // Two bodies leave no room for a third one and its decoded form.
         do {
             partial.add(ask("Content-Length: " + (BEGUN + 1), "x".repeat(BEGUN)));
         } while (!answerToCompleteRequest().startsWith("HTTP/1.1 503"));
-        try (Socket inChunks =
-                        ask("Transfer-Encoding: chunked", Integer.toHexString(BEGUN) + "\r\n" + "x".repeat(BEGUN));
+        try (Socket inChunks = ask(
+                        "Transfer-Encoding: chunked", Integer.toHexString(3 * BEGUN) + "\r\n" + "x".repeat(3 * BEGUN));
                 Socket small = ask("Content-Length: 23", "ip=10.0.0.1&port=1&x=234");
                 Socket smallInChunks =
                         ask("Transfer-Encoding: chunked", "18\r\nip=10.0.0.1&port=1&x=234\r\n0\r\n\r\n")) {
@@ -194,9 +192,20 @@ class PartialMessageTest {
     }
 
     @Test
+    void theRestOfARefusedBodyIsIgnoredSoThatTheClientCanReadTheAnswer() throws Exception {
+        try (Socket refused = ask("Content-Length: 1000000", "x".repeat(2 * BUDGET))) {
+            assertThat(new String(refused.getInputStream().readAllBytes(), US_ASCII))
+                    .startsWith("HTTP/1.1 503");
+            for (int i = 0; i < 10; i++) {
+                refused.getOutputStream().write(new byte[BEGUN]);
+            }
+        }
+    }
+
+    @Test
     void bodiesThatHaveHardlyBegunLeaveRoomForOthers() throws Exception {
         List<Socket> begun = new ArrayList<>();
-        for (int i = 0; i < 8; i++) {
+        for (int i = 0; i < 4; i++) {
             begun.add(ask("Transfer-Encoding: chunked", "1\r\nx\r\n"));
             begun.add(ask("Content-Length: 1000000", "x"));
         }

@@ -23,11 +23,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One principal can use only its share of the server, so others can always register. */
-@Timeout(30)
 class PrincipalQuotaTest {
 
     @AutoClose
@@ -106,6 +104,25 @@ class PrincipalQuotaTest {
             assertThat(answered).isGreaterThan(10);
             assertThat(answer.statusCode()).isEqualTo(503);
             assertThat(answer.headers().firstValue("Retry-After")).hasValue("1");
+            assertThat(answer.body()).contains("requests per second of reader: 10 reached");
+        }
+    }
+
+    @Test
+    void callsAboutConfigurationsCountToo(@TempDir Path folder) throws Exception {
+        try (SecuredServer slow = new SecuredServer(folder, Map.of(Setting.REQUESTS_PER_SECOND, 1))) {
+            HttpClient http = HttpClient.newHttpClient();
+            HttpRequest request = HttpRequest.newBuilder(
+                            URI.create("http://127.0.0.1:" + slow.port() + "/roster.v1.Config/List"))
+                    .header("Authorization", "Bearer " + slow.reader.secret())
+                    .header("Content-Type", "application/json")
+                    .POST(HttpRequest.BodyPublishers.ofString("{}"))
+                    .build();
+            HttpResponse<String> answer;
+            int answered = 0;
+            do {
+                answer = http.send(request, HttpResponse.BodyHandlers.ofString());
+            } while (answer.statusCode() == 200 && ++answered < 5_000);
             assertThat(answer.body()).contains("requests per second of reader: 10 reached");
         }
     }

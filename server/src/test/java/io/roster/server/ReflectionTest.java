@@ -83,7 +83,7 @@ class ReflectionTest {
                 .setFileContainingSymbol(symbol)
                 .build());
         requests.onCompleted();
-        return first.get(10, TimeUnit.SECONDS);
+        return first.get(1, TimeUnit.MINUTES);
     }
 
     @Test

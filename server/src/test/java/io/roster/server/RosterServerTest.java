@@ -88,7 +88,7 @@ class RosterServerTest {
         assertThat(reply().getCode()).isEqualTo(Reply.Code.CODE_OK);
         server.close();
         assertThat(next().getGoAway().getReconnectDelayMs()).isPositive();
-        assertThat(end.poll(10, TimeUnit.SECONDS)).contains("UNAVAILABLE");
+        assertThat(end.poll(1, TimeUnit.MINUTES)).contains("UNAVAILABLE");
         assertThat(received).isEmpty();
     }
 
@@ -133,7 +133,7 @@ class RosterServerTest {
     }
 
     private ServerMessage next() throws InterruptedException {
-        ServerMessage message = received.poll(10, TimeUnit.SECONDS);
+        ServerMessage message = received.poll(1, TimeUnit.MINUTES);
         assertThat(message)
                 .as("a message within 10 s; the stream ended with %s", end)
                 .isNotNull();

@@ -18,11 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Connections without credentials cannot keep authorized clients away from a full port. */
-@Timeout(30)
 class UnauthorizedConnectionsTest {
 
     private static final int MAX_CONNECTIONS = 3;

@@ -34,11 +34,11 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A client that requests long lists and does not read them. It may use a part of the memory, and others continue. */
-@Timeout(60)
+@Tag("long")
 class UnreadResponsesTest {
 
     private static final int INSTANCES = 600;
@@ -148,7 +148,7 @@ class UnreadResponsesTest {
                     ListInstancesRequest.newBuilder().setService(ORDERS).build(),
                     ends);
         }
-        Status refused = ends.poll(20, TimeUnit.SECONDS);
+        Status refused = ends.poll(1, TimeUnit.MINUTES);
         assertThat(refused).isNotNull();
         assertThat(refused.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
         assertThat(refused.getDescription()).contains("max-unread-bytes");

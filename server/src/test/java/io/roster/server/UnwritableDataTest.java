@@ -40,11 +40,9 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server that cannot write durable data: each protocol refuses persistent instances and accepts others. */
-@Timeout(60)
 class UnwritableDataTest {
 
     private static final ServiceRef DATABASE =

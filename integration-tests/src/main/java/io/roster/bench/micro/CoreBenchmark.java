@@ -4,7 +4,6 @@ package io.roster.bench.micro;
 
 import io.roster.server.client.ClientInfo;
 import io.roster.server.client.ConnectionBasedClient;
-import io.roster.server.core.command.Ack;
 import io.roster.server.core.command.RegisterInstances;
 import io.roster.server.core.command.RegistrationRequest;
 import io.roster.server.core.model.Instance;
@@ -15,6 +14,7 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
 import io.roster.server.core.state.Registry;
+import io.roster.server.outcome.Ack;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

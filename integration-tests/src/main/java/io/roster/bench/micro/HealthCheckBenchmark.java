@@ -4,7 +4,6 @@ package io.roster.bench.micro;
 
 import io.roster.server.client.ClientInfo;
 import io.roster.server.client.ConnectionBasedClient;
-import io.roster.server.core.command.Ack;
 import io.roster.server.core.command.HealthDecision;
 import io.roster.server.core.command.RegisterInstances;
 import io.roster.server.core.command.RegistrationRequest;
@@ -15,6 +14,7 @@ import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.RegistryShard;
+import io.roster.server.outcome.Ack;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -84,7 +84,8 @@ public final class NativeProtocol implements WireProtocol {
                         .setProtocolVersion(1)
                         .setClientKind(kind)
                         .setGracePeriodMs(lifetime == Lifetime.CONNECTION ? gracePeriodMs : 0)
-                        .setApp("roster-bench"))
+                        .setApp("roster-bench")
+                        .setAcceptsParts(true))
                 .build()
                 .toByteArray();
     }

@@ -13,11 +13,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The long form: runs with consecutive seeds for a number of minutes, and prints one line of results. */
+@Tag("long")
 @EnabledIfSystemProperty(named = "roster.soak.minutes", matches = "\\d+")
 class FaultSoakIT {
 

@@ -15,10 +15,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** The guarantees of a single node under all kinds of faults: the short form. */
+@Tag("long")
 @Isolated // Its bounds are times.
 class FaultSuiteIT {
 

@@ -29,6 +29,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -49,7 +50,7 @@ final class HostileClients {
      *
      * @param port the main port
      */
-    static void attack(Access access, int port, long lengthMs) throws InterruptedException {
+    static void attack(Access access, int port, long lengthMs) throws IOException, InterruptedException {
         ManagedChannel channel =
                 access.channel(port + 1_000).flowControlWindow(65_535).build();
         List<Socket> idle = new ArrayList<>();
@@ -82,6 +83,9 @@ final class HostileClients {
             send(channel, RequestGrpc.getRequestMethod(), manyInstances());
             if (access instanceof Access.Open) {
                 attackOverHttp("http://127.0.0.1:" + port + "/nacos");
+                try (Strangers strangers = new Strangers(port, "")) {
+                    strangers.callAll(new Random(lengthMs));
+                }
             }
             TimeUnit.MILLISECONDS.sleep(lengthMs);
         } finally {

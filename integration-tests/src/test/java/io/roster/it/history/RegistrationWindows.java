@@ -188,7 +188,7 @@ final class RegistrationWindows {
 
     /**
      * The earliest time from then on at which the client may open another stream, even within its grace period. There
-     * it takes back registrations that were never answered and that it has given up.
+     * the server removes what it does not repeat.
      */
     private long firstBreak(String client, long sinceNs) {
         return timeline.disturbances(client).stream()

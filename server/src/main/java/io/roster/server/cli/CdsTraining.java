@@ -32,7 +32,7 @@ final class CdsTraining {
         Logging.start(Level.INFO);
         NettyProperties.set();
         try (RosterServer server = RosterServer.builder()
-                .config(CommandLineConfig.gather(options, Map.of()))
+                .config(CommandLineConfig.gather(options, Map.of(), System.err::println))
                 .start()) {
             String address = "http://127.0.0.1:" + server.port();
             request("GET", address + "/health/ready");

@@ -12,10 +12,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -28,7 +33,6 @@ import picocli.CommandLine.Model.OptionSpec;
 final class CommandLineConfig {
 
     private static final String CONFIG = "config";
-    private static final String CONFIG_VARIABLE = "ROSTER_CONFIG";
 
     private CommandLineConfig() {}
 
@@ -48,48 +52,80 @@ final class CommandLineConfig {
         for (Setting setting : Setting.values()) {
             String range = setting.isNumber() ? " Range: " + setting.range() + '.' : "";
             String help = setting.description() + range + " Default: " + setting.defaultText() + '.';
-            spec.addOption(option(setting.key(), setting.label(), help));
+            spec.addOption(option(setting.key(), setting.label(), help).build());
+            for (String former : setting.formerKeys()) {
+                if (spec.findOption("--" + former) == null) {
+                    spec.addOption(
+                            option(former, setting.label(), "").hidden(true).build());
+                }
+            }
         }
         CredentialCommands.specs().forEach(command -> spec.addSubcommand(command.name(), command));
         DataCommands.specs().forEach(command -> spec.addSubcommand(command.name(), command));
-        return spec.addOption(option(CONFIG, "FILE", "Configuration file: lines of key=value."));
+        return spec.addOption(option(CONFIG, "FILE", "Configuration file: lines of key=value.")
+                .build());
     }
 
-    private static OptionSpec option(String key, String label, String description) {
+    private static OptionSpec.Builder option(String key, String label, String description) {
         OptionSpec.Builder option = OptionSpec.builder("--" + key)
                 .type(String.class)
                 .paramLabel(label)
                 .description(description);
         // --insecure without a value means --insecure=true.
-        return (label.equals("BOOLEAN") ? option.arity("0..1").fallbackValue("true") : option).build();
+        return label.equals("BOOLEAN") ? option.arity("0..1").fallbackValue("true") : option;
     }
 
     /**
      * Combines all sources into one configuration.
      *
+     * @param warnings gets a line for each former name, and for each unknown variable
      * @throws ConfigException if a value or the configuration file is invalid
      */
-    static ServerConfig gather(CommandLine.ParseResult options, Map<String, String> environment) {
-        String file = options.matchedOptionValue("--" + CONFIG, environment.get(CONFIG_VARIABLE));
+    static ServerConfig gather(
+            CommandLine.ParseResult options, Map<String, String> environment, Consumer<String> warnings) {
+        Map<String, String> variables = EnvironmentVariables.settings(environment, warnings);
+        String file = options.matchedOptionValue("--" + CONFIG, variables.get(EnvironmentVariables.CONFIG));
         Properties inFile = file == null ? new Properties() : read(file);
+        List<Source> sources = List.of(
+                new Source(key -> "--" + key, name -> options.matchedOptionValue(name, (String) null)),
+                new Source(Setting::variable, variables::get),
+                new Source(key -> key, inFile::getProperty));
         Map<Setting, String> given = new EnumMap<>(Setting.class);
+        Map<String, String> renamed = new LinkedHashMap<>();
         for (Setting setting : Setting.values()) {
-            String value = first(
-                    options.matchedOptionValue("--" + setting.key(), (String) null),
-                    environment.get(setting.variable()),
-                    inFile.getProperty(setting.key()));
-            if (value != null) {
-                given.put(setting, value);
+            for (Source source : sources) {
+                String value = source.value(setting, renamed);
+                if (value != null) {
+                    given.put(setting, value);
+                    break;
+                }
             }
         }
+        renamed.forEach((former, now) -> warnings.accept(former + " is now called " + now));
         return ServerConfig.of(given);
     }
 
-    private static @Nullable String first(@Nullable String option, @Nullable String variable, @Nullable String inFile) {
-        if (option != null) {
-            return option;
+    /**
+     * A place with values of settings.
+     *
+     * @param naming the name that a key has there
+     * @param values the value of a name, or null
+     */
+    private record Source(UnaryOperator<String> naming, Function<String, @Nullable String> values) {
+
+        /** The value of a setting, also under a former name, which is then added to {@code renamed} with the present one. */
+        @Nullable
+        String value(Setting setting, Map<String, String> renamed) {
+            String name = naming.apply(setting.key());
+            String value = values.apply(name);
+            for (String key : setting.formerKeys()) {
+                String former = naming.apply(key);
+                if (value == null && (value = values.apply(former)) != null) {
+                    renamed.merge(former, name, (one, other) -> one + " and " + other);
+                }
+            }
+            return value;
         }
-        return variable != null ? variable : inFile;
     }
 
     private static Properties read(String file) {
@@ -99,8 +135,9 @@ final class CommandLineConfig {
         } catch (IOException | IllegalArgumentException failure) {
             throw new ConfigException("config: " + file + " cannot be read (" + failure + ")");
         }
+        Set<String> options = spec().optionsMap().keySet();
         for (String key : new TreeSet<>(properties.stringPropertyNames())) {
-            if (!spec().optionsMap().containsKey("--" + key) || key.equals(CONFIG)) {
+            if (!options.contains("--" + key) || key.equals(CONFIG)) {
                 throw new ConfigException("config: " + file + " has the unknown key " + key + nearest(key));
             }
         }

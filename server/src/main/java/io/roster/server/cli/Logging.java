@@ -5,12 +5,16 @@ package io.roster.server.cli;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.turbo.TurboFilter;
+import ch.qos.logback.core.spi.FilterReply;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
 /**
@@ -29,6 +33,26 @@ final class Logging {
 
     private Logging() {}
 
+    /**
+     * Refuses the lines of libraries below INFO, whatever level is set: they contain headers and messages, and so passwords and
+     * tokens.
+     */
+    private static final class LibraryFilter extends TurboFilter {
+
+        @Override
+        public FilterReply decide(
+                @Nullable Marker marker,
+                Logger logger,
+                Level level,
+                @Nullable String format,
+                Object @Nullable [] values,
+                @Nullable Throwable failure) {
+            return level.isGreaterOrEqual(Level.INFO) || LogLine.isOwn(logger.getName())
+                    ? FilterReply.NEUTRAL
+                    : FilterReply.DENY;
+        }
+    }
+
     static void start(Level level) {
         // Not System.err: its lock would block other threads while the pipe is full.
         start(level, new FileOutputStream(FileDescriptor.err));
@@ -46,6 +70,7 @@ final class Logging {
         floods.setContext(context);
         floods.start();
         context.addTurboFilter(floods);
+        context.addTurboFilter(new LibraryFilter());
         LogQueue queue = new LogQueue(output, floods);
         queue.setContext(context);
         queue.start();

@@ -15,10 +15,12 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
 /** The main program: reads the configuration and runs a server until the process is stopped. */
@@ -53,7 +55,8 @@ public final class Main {
                 run(command, commandLine);
                 return;
             }
-            serve(CommandLineConfig.gather(options, System.getenv()));
+            List<String> warnings = new ArrayList<>();
+            serve(CommandLineConfig.gather(options, System.getenv(), warnings::add), warnings);
         } catch (CommandLine.UnmatchedArgumentException unknown) {
             String near = unknown.getSuggestions().isEmpty()
                     ? ""
@@ -91,8 +94,9 @@ public final class Main {
         return new PrintWriter(stream, false, StandardCharsets.UTF_8);
     }
 
-    private static void serve(ServerConfig config) throws InterruptedException {
+    private static void serve(ServerConfig config, List<String> warnings) throws InterruptedException {
         Logging.start(Level.toLevel(config.text(Setting.LOG_LEVEL), Level.INFO));
+        warnings.forEach(LoggerFactory.getLogger(Main.class)::warn);
         OutOfMemoryExit.install();
         NettyProperties.set();
         RosterServer server;

@@ -88,11 +88,22 @@ final class OutOfMemoryExit extends TurboFilter implements Thread.UncaughtExcept
         Throwable cause = failure;
         for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
             if (cause instanceof OutOfMemoryError) {
-                exit.run();
+                if (!isAboutBuffers(cause)) {
+                    exit.run();
+                }
                 return;
             }
             cause = cause.getCause();
         }
+    }
+
+    /**
+     * Whether only the memory for the buffers of connections is used up, which is no part of the heap. Netty closes the
+     * connection that has asked for a buffer, and the others go on.
+     */
+    private static boolean isAboutBuffers(Throwable failure) {
+        String message = failure.getMessage();
+        return message != null && message.contains("direct buffer memory");
     }
 
     /** Writes a line to standard error and ends the process at once. Everything it needs exists before. */

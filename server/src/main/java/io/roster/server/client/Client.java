@@ -44,6 +44,11 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
         return id;
     }
 
+    /** The number of its stream to this server, which grows with each takeover; 0 if it has no session or has not returned yet. */
+    public int sessionNumber() {
+        return 0;
+    }
+
     public final ClientInfo info() {
         return info;
     }

@@ -17,6 +17,12 @@ public record ClientIdentity(
         boolean isLeased,
         @Nullable SessionHash session) {
 
+    public ClientIdentity {
+        if (id.isEmpty() || (session != null && IpPortBasedClient.isIdOfAddress(id))) {
+            throw new IllegalArgumentException("id of a client: " + id + " (expected: one that can have a session)");
+        }
+    }
+
     /** The identity of a client of this server, or of another one. */
     public static ClientIdentity of(Client client, boolean isLeased) {
         SessionHash session = null;

@@ -2,13 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.client;
 
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.outcome.RegistryException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentNavigableMap;
@@ -41,6 +42,10 @@ public final class ClientManager {
     /** Clients checked by one call of {@link #removeIdleAddresses}: a million at once would block a loop for 0.3 s. */
     private static final int CHECKED_AT_ONCE = 2_000;
 
+    /** See {@link #expectMoves}. The limit is longer than a server needs to replace a silent connection to another one. */
+    private static final long MAX_EXTENSION_MS = 15_000;
+
+    private static final long EXTENSION_MS = 500;
     private static final int SESSION_BYTES = 16;
 
     /** Clients of a lost server that end at once: releasing them takes about a millisecond. */
@@ -71,6 +76,7 @@ public final class ClientManager {
     private volatile BiConsumer<ConnectionBasedClient, Runnable> lost = (client, end) -> {};
 
     private final PrincipalUsages usages;
+    private volatile boolean expectsMoves;
 
     /**
      * @param maxClients how many clients there may be at once
@@ -121,11 +127,19 @@ public final class ClientManager {
     }
 
     /** Adds a client; false if there are too many, or one with this id. */
-    boolean add(ConnectionBasedClient client) {
+    private boolean add(ConnectionBasedClient client) {
         PrincipalUsage usage = usages.of(client.info().principal());
-        if (isFull() || !usage.addClient()) {
-            return false;
-        }
+        return !isFull() && usage.addClient() && addCounted(client, usage);
+    }
+
+    /** Adds a client of the saved state, however many there are; false if there is one with this id. */
+    boolean restore(ConnectionBasedClient client) {
+        PrincipalUsage usage = usages.of(client.info().principal());
+        usage.countClient();
+        return addCounted(client, usage);
+    }
+
+    private boolean addCounted(ConnectionBasedClient client, PrincipalUsage usage) {
         if (clients.putIfAbsent(client.id(), client) != null) {
             usage.removeClient();
             return false;
@@ -144,6 +158,15 @@ public final class ClientManager {
      * @return null if there are too many clients
      */
     public @Nullable IpPortBasedClient ipPort(String id, ClientInfo info, long nowMs) {
+        return ipPort(id, info, nowMs, true);
+    }
+
+    /** The client of an address in the saved state, created however many clients there are. */
+    IpPortBasedClient restoredIpPort(String id, ClientInfo info, long nowMs) {
+        return Objects.requireNonNull(ipPort(id, info, nowMs, false));
+    }
+
+    private @Nullable IpPortBasedClient ipPort(String id, ClientInfo info, long nowMs, boolean isLimited) {
         Client present = clients.get(id);
         while (present == null || !present.stayOpen(nowMs)) {
             if (present != null) {
@@ -151,7 +174,9 @@ public final class ClientManager {
                 clients.remove(id, present);
             }
             PrincipalUsage usage = usages.of(info.principal());
-            if (isFull() || !usage.addClient()) {
+            if (!isLimited) {
+                usage.countClient();
+            } else if (isFull() || !usage.addClient()) {
                 return null;
             }
             IpPortBasedClient created = new IpPortBasedClient(id, info, nowMs);
@@ -324,6 +349,30 @@ public final class ClientManager {
         return open(client) ? client : null;
     }
 
+    /** The highest number that a stream of this session is known to have had, with any server. */
+    public int highestNumber(SessionHash session) {
+        ConnectionBasedClient own = sessions.get(session);
+        return elsewhere(session).stream()
+                .flatMap(remote -> remote.registrations().stream())
+                .mapToInt(ClientRegistration::sessionNumber)
+                .reduce(own == null ? 0 : own.highestNumber(), Math::max);
+    }
+
+    /**
+     * Gives a client that was taken over its next session number.
+     *
+     * @param requested the number that the client has chosen, or 0
+     */
+    public void renumber(ConnectionBasedClient client, int requested) {
+        int highest = highestNumber(Objects.requireNonNull(client.session()));
+        client.sessionNumber(requested != 0 ? requested : Math.min(Math.max(highest, 1), Integer.MAX_VALUE - 1) + 1);
+    }
+
+    /** Sets whether this server will soon learn of clients that have moved to other ones. Grace periods last a little longer then. */
+    public void expectMoves(boolean isExpected) {
+        expectsMoves = isExpected;
+    }
+
     /** What other servers of the cluster have of the client with this session. */
     public List<RemoteClient> elsewhere(SessionHash session) {
         List<RemoteClient> found = new ArrayList<>(0);
@@ -341,6 +390,11 @@ public final class ClientManager {
         if (client.close()) {
             release(client, reason, message);
         }
+    }
+
+    /** Whether clients may just have left because this server was paused; see {@link PauseDetector}. */
+    public boolean isAfterPause(EventLoop loop) {
+        return pauses.graceAfterPauseMs(loop) > 0;
     }
 
     /** Ends a client that has closed its stream. Has no effect if the client has another stream. */
@@ -404,8 +458,14 @@ public final class ClientManager {
             release(client, CloseReason.LOST, message);
             return;
         }
-        client.timer(begun, loop.after(begun.lengthMs(), () -> {
-            if (client.closeAfter(begun)) {
+        endIn(begun.lengthMs(), client, begun, loop, message);
+    }
+
+    private void endIn(long delayMs, ConnectionBasedClient client, GracePeriod begun, EventLoop loop, String message) {
+        client.timer(begun, loop.after(delayMs, () -> {
+            if (expectsMoves && loop.nowMs() - begun.startMs() - begun.lengthMs() < MAX_EXTENSION_MS) {
+                endIn(EXTENSION_MS, client, begun, loop, message);
+            } else if (client.closeAfter(begun)) {
                 release(client, CloseReason.LOST, message);
             }
         }));

@@ -16,4 +16,15 @@ public abstract class ClientRegistration {
 
     @Nullable
     ClientRegistration next;
+
+    private final int sessionNumber;
+
+    protected ClientRegistration(int sessionNumber) {
+        this.sessionNumber = sessionNumber;
+    }
+
+    /** The {@link Client#sessionNumber} with which the client has last sent it. */
+    public final int sessionNumber() {
+        return sessionNumber;
+    }
 }

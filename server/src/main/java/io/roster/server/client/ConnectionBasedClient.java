@@ -26,6 +26,10 @@ public final class ConnectionBasedClient extends Client {
     private @Nullable ClientStream stream;
     private @Nullable GracePeriod gracePeriod;
     private long gracePeriodMs;
+    private volatile int sessionNumber;
+
+    /** The highest session number that it is known to have had with any server. */
+    private int highestNumber;
 
     /** Whether it was restored from a snapshot and has not come back yet. */
     private boolean isAwaitingReturn;
@@ -36,6 +40,7 @@ public final class ConnectionBasedClient extends Client {
     }
 
     /**
+     * @param id not that of an address: heartbeats would find this client instead of their own
      * @param session the session by which another stream may take the client over, or null if none may
      * @param stream the client's stream
      * @param gracePeriodMs how long the client may be without a stream
@@ -48,8 +53,13 @@ public final class ConnectionBasedClient extends Client {
             @Nullable ClientStream stream,
             long gracePeriodMs) {
         super(id, info, nowMs);
+        if (id.isEmpty() || IpPortBasedClient.isIdOfAddress(id)) {
+            throw new IllegalArgumentException(
+                    "id of a client with a stream: " + id + " (expected: not that of an address)");
+        }
         this.session = session;
         this.stream = stream;
+        this.sessionNumber = session == null || stream == null ? 0 : 1;
         this.gracePeriodMs = gracePeriodMs;
     }
 
@@ -113,11 +123,30 @@ public final class ConnectionBasedClient extends Client {
         return true;
     }
 
-    /** Another server of the cluster has taken over a registration: ends the stream if this was the last one. */
-    public void onAdopted() {
+    @Override
+    public int sessionNumber() {
+        return sessionNumber;
+    }
+
+    void sessionNumber(int number) {
+        sessionNumber = number;
+    }
+
+    synchronized int highestNumber() {
+        return Math.max(highestNumber, sessionNumber);
+    }
+
+    /**
+     * The client has registered or deregistered something with another server of the cluster: ends its stream. If it still uses this
+     * stream, it connects again and repeats its registrations.
+     *
+     * @param number its session number there
+     */
+    public void onSeenElsewhere(int number) {
         ClientStream former;
         synchronized (this) {
-            former = registrationCount() == 0 ? stream : null;
+            highestNumber = Math.max(highestNumber, number);
+            former = stream;
         }
         if (former != null) {
             former.endSoon();

@@ -16,6 +16,16 @@ public final class IpPortBasedClient extends Client {
         super(id, info, nowMs);
     }
 
+    /** Whether an id is one of this kind of client. Clients with a stream never have one. */
+    static boolean isIdOfAddress(String id) {
+        return id.contains(EPHEMERAL) || id.contains(PERSISTENT);
+    }
+
+    /** Whether an id is that of a client that ends when it sends no heartbeats. */
+    public static boolean isIdOfEphemeral(String id) {
+        return id.contains(EPHEMERAL) && !id.contains(PERSISTENT);
+    }
+
     /** Whether it ends when it sends no heartbeats; if not, it stands for the persistent instances of its address. */
     public boolean isEphemeral() {
         return !id().contains(PERSISTENT);

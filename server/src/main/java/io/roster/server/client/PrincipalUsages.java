@@ -2,9 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.client;
 
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
@@ -51,10 +52,16 @@ public final class PrincipalUsages {
         }
     }
 
-    /** The principals that use most memory. */
-    public List<PrincipalUsage> largest(int most) {
+    /**
+     * The principals that use most memory.
+     *
+     * @param otherBytes the memory that principals use besides their registrations
+     */
+    public List<PrincipalUsage> largest(int most, Map<String, Long> otherBytes) {
+        otherBytes.keySet().forEach(this::of);
         return byPrincipal.values().stream()
-                .sorted(Comparator.comparingLong(PrincipalUsage::registrationBytes)
+                .sorted(Comparator.<PrincipalUsage>comparingLong(
+                                usage -> usage.registrationBytes() + otherBytes.getOrDefault(usage.principal(), 0L))
                         .thenComparingLong(PrincipalUsage::clients)
                         .reversed())
                 .limit(most)

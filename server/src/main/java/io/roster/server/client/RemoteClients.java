@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The clients of one run of another server of the cluster, as far as they have registered instances. Thread: any. */
@@ -17,7 +18,7 @@ public final class RemoteClients {
     /** What operators see of the clients, by principal: there are few principals and many clients. */
     private final ConcurrentMap<String, ClientInfo> infos = new ConcurrentHashMap<>();
 
-    private final Reports reports;
+    private final Consumer<ClientRegistration> heartbeats;
     private final long connectedAtMs;
 
     /** Sorted by id, so that all servers remove the clients of a lost one in the same order: see {@link ClientManager#end}. */
@@ -27,24 +28,13 @@ public final class RemoteClients {
     private final SliceDigests digests = new SliceDigests();
     private volatile boolean isConnected;
 
-    /** Receives the requests that clients have sent to this server instead of their home. Must not block. */
-    @FunctionalInterface
-    public interface Reports {
-
-        /**
-         * A client has sent a heartbeat for a registration or has removed it. Called on the loop of its service.
-         *
-         * @param isRemoved whether it has removed it
-         */
-        void onReport(ClientRegistration registration, boolean isRemoved);
-    }
-
     /**
      * @param member the name of the server
+     * @param heartbeats receives those that clients have sent to this server instead, on the loops of their services
      */
-    public RemoteClients(String member, Reports reports) {
+    public RemoteClients(String member, Consumer<ClientRegistration> heartbeats) {
         this.member = member;
-        this.reports = reports;
+        this.heartbeats = heartbeats;
         this.connectedAtMs = System.currentTimeMillis();
     }
 
@@ -124,11 +114,6 @@ public final class RemoteClients {
 
     /** Reports a heartbeat for a registration to the home of its client. */
     public void reportHeartbeat(ClientRegistration registration) {
-        reports.onReport(registration, false);
-    }
-
-    /** Reports to the home that a client has removed a registration with a request to this server. */
-    public void reportRemoval(ClientRegistration registration) {
-        reports.onReport(registration, true);
+        heartbeats.accept(registration);
     }
 }

@@ -20,10 +20,15 @@ public final class RestoredClients {
      * Adds a restored client. {@link #awaitReturn} must follow when its registrations are restored, and {@link #endAbsent}
      * when startup grace ends.
      *
-     * @return false if there are too many clients, or one with this id
+     * @return false if there is one with this id
      */
     public boolean add(ConnectionBasedClient client) {
-        return clients.add(client);
+        return clients.restore(client);
+    }
+
+    /** The client of an address, which ends like others that send heartbeats. */
+    public IpPortBasedClient ipPort(String id, ClientInfo info, long nowMs) {
+        return clients.restoredIpPort(id, info, nowMs);
     }
 
     /** Waits for the return of a client; ends it at once if it has no registrations. */

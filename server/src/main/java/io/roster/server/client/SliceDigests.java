@@ -4,6 +4,7 @@ package io.roster.server.client;
 
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
 
 /**
  * One sum over registrations for each slice of the services. Two servers that know the same registrations have the same
@@ -36,6 +37,11 @@ public final class SliceDigests {
             all += counts.getAcquire(slice);
         }
         return all;
+    }
+
+    /** The sum of all slices. */
+    public long sum() {
+        return IntStream.range(0, SLICES).mapToLong(this::get).sum();
     }
 
     /** The sum of a slice. */

@@ -5,6 +5,7 @@ package io.roster.server.cluster;
 import io.roster.proto.cluster.v1.ClaimChanges;
 import io.roster.proto.cluster.v1.FeedMessage;
 import io.roster.proto.cluster.v1.ServiceClaims;
+import io.roster.server.core.command.Tombstone;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.RegistryShard;
@@ -80,6 +81,9 @@ final class ChangesMessage {
         for (; !isFull() && keys.hasNext(); instances++) {
             InstanceKey key = keys.next();
             builder.add(key, shard.claims(service, key));
+            for (Tombstone tombstone : shard.tombstones().of(service, key)) {
+                claims.addTombstones(ClaimMapper.replicated(tombstone));
+            }
             if (removes) {
                 keys.remove();
             }

@@ -6,12 +6,15 @@ import com.google.protobuf.ByteString;
 import io.roster.proto.cluster.v1.ClientReport;
 import io.roster.proto.cluster.v1.ReplicatedClaim;
 import io.roster.proto.cluster.v1.ReplicatedClient;
+import io.roster.proto.cluster.v1.ReplicatedTombstone;
 import io.roster.proto.cluster.v1.ServiceClaims;
 import io.roster.proto.storage.v1.StoredKey;
 import io.roster.proto.storage.v1.StoredServiceName;
 import io.roster.server.client.ClientIdentity;
 import io.roster.server.client.SessionHash;
+import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.RemoteClaim;
+import io.roster.server.core.command.Tombstone;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
@@ -53,10 +56,15 @@ final class ClaimMapper {
                 : message.getMovedList().stream()
                         .collect(Collectors.toMap(
                                 moved -> StoredMapper.key(moved.getKey()),
-                                moved -> Set.copyOf(moved.getClientsList())));
+                                moved -> Set.copyOf(moved.getClientsList()),
+                                (first, second) -> second));
     }
 
-    /** For each instance of a message its registrations. */
+    /**
+     * For each instance of a message its registrations.
+     *
+     * @throws IllegalArgumentException if the message is malformed
+     */
     static Map<InstanceKey, List<RemoteClaim>> claims(ServiceClaims message) {
         int count = message.getClaimsCount() + message.getRemovedCount();
         Map<InstanceKey, List<RemoteClaim>> claims = new HashMap<>(2 * count);
@@ -89,7 +97,7 @@ final class ClaimMapper {
         double weight = stored.hasWeight() ? stored.getWeight() : 1;
         boolean isEnabled = !stored.getDisabled();
         boolean isHealthy = !stored.getUnhealthy();
-        int metadata = stored.getMetadata();
+        int metadata = checked("metadata", stored.getMetadata(), examples.length);
         Instance example = examples[metadata];
         Instance instance = example != null
                 ? example.like(key, weight, isEnabled, isHealthy)
@@ -103,11 +111,20 @@ final class ClaimMapper {
                                 : message.getMetadata(metadata - 1).getEntriesMap());
         examples[metadata] = instance;
         return new RemoteClaim(
-                clients.get(stored.getClient()),
+                clients.get(checked("client", stored.getClient(), clients.size())),
                 instance,
+                stored.getSessionNumber(),
                 stored.getStamp(),
                 stored.getTimedOut(),
                 stored.getFailing());
+    }
+
+    private static int checked(String what, int index, int size) {
+        if (index < 0 || index >= size) {
+            throw new IllegalArgumentException(
+                    what + " of a registration: " + index + " (expected: less than " + size + ")");
+        }
+        return index;
     }
 
     private static ClientIdentity identity(ReplicatedClient client) {
@@ -129,6 +146,26 @@ final class ClaimMapper {
             message.setSession(ByteString.copyFrom(client.session().bytes()));
         }
         return message.build();
+    }
+
+    static ReplicatedTombstone replicated(Tombstone tombstone) {
+        return ReplicatedTombstone.newBuilder()
+                .setKey(stored(tombstone.claim().key()))
+                .setClientId(tombstone.claim().clientId())
+                .setSessionNumber(tombstone.sessionNumber())
+                .setStamp(tombstone.stamp())
+                .build();
+    }
+
+    static List<Tombstone> tombstones(ServiceClaims message) {
+        return message.getTombstonesCount() == 0
+                ? List.of()
+                : message.getTombstonesList().stream()
+                        .map(each -> new Tombstone(
+                                new ClaimKey(each.getClientId(), StoredMapper.key(each.getKey())),
+                                each.getSessionNumber(),
+                                each.getStamp()))
+                        .toList();
     }
 
     static ClientReport report(Registration claim, boolean isRemoved) {

@@ -63,6 +63,7 @@ final class ClaimsBuilder {
                 .setUnhealthy(!instance.isHealthy())
                 .setMetadata(metadata(instance.metadata()))
                 .setClient(client(claim))
+                .setSessionNumber(claim.sessionNumber())
                 .setStamp(claim.stamp())
                 .setTimedOut(claim.isTimedOut())
                 .setFailing(claim.isFailing());

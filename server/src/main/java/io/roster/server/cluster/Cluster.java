@@ -15,9 +15,9 @@ import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
 import io.roster.server.core.command.CommandExecutor;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
+import io.roster.server.durable.CommandLog;
 import io.roster.server.durable.DurableStore;
 import io.roster.server.durable.LogPeers;
 import io.roster.server.health.probe.ActiveChecks;
@@ -26,15 +26,18 @@ import io.roster.server.loop.EventLoop;
 import io.roster.server.operator.MemberInfo;
 import io.roster.server.operator.MemberView;
 import io.roster.server.operator.Members;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.Propagation;
 import io.roster.server.push.SubscriberReport;
 import io.roster.server.security.AccessControl;
+import io.roster.server.security.TokenKey;
 import io.roster.server.security.tls.ServerTls;
 import io.roster.server.transport.ConnectionLimit;
 import io.roster.server.transport.netty.NettyEventLoops;
 import io.roster.server.transport.netty.NewConnections;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,10 +65,15 @@ public final class Cluster implements Members, AutoCloseable {
 
     private static final int MAX_CONNECTIONS = 1_000;
 
+    /** The longest entry of the durable log, and what a call adds to it. */
+    private static final int MAX_REQUEST_BYTES = CommandLog.MAX_COMMAND_BYTES + (1 << 20);
+
     /** Finds members that have vanished without closing their connections. */
     private static final long PING_EVERY_S = 10;
 
     private static final long LOG_CHECK_MS = 3_000;
+
+    private static final long LOG_SEARCH_MS = 200;
 
     /** Members need about a second to connect to each other. */
     private static final long KNOWN_TIMEOUT_MS = 10_000;
@@ -78,7 +86,9 @@ public final class Cluster implements Members, AutoCloseable {
     private final String nodeName;
     private final @Nullable ServerTls tls;
     private final @Nullable SslContext calls;
+    private final @Nullable KeyProofs proofs;
     private final Membership membership;
+    private final SavedCopies saved;
     private final Map<String, GrpcTransport> transports = new ConcurrentHashMap<>();
     private final LogMembers logMembers;
     private final MemberWatcher watcher;
@@ -99,6 +109,7 @@ public final class Cluster implements Members, AutoCloseable {
      * @param source returns later lists of members
      * @param members the first list
      * @param tls null for plain text
+     * @param data the data directory; without TLS, the members recognize each other by its key
      * @param checks connects to instances for other members
      * @param propagation reports to other members which of this server's subscribers have a list
      * @param configClients the clients of this server that listen to configurations
@@ -111,6 +122,7 @@ public final class Cluster implements Members, AutoCloseable {
             MemberList members,
             ClusterConfig config,
             @Nullable ServerTls tls,
+            Path data,
             NettyEventLoops loops,
             Registry registry,
             ClientManager clients,
@@ -127,6 +139,9 @@ public final class Cluster implements Members, AutoCloseable {
         this.checks = checks;
         this.tls = tls;
         this.calls = tls == null ? null : ClusterTls.client(tls);
+        this.logMembers = new LogMembers(members, transports);
+        this.watcher = new MemberWatcher(source, members, this::update);
+        this.proofs = tls == null ? proofs(data) : null;
         this.membership = new Membership(
                 members,
                 config,
@@ -137,21 +152,31 @@ public final class Cluster implements Members, AutoCloseable {
                 tls == null ? AccessControl.off() : access,
                 streams,
                 access::auditJoin);
+        this.saved = new SavedCopies(data, membership::copies);
         this.progress = new LogProgress(loops.all().get(0));
         this.subscribers = new SubscriberReports(
                 membership, transports, registry, propagation, loops.all().get(0), progress);
         this.configClients = new ConfigClients(membership, transports, progress, configClients);
-        this.logMembers = new LogMembers(members, transports);
-        this.watcher = new MemberWatcher(source, members, this::update);
         this.changes = new MemberChanges(source, logMembers, watcher);
         warnIfEven(members);
+    }
+
+    private @Nullable KeyProofs proofs(Path data) throws IOException {
+        byte[] key = TokenKey.readIfPresent(data);
+        if (key == null) {
+            log.warn(
+                    "the cluster port accepts every caller (expected: the same token.key in all data directories, or cluster-ca)");
+            return null;
+        }
+        return new KeyProofs(new ClusterKey(key, data, logMembers::list, watcher.thread()), logMembers.self());
     }
 
     private GrpcTransport transport(Member member) {
         return transports.compute(
                 member.name(),
-                (name, present) ->
-                        present == null || present.isClosed() ? new GrpcTransport(member, loops, calls) : present);
+                (name, present) -> present == null || present.isClosed()
+                        ? new GrpcTransport(member, loops, calls, proofs)
+                        : present);
     }
 
     private static void warnIfEven(MemberList members) {
@@ -167,8 +192,8 @@ public final class Cluster implements Members, AutoCloseable {
      * What the members know of the earlier run of this server: see {@link FormerClients}. Waits for them; called before
      * {@link #start}.
      */
-    public Optional<List<Record>> findFormerClients() {
-        return new FormerClients(logMembers.self(), nodeName, transports.values()).find();
+    public Optional<List<Record>> findFormerClients() throws IOException {
+        return new FormerClients(logMembers.self(), nodeName, transports.values()).find(saved.ageMs());
     }
 
     /** Other servers belong to the cluster from now on. */
@@ -260,9 +285,10 @@ public final class Cluster implements Members, AutoCloseable {
      *
      * @param bind the address and the port to listen on
      * @param durable the durable data of this server, which is opened when another member needs it; null if it has none
+     * @param isSaved whether this server saves its state, and so that of the others
      * @throws IOException if the port cannot be bound
      */
-    public void start(InetSocketAddress bind, @Nullable DurableStore durable) throws IOException {
+    public void start(InetSocketAddress bind, @Nullable DurableStore durable, boolean isSaved) throws IOException {
         ConnectionLimit limit = new ConnectionLimit(
                 "connections of the cluster port", MAX_CONNECTIONS, MAX_CONNECTIONS, System::nanoTime);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(bind)
@@ -270,6 +296,7 @@ public final class Cluster implements Members, AutoCloseable {
                 .workerEventLoopGroup(loops.group())
                 .channelFactory(() -> loops.newListener(limit, new NewConnections()))
                 .directExecutor()
+                .maxInboundMessageSize(MAX_REQUEST_BYTES)
                 .keepAliveTime(PING_EVERY_S, TimeUnit.SECONDS)
                 .addService(ServerInterceptors.intercept(
                         SharedMarshaller.of(
@@ -295,8 +322,14 @@ public final class Cluster implements Members, AutoCloseable {
         if (tls != null) {
             builder.sslContext(ClusterTls.server(tls));
         }
+        if (proofs != null) {
+            builder.intercept(proofs);
+        }
         this.server = builder.build().start();
-        membership.start();
+        membership.start(isSaved ? saved.read() : Map.of());
+        if (isSaved) {
+            var unused = membership.copied().thenRun(saved::start);
+        }
         watcher.start();
     }
 
@@ -340,11 +373,17 @@ public final class Cluster implements Members, AutoCloseable {
         }
     }
 
-    /** Waits until the members that can be reached have said whether they have a durable log, and opens this server's copy then. */
-    public void openLogOfOthers(DurableStore durable) {
-        if (logMembers.isLogElsewhere().join()) {
-            durable.openForOthers();
-        }
+    /** Asks the others whether they have a durable log, until that is known. Completes after their first answers. */
+    public CompletableFuture<Void> findLog(DurableStore store) {
+        return logMembers.isLogElsewhere().thenAccept(known -> {
+            if (known.isPresent()) {
+                store.onOthers(known.get());
+            } else {
+                registry.shards().get(0).loop().after(LOG_SEARCH_MS, () -> {
+                    var unused = findLog(store);
+                });
+            }
+        });
     }
 
     /** A member may get its log later than this server starts, for example from a backup. */
@@ -360,13 +399,19 @@ public final class Cluster implements Members, AutoCloseable {
     }
 
     @Override
+    public long wallClockMs() {
+        return membership.wallClockMs();
+    }
+
+    @Override
     public List<MemberView> all() {
         return membership.views();
     }
 
     @Override
     public String problem() {
-        return membership.problem();
+        String certificate = tls == null ? "" : tls.problem();
+        return certificate.isEmpty() ? membership.problem() : "other servers refuse this one: " + certificate;
     }
 
     /** This server accepts clients from now on: the other ones may send it theirs. */
@@ -396,6 +441,7 @@ public final class Cluster implements Members, AutoCloseable {
             timer.cancel();
         }
         watcher.close();
+        saved.close();
         membership.close();
         transports.values().forEach(GrpcTransport::close);
         if (server == null) {

@@ -2,15 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster;
 
-import io.roster.server.core.command.Ack;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.command.DeregisterAll;
 import io.roster.server.core.command.DeregisterInstances;
-import io.roster.server.core.command.Outcome;
 import io.roster.server.core.command.RegisterInstances;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.command.ReplaceInstances;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
 import org.jspecify.annotations.Nullable;
 
 /**

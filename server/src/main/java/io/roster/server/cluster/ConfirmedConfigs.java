@@ -6,9 +6,9 @@ import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigListener;
 import io.roster.server.config.ConfigState;
 import io.roster.server.config.ConfigStore;
-import io.roster.server.core.command.Ack;
-import io.roster.server.core.command.Outcome;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +26,7 @@ record ConfirmedConfigs(ConfigStore next, ConfigClients members) implements Conf
 
     @Override
     public void execute(ConfigCommand command, Ack<@Nullable Void> ack) {
-        next.execute(command, outcome -> {
+        next.execute(command, Ack.keyed(ack.requestKey(), outcome -> {
             if (outcome.refusal() != null) {
                 ack.done(outcome);
                 return;
@@ -41,11 +41,16 @@ record ConfirmedConfigs(ConfigStore next, ConfigClients members) implements Conf
                             "the change has taken effect, but " + cause.getMessage())));
                 }
             });
-        });
+        }));
     }
 
     @Override
     public void listen(ConfigListener listener) {
         next.listen(listener);
+    }
+
+    @Override
+    public void checkPresent() {
+        next.checkPresent();
     }
 }

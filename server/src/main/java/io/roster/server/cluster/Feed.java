@@ -74,10 +74,11 @@ final class Feed implements ClaimListener {
 
     /**
      * @param part the number of the shard
-     * @param toAll sends a report to all other members
+     * @param toAll sends a deregistration to the members that know no tombstones
      * @param beacon the present state of this server
      */
     Feed(Registry registry, int part, Consumer<ClientReport> toAll, Supplier<Beacon> beacon) {
+
         this.beacon = beacon;
         this.registry = registry;
         this.part = part;
@@ -90,6 +91,7 @@ final class Feed implements ClaimListener {
         shard.loop().run(() -> shard.listen(this));
         AtomicInteger marks = new AtomicInteger();
         shard.loop().every(MARK_MS, () -> {
+            shard.tombstones().trim();
             followers.values().forEach(this::sendBeacon);
             isMarkDue = true;
             isDigestDue |= marks.incrementAndGet() % MARKS_PER_DIGEST == 0;

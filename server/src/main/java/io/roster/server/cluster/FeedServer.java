@@ -13,7 +13,9 @@ import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.storage.StoredMapper;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,7 @@ final class FeedServer {
     private final UnaryOperator<@Nullable String> nameOwner;
     private final Consumer<String> onFollower;
     private final JoinListener joins;
+    private final Function<Member, MemberTransport> transports;
     private volatile String lastRefusal = "";
 
     /** Learns who joins the cluster. Any thread. */
@@ -54,6 +57,7 @@ final class FeedServer {
      * @param start the name, epoch and version of this server
      * @param nameOwner returns the connected member that has a {@code node-name}, or null
      * @param onFollower receives the name of each member that has opened a call
+     * @param transports opens calls to a member, to relay those of others
      */
     FeedServer(
             Supplier<MemberList> members,
@@ -62,7 +66,9 @@ final class FeedServer {
             Supplier<FeedStart> start,
             UnaryOperator<@Nullable String> nameOwner,
             Consumer<String> onFollower,
-            JoinListener joins) {
+            JoinListener joins,
+            Function<Member, MemberTransport> transports) {
+        this.transports = transports;
         this.members = members;
         this.registry = registry;
         this.feeds = feeds;
@@ -87,6 +93,7 @@ final class FeedServer {
         private final Follower.Stream stream;
         private final String from;
         private volatile @Nullable Feed feed;
+        private volatile @Nullable Relay relay;
         private volatile String member = "";
 
         /** Confined to the loop of the feed. */
@@ -99,7 +106,11 @@ final class FeedServer {
 
         void onMessage(FollowerMessage message) {
             Feed present = feed;
-            if (present != null && message.hasApplied()) {
+            Relay relayed = relay;
+            if (relayed != null) {
+                relayed.send(message);
+                return;
+            } else if (present != null && message.hasApplied()) {
                 loop(present).execute(() -> {
                     if (follower != null) {
                         present.onApplied(follower, message.getApplied());
@@ -117,10 +128,18 @@ final class FeedServer {
                 message.getReports().getReportsList().forEach(this::apply);
                 return;
             }
+            if (message.getFollow().getPing()) {
+                stream.end("this server can be reached");
+                return;
+            }
             member = message.getFollow().getMember();
             String problem = problem(message);
             if (problem != null) {
                 refuse(problem);
+                return;
+            }
+            if (message.getFollow().getRouteCount() > 0) {
+                passOn(message.getFollow());
                 return;
             }
             Feed chosen = feeds.get(message.getFollow().getPart());
@@ -139,6 +158,24 @@ final class FeedServer {
                     refuse("another server is connected as " + member + " (expected: each address in one server)");
                 }
             });
+        }
+
+        private void passOn(FollowRequest request) {
+            MemberList all = members.get();
+            List<String> route = request.getRouteList();
+            Optional<Member> next = all.others().stream()
+                    .filter(other -> other.name().equals(route.get(0)))
+                    .findAny();
+            if (next.isEmpty() || route.size() >= all.size()) {
+                stream.end("route (expected: other members of the cluster of " + all.self() + ", each once)");
+                return;
+            }
+            Relay opened = new Relay(stream, loop(feeds.get(0)));
+            relay = opened;
+            opened.open(transports.apply(next.get()));
+            opened.send(FollowerMessage.newBuilder()
+                    .setFollow(request.toBuilder().clearRoute().addAllRoute(route.subList(1, route.size())))
+                    .build());
         }
 
         /** A refused server tries again every second, so each reason is logged only once. */
@@ -168,7 +205,7 @@ final class FeedServer {
                 return request.getMember() + " has the node-name " + request.getNodeName() + ", and so has " + owner
                         + " (expected: another name for each server)";
             }
-            if (request.getPart() < 0 || request.getPart() >= feeds.size()) {
+            if (request.getRouteCount() == 0 && (request.getPart() < 0 || request.getPart() >= feeds.size())) {
                 return "part " + request.getPart() + " (expected: 0 to " + (feeds.size() - 1) + ")";
             }
             return null;
@@ -188,6 +225,7 @@ final class FeedServer {
 
         /** The member reads again. */
         void onReady() {
+            Optional.ofNullable(relay).ifPresent(Relay::onReady);
             Feed present = feed;
             if (present != null) {
                 loop(present).execute(() -> {
@@ -200,6 +238,7 @@ final class FeedServer {
 
         /** The call is over. */
         void onEnd() {
+            Optional.ofNullable(relay).ifPresent(Relay::close);
             Feed present = feed;
             if (present != null) {
                 loop(present).execute(() -> {

@@ -5,6 +5,7 @@ package io.roster.server.cluster;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.roster.proto.cluster.v1.Answer;
 import io.roster.proto.cluster.v1.AwaitSubscribersRequest;
 import io.roster.proto.cluster.v1.ClientReportsRequest;
 import io.roster.proto.cluster.v1.ClientReportsResult;
@@ -23,12 +24,13 @@ import io.roster.proto.cluster.v1.MemberChange;
 import io.roster.proto.cluster.v1.MemberChangeResult;
 import io.roster.proto.cluster.v1.ProbeAnswer;
 import io.roster.proto.cluster.v1.ProbeRequest;
+import io.roster.proto.cluster.v1.Question;
 import io.roster.proto.cluster.v1.SubscriberReport;
 import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.InstanceKey;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.state.Registry;
 import io.roster.server.health.probe.ActiveChecks;
+import io.roster.server.outcome.RegistryException;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -76,15 +78,31 @@ final class FeedService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void getFormerClaims(FormerClaimsRequest request, StreamObserver<FormerClaims> response) {
-        ServerCallStreamObserver<FormerClaims> stream = (ServerCallStreamObserver<FormerClaims>) response;
-        CompletableFuture<Iterator<FormerClaims>> answer = membership.formerClaims(request, slow);
-        // The answer may be long, so the next part is made when the caller has read the last one.
+        answerInParts(membership.answers().formerClaims(request, slow), response);
+    }
+
+    @Override
+    public void ask(Question question, StreamObserver<Answer> response) {
+        answerInParts(membership.answers().answer(question, slow), response);
+    }
+
+    /** The next part is made when the caller has read the last one. */
+    private <T> void answerInParts(CompletableFuture<Iterator<T>> answer, StreamObserver<T> response) {
+        ServerCallStreamObserver<T> stream = (ServerCallStreamObserver<T>) response;
         stream.setOnReadyHandler(() -> {
-            var unused = answer.thenAcceptAsync(parts -> send(parts, stream), slow);
+            var unused = answer.whenCompleteAsync(
+                    (parts, failure) -> {
+                        if (failure == null) {
+                            send(parts, stream);
+                        } else {
+                            stream.onError(failure);
+                        }
+                    },
+                    slow);
         });
     }
 
-    private static void send(Iterator<FormerClaims> parts, ServerCallStreamObserver<FormerClaims> stream) {
+    private static <T> void send(Iterator<T> parts, ServerCallStreamObserver<T> stream) {
         while (stream.isReady() && !stream.isCancelled()) {
             if (!parts.hasNext()) {
                 stream.onCompleted();

@@ -89,6 +89,7 @@ final class Follower {
         this.shard = shard;
         this.stream = stream;
         this.initial = new ArrayDeque<>(shard.serviceNames());
+        shard.tombstones().forEach(this::add);
     }
 
     /** Whether it has received everything until now and reads on. */

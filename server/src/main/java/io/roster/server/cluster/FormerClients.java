@@ -2,26 +2,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster;
 
+import io.grpc.Status;
 import io.roster.proto.cluster.v1.FormerClaims;
 import io.roster.proto.cluster.v1.FormerClaimsRequest;
-import io.roster.proto.cluster.v1.ServiceClaims;
 import io.roster.proto.storage.v1.Record;
 import io.roster.proto.storage.v1.StoredClient;
 import io.roster.proto.storage.v1.StoredService;
 import io.roster.server.client.ClientIdentity;
-import io.roster.server.client.ClientManager;
-import io.roster.server.client.ClientRegistration;
-import io.roster.server.client.RemoteClient;
-import io.roster.server.client.RemoteClients;
 import io.roster.server.core.command.RemoteClaim;
-import io.roster.server.core.model.ServiceName;
-import io.roster.server.core.state.Registration;
 import io.roster.server.storage.StoredMapper;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What the members know of the earlier run of a server that starts: the registrations of its clients that have not moved to
@@ -39,13 +32,19 @@ import java.util.stream.Stream;
  */
 final class FormerClients {
 
+    private static final Logger log = LoggerFactory.getLogger(FormerClients.class);
+
     /** How long all members may take. After that, the answer of one is enough: another one may be frozen. */
     private static final long ALL_MS = 3_000;
 
     /** Longer than a busy server needs to answer; a server that has ended refuses the connection at once. */
     private static final long TIMEOUT_MS = 15_000;
 
-    private static final int CLAIMS_PER_MESSAGE = 500;
+    /** Clients have found another server by then, or have ended. */
+    private static final long MAX_SAVED_AGE_MS = 120_000;
+
+    /** A server that stops ends its connections a moment before its last write. */
+    private static final long SAME_AGE_MS = 3_000;
 
     private final String self;
     private final String nodeName;
@@ -65,10 +64,12 @@ final class FormerClients {
     /**
      * Asks all members that can be reached; waits for their answers.
      *
+     * @param savedAgeMs how long ago this server was last known to run
      * @return what the member with the latest knowledge says, in the format of the saved state; empty if no member has known the
-     *     whole earlier run
+     *     whole earlier run, or if the saved state is newer
+     * @throws IOException if the members do not accept the key of this server
      */
-    Optional<List<Record>> find() {
+    Optional<List<Record>> find(long savedAgeMs) throws IOException {
         FormerClaimsRequest request = FormerClaimsRequest.newBuilder()
                 .setMember(self)
                 .setNodeName(nodeName)
@@ -77,9 +78,25 @@ final class FormerClients {
                 .map(member -> member.formerClaims(request, TIMEOUT_MS))
                 .toList();
         long startNs = System.nanoTime();
-        return latest(answers, startNs + TimeUnit.MILLISECONDS.toNanos(ALL_MS))
+        Optional<List<Record>> found = latest(answers, startNs + TimeUnit.MILLISECONDS.toNanos(ALL_MS))
                 .or(() -> latest(answers, startNs + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS)))
-                .map(FormerClients::records);
+                .filter(parts -> !isSavedNewer(savedAgeMs, parts.get(0)))
+                .flatMap(FormerClients::records);
+        for (CompletableFuture<List<FormerClaims>> answer : answers) {
+            Status status = answer.handle(
+                            (parts, failure) -> failure == null ? Status.OK : Status.fromThrowable(failure))
+                    .getNow(Status.OK);
+            if (status.getCode() == Status.Code.PERMISSION_DENIED) {
+                throw new IOException("data-dir: " + status.getDescription()
+                        + " (expected: a copy of that file in the data directory of this server)");
+            }
+        }
+        return found;
+    }
+
+    /** Whether what this server has saved is better than what a member knows, because the member was cut off earlier. */
+    static boolean isSavedNewer(long savedAgeMs, FormerClaims known) {
+        return savedAgeMs < MAX_SAVED_AGE_MS && savedAgeMs + SAME_AGE_MS < known.getAgeMs();
     }
 
     private static Optional<List<FormerClaims>> latest(
@@ -101,7 +118,16 @@ final class FormerClients {
         }
     }
 
-    private static List<Record> records(List<FormerClaims> parts) {
+    private static Optional<List<Record>> records(List<FormerClaims> parts) {
+        try {
+            return Optional.of(stored(parts));
+        } catch (IllegalArgumentException malformed) {
+            log.warn("a member's answer about the earlier run of this server is ignored: {}", malformed.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private static List<Record> stored(List<FormerClaims> parts) {
         Map<String, StoredClient> clients = new LinkedHashMap<>();
         List<Record> services = new ArrayList<>();
         parts.stream().flatMap(part -> part.getServicesList().stream()).forEach(part -> {
@@ -136,47 +162,5 @@ final class FormerClients {
             stored.setSessionSha256(client.session().hex());
         }
         return stored.build();
-    }
-
-    /**
-     * The registrations that this server has of a member's clients, as messages that are made one by one.
-     *
-     * @param ageMs how long ago the last changes came
-     */
-    static Iterator<FormerClaims> of(String member, long ageMs, ClientManager clients) {
-        Map<ServiceName, List<Registration>> claims = new HashMap<>();
-        for (RemoteClients run : clients.remote(member)) {
-            for (RemoteClient client : run.all()) {
-                for (ClientRegistration registration : client.registrations()) {
-                    Registration claim = (Registration) registration;
-                    claims.computeIfAbsent(claim.service(), unused -> new ArrayList<>())
-                            .add(claim);
-                }
-            }
-        }
-        Stream<FormerClaims> registrations = claims.entrySet().stream()
-                .flatMap(service -> parts(service.getValue())
-                        .map(part -> FormerClaims.newBuilder()
-                                .addServices(message(service.getKey(), part))
-                                .build()));
-        return Stream.concat(
-                        Stream.of(FormerClaims.newBuilder()
-                                .setKnown(true)
-                                .setAgeMs(ageMs)
-                                .build()),
-                        registrations)
-                .iterator();
-    }
-
-    private static Stream<List<Registration>> parts(List<Registration> claims) {
-        return IntStream.iterate(0, from -> from < claims.size(), from -> from + CLAIMS_PER_MESSAGE)
-                .mapToObj(from -> claims.subList(from, Math.min(claims.size(), from + CLAIMS_PER_MESSAGE)));
-    }
-
-    private static ServiceClaims message(ServiceName service, List<Registration> claims) {
-        ServiceClaims.Builder message = ServiceClaims.newBuilder().setService(ClaimMapper.stored(service));
-        ClaimsBuilder builder = new ClaimsBuilder(message);
-        claims.forEach(builder::add);
-        return message.build();
     }
 }

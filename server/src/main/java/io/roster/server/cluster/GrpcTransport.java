@@ -9,6 +9,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.StreamObserver;
+import io.roster.proto.cluster.v1.Answer;
 import io.roster.proto.cluster.v1.AwaitSubscribersRequest;
 import io.roster.proto.cluster.v1.ClientReportsRequest;
 import io.roster.proto.cluster.v1.ClientReportsResult;
@@ -30,10 +31,12 @@ import io.roster.proto.cluster.v1.MemberChange;
 import io.roster.proto.cluster.v1.MemberChangeResult;
 import io.roster.proto.cluster.v1.ProbeAnswer;
 import io.roster.proto.cluster.v1.ProbeRequest;
+import io.roster.proto.cluster.v1.Question;
 import io.roster.proto.cluster.v1.SubscriberReport;
 import io.roster.server.transport.netty.NettyEventLoops;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -48,17 +51,24 @@ final class GrpcTransport implements MemberTransport {
     /** Enough for 500 instances, the most in one message, with about 130 KB each. */
     static final int MAX_MESSAGE_BYTES = 64 << 20;
 
+    private static final Set<Status.Code> REJECTIONS =
+            Set.of(Status.Code.FAILED_PRECONDITION, Status.Code.UNAUTHENTICATED, Status.Code.PERMISSION_DENIED);
+
     private final ManagedChannel channel;
 
     /**
      * @param tls null for plain text
+     * @param proofs null if this server does not use its key
      */
-    GrpcTransport(Member member, NettyEventLoops loops, @Nullable SslContext tls) {
+    GrpcTransport(Member member, NettyEventLoops loops, @Nullable SslContext tls, @Nullable KeyProofs proofs) {
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(member.host(), member.port())
                 .eventLoopGroup(loops.group())
                 .channelType(loops.connectionType())
                 .directExecutor()
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES);
+        if (proofs != null) {
+            builder.intercept(proofs.callsTo(member.name()));
+        }
         this.channel = (tls == null ? builder.usePlaintext() : builder.sslContext(tls)).build();
     }
 
@@ -82,9 +92,15 @@ final class GrpcTransport implements MemberTransport {
 
     /** Makes a call that has one answer. */
     private static <T> CompletableFuture<T> answer(Consumer<StreamObserver<T>> call) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        call.accept(new SingleAnswer<>(answer));
-        return answer;
+        return answers(call).thenApply(all -> all.get(0));
+    }
+
+    /** Makes a call, and repeats it if the member needs a new proof; see {@link KeyProofs}. */
+    private static <T> CompletableFuture<List<T>> answers(Consumer<StreamObserver<T>> call) {
+        return Answers.of(call)
+                .exceptionallyCompose(failure -> Status.fromThrowable(failure).getCode() == Status.Code.UNAUTHENTICATED
+                        ? Answers.of(call)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     /** Makes a call about the durable log; see {@link io.roster.server.durable.LogPeers#call}. */
@@ -94,27 +110,29 @@ final class GrpcTransport implements MemberTransport {
                 .call(call, response));
     }
 
-    /** Asks the member what it knows of the earlier run of this server. */
+    @Override
+    public CompletableFuture<List<Answer>> ask(Question question, long timeoutMs) {
+        return answers(response -> stub(timeoutMs).ask(question, response));
+    }
+
+    /** A member of 83492b7 knows no questions, but passes on what it has first hand. */
+    @Override
+    public CompletableFuture<List<FormerClaims>> askForClaims(Question question, long timeoutMs) {
+        return MemberTransport.super
+                .askForClaims(question, timeoutMs)
+                .exceptionallyCompose(failure ->
+                        question.hasCopyOf() && Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
+                                ? formerClaims(
+                                        FormerClaimsRequest.newBuilder()
+                                                .setMember(question.getCopyOf())
+                                                .build(),
+                                        timeoutMs)
+                                : CompletableFuture.failedFuture(failure));
+    }
+
+    /** Asks the member what it knows first hand of the last run of a server. */
     CompletableFuture<List<FormerClaims>> formerClaims(FormerClaimsRequest request, long timeoutMs) {
-        CompletableFuture<List<FormerClaims>> answer = new CompletableFuture<>();
-        List<FormerClaims> parts = new ArrayList<>();
-        stub(timeoutMs).getFormerClaims(request, new StreamObserver<>() {
-            @Override
-            public void onNext(FormerClaims part) {
-                parts.add(part);
-            }
-
-            @Override
-            public void onError(Throwable failure) {
-                answer.completeExceptionally(failure);
-            }
-
-            @Override
-            public void onCompleted() {
-                answer.complete(parts);
-            }
-        });
-        return answer;
+        return answers(response -> stub(timeoutMs).getFormerClaims(request, response));
     }
 
     /** Asks the member to change its file with the members. */
@@ -152,21 +170,29 @@ final class GrpcTransport implements MemberTransport {
         return answer(response -> stub(timeoutMs).awaitSubscribers(request, response));
     }
 
-    /** Completes a future with the answer to a call. */
-    private record SingleAnswer<T>(CompletableFuture<T> answer) implements StreamObserver<T> {
+    /** Collects the answers to a call. */
+    private record Answers<T>(List<T> received, CompletableFuture<List<T>> all) implements StreamObserver<T> {
+
+        static <T> CompletableFuture<List<T>> of(Consumer<StreamObserver<T>> call) {
+            Answers<T> answers = new Answers<>(new ArrayList<>(), new CompletableFuture<>());
+            call.accept(answers);
+            return answers.all;
+        }
 
         @Override
-        public void onNext(T received) {
-            answer.complete(received);
+        public void onNext(T answer) {
+            received.add(answer);
         }
 
         @Override
         public void onError(Throwable failure) {
-            answer.completeExceptionally(failure);
+            all.completeExceptionally(failure);
         }
 
         @Override
-        public void onCompleted() {}
+        public void onCompleted() {
+            all.complete(received);
+        }
     }
 
     /** One call, on gRPC's side. */
@@ -196,17 +222,26 @@ final class GrpcTransport implements MemberTransport {
         @Override
         public void onError(Throwable failure) {
             Status status = Status.fromThrowable(failure);
-            Throwable cause = status.getCause();
+            // Below the first line, gRPC lists its handlers.
             String reason = status.getDescription() == null
                     ? status.getCode().toString()
-                    : status.getDescription() + (cause == null ? "" : " (" + cause.getMessage() + ')');
+                    : status.getDescription().lines().findFirst().orElse("") + cause(status.getCause());
             receiver.onEnd(
                     reason,
                     reason.contains("Connection refused")
                             ? MemberTransport.Ending.ENDED
-                            : status.getCode() == Status.Code.FAILED_PRECONDITION
+                            : REJECTIONS.contains(status.getCode())
                                     ? MemberTransport.Ending.REJECTED
                                     : MemberTransport.Ending.UNKNOWN);
+        }
+
+        /** TLS gives the reason, such as a certificate that has expired, only in the last cause. */
+        private static String cause(@Nullable Throwable first) {
+            Throwable last = first;
+            while (last != null && last.getCause() != null) {
+                last = last.getCause();
+            }
+            return last == null ? "" : " (" + last.getClass().getSimpleName() + ": " + last.getMessage() + ')';
         }
 
         @Override

@@ -2,20 +2,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster;
 
+import com.google.common.collect.EvictingQueue;
 import io.roster.proto.cluster.v1.Beacon;
+import io.roster.proto.cluster.v1.ClaimChanges;
 import io.roster.proto.cluster.v1.ClientReport;
 import io.roster.proto.cluster.v1.FeedMessage;
 import io.roster.proto.cluster.v1.FeedStart;
 import io.roster.proto.cluster.v1.FollowerMessage;
+import io.roster.proto.cluster.v1.FormerClaims;
 import io.roster.proto.cluster.v1.Mark;
 import io.roster.server.client.ClientRegistration;
-import io.roster.server.client.RemoteClient;
 import io.roster.server.client.RemoteClients;
 import io.roster.server.core.state.Registration;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.operator.MemberView;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +40,9 @@ final class Link {
      */
     static final long SILENCE_MS = 6_000;
 
+    /** Two beacons are missing. */
+    private static final long LATE_MS = 2_500;
+
     /** Clients still arrive at a member that has just started. */
     private static final long STEADY_MS = 10_000;
 
@@ -44,6 +51,9 @@ final class Link {
 
     /** Heartbeats are reported together: their timeouts are much longer. */
     private static final long REPORT_MS = 1_000;
+
+    /** Reasons may contain times or ports, and there is an attempt every second. */
+    private static final int MAX_REPORTED = 5;
 
     /** Copying again is expensive and may not help. */
     private static final long REPAIR_PAUSE_MS = 600_000;
@@ -69,10 +79,22 @@ final class Link {
     /** The latest run of which all registrations were known; 0 if there is none. */
     private long completeEpoch;
 
+    /** The first message of the second-hand copy in use, and when it came. */
+    private FormerClaims secondHand = FormerClaims.getDefaultInstance();
+
+    private long secondHandMs;
+
+    /** The member's latest runs. */
+    private final Queue<Long> epochs = EvictingQueue.create(100);
+
     private Beacon beacon = Beacon.getDefaultInstance();
     private long lastMessageMs;
     private long changedMs;
     private long retryMs = FIRST_RETRY_MS;
+
+    /** Why it could not be connected lately, as far as the log has it. */
+    private final Set<String> reported = new HashSet<>();
+
     private boolean isClosed;
     private EventLoop.@Nullable Timer timer;
 
@@ -96,7 +118,7 @@ final class Link {
         this.context = context;
         this.loop = context.loop();
         this.calls = new LinkCalls(transport, context, this::handle, this::onEnd);
-        this.moved = new MovedClients(member.name(), this::onReport, context);
+        this.moved = new MovedClients(member.name(), this::onHeartbeat, context);
         this.lost = new LostClients(member, context);
     }
 
@@ -129,8 +151,12 @@ final class Link {
 
     /** The connection has ended. */
     private void onEnd(String reason, MemberTransport.Ending ending) {
-        lost.onDisconnect(ending == MemberTransport.Ending.ENDED);
-        disconnect(reason);
+        boolean wasDirect = calls.route() == null;
+        if (wasDirect) {
+            lost.onDisconnect(ending == MemberTransport.Ending.ENDED);
+        }
+        // A connection that has worked until now is tried once more.
+        disconnect(reason, wasDirect && !isConnected && ending != MemberTransport.Ending.REJECTED);
         if (ending != MemberTransport.Ending.REJECTED) {
             firstCopy.complete(false);
         }
@@ -148,7 +174,7 @@ final class Link {
             }
             case CHANGES -> {
                 if (present != null) {
-                    present.apply(part, message.getChanges(), call::requestOne);
+                    apply(present, part, message.getChanges(), call);
                 }
             }
             case COMPLETE -> {
@@ -186,6 +212,15 @@ final class Link {
         }
     }
 
+    /** If the changes are malformed, the whole copy begins again, after a pause. */
+    private void apply(Mirror to, int part, ClaimChanges changes, MemberTransport.Call call) {
+        try {
+            to.apply(part, changes, call::requestOne);
+        } catch (IllegalArgumentException malformed) {
+            disconnect("its changes cannot be read: " + malformed.getMessage());
+        }
+    }
+
     /** Copies everything again if the registrations of a part are wrong. */
     private void check(int part, long difference) {
         // If two others are not connected, one of them may not know that a client of its own has moved to the other.
@@ -213,23 +248,16 @@ final class Link {
             disconnect(problem);
             return;
         }
-        Mirror present = mirror;
-        if (present == null || present.epoch() != start.getEpoch()) {
-            if (present != null) {
-                lost.addEarlierRun(present);
-            }
-            RemoteClients ofRun = new RemoteClients(member.name(), this::onReport);
-            context.clients().add(ofRun);
-            present = new Mirror(context.registry(), ofRun, moved, start.getEpoch());
-            mirror = present;
-        }
+        Mirror present = mirrorOf(start.getEpoch());
         present.beginCopy(start.getParts());
         digests.clear();
         isConnected = true;
         lost.onConnect();
         reports.use(calls.first());
         present.clients().connected(true);
-        context.access().acceptTokensOf(member.name(), start.getTokenKey().toByteArray());
+        if (!isLeaving) {
+            context.access().acceptTokensOf(member.name(), start.getTokenKey().toByteArray());
+        }
         if (!start.getSettingsMap().equals(known.getSettingsMap())
                 && !differentSettings(start).isEmpty()) {
             log.warn("member {} has other values of {}", member, String.join(", ", differentSettings(start)));
@@ -239,6 +267,35 @@ final class Link {
         for (int part = 1; part < start.getParts(); part++) {
             calls.open(part);
         }
+    }
+
+    /** The registrations of a run of the member, which is its latest one from now on. */
+    private Mirror mirrorOf(long epoch) {
+        Mirror present = mirror;
+        if (present == null || present.epoch() != epoch) {
+            if (present != null) {
+                lost.addEarlierRun(present);
+            }
+            epochs.add(epoch);
+            RemoteClients ofRun = new RemoteClients(member.name(), this::onHeartbeat);
+            context.clients().add(ofRun);
+            present = new Mirror(context.registry(), ofRun, moved, epoch);
+            mirror = present;
+        }
+        return present;
+    }
+
+    /** Whether this server has not had the member's registrations from the member itself, and does not receive them now. */
+    boolean needsSecondHand() {
+        return completeEpoch == 0 && !isConnected && !isForgotten();
+    }
+
+    /** Lists what a third member or the disk has of the member. The time of its clients starts again. */
+    void useSecondHand(List<FormerClaims> copy) {
+        secondHand = copy.get(0).toBuilder().setSecondHand(true).build();
+        secondHandMs = loop.nowMs();
+        lost.keep();
+        mirrorOf(secondHand.getEpoch()).replace(copy, loop);
     }
 
     /** The settings of the member that should have the same values as here. */
@@ -257,11 +314,26 @@ final class Link {
         retryMs = FIRST_RETRY_MS;
         changedMs = loop.nowMs();
         completeEpoch = copied.epoch();
-        log.info("member {} is connected: its registrations are complete", member);
+        Route route = calls.route();
+        if (route == null) {
+            log.info("member {} is connected: its registrations are complete", member);
+        } else {
+            log.warn(
+                    "member {} cannot be reached directly: {} relays its registrations",
+                    member,
+                    route.members().get(0));
+        }
         firstCopy.complete(true);
     }
 
     private void disconnect(String reason) {
+        disconnect(reason, false);
+    }
+
+    /**
+     * @param needsRelay whether the next attempt should go through other members
+     */
+    private void disconnect(String reason, boolean needsRelay) {
         boolean wasConnected = isConnected;
         isConnected = false;
         if (mirror != null) {
@@ -272,10 +344,15 @@ final class Link {
         catchUps.endAll();
         if (wasConnected || !firstCopy.isDone()) {
             changedMs = loop.nowMs();
+            reported.clear();
+        }
+        // A member that is down can have another reason later, such as a certificate that has expired.
+        if ((wasConnected || calls.route() == null) && reported.size() < MAX_REPORTED && reported.add(reason)) {
             log.warn("member {} is not connected: {}", member, reason);
         }
         beacon = Beacon.getDefaultInstance();
-        loop.after(retryMs, this::connect);
+        calls.route(needsRelay && !isLeaving ? context.routes().apply(member.name()) : null);
+        loop.after(calls.route() == null ? retryMs : FIRST_RETRY_MS, this::connect);
         retryMs = Math.min(LAST_RETRY_MS, 2 * retryMs);
     }
 
@@ -289,9 +366,37 @@ final class Link {
         return isConnected && mirror != null && mirror.isComplete();
     }
 
-    /** The members from which it receives registrations. */
-    Set<String> connectedMembers() {
-        return isComplete() ? Set.copyOf(beacon.getConnectedList()) : Set.of();
+    /** Whether it is {@linkplain #isComplete complete} without the help of other members. */
+    boolean isDirect() {
+        return isComplete() && calls.route() == null;
+    }
+
+    /** Whether it is {@linkplain #isComplete complete}, and no beacon is missing. */
+    boolean isCurrent() {
+        return isComplete() && loop.nowMs() - lastMessageMs < LATE_MS;
+    }
+
+    boolean canRelay() {
+        return isCurrent() && known.getProtocolVersion() >= ProtocolVersion.RELAYS_AND_TOMBSTONES;
+    }
+
+    MemberTransport transport() {
+        return transport;
+    }
+
+    /** The members from which it receives registrations directly. */
+    List<String> connectedMembers() {
+        return isComplete() ? beacon.getConnectedList() : List.of();
+    }
+
+    /** Whether it has reported that another member will not return. */
+    boolean hasForgotten(Member other) {
+        return beacon.getForgottenList().contains(other.name());
+    }
+
+    /** The time of day in its last beacon; 0 if it is not known. */
+    long clockMs() {
+        return beacon.getClockMs();
     }
 
     /** Whether the member has a durable log. */
@@ -301,24 +406,34 @@ final class Link {
 
     /** The number of the member's gRPC streams; -1 if it is not known or has not been connected for long. */
     int streams() {
-        return isComplete() && loop.nowMs() - changedMs >= STEADY_MS ? beacon.getStreams() : -1;
+        return isDirect() && loop.nowMs() - changedMs >= STEADY_MS ? beacon.getStreams() : -1;
     }
 
     /**
      * Ends the connection if the member is silent, and ends the clients that it had if it is lost for long enough.
      *
-     * @param isLost whether the member may count as lost if this server cannot reach it
+     * @param seesMoves whether this server would know by now of clients that have moved to other members
+     * @param isElsewhere whether another member is connected to it
      */
-    void check(boolean isLost) {
+    void check(boolean seesMoves, boolean isElsewhere) {
         long nowMs = loop.nowMs();
         if (!calls.isEmpty() && nowMs - lastMessageMs > SILENCE_MS) {
             lost.onDisconnect(false);
-            disconnect("it has sent nothing for " + SILENCE_MS + " ms");
+            disconnect("it has sent nothing for " + SILENCE_MS + " ms", calls.route() == null);
             firstCopy.complete(false);
             transport.reconnect();
+        } else if (isConnected && calls.route() != null) {
+            calls.ping(() -> disconnect("the direct connection works again"));
+        }
+        if (!seesMoves) {
+            moved.keep();
+            lost.keepEarlierRuns();
+        }
+        if (!seesMoves || isElsewhere || isConnected) {
+            lost.keep();
         }
         moved.endAfter(context.config().lossGraceMs());
-        if (lost.endLate(mirror, !isConnected, isLost)) {
+        if (lost.endLate(mirror, !isConnected && (isForgotten() || (seesMoves && !isElsewhere)))) {
             mirror = null;
         }
     }
@@ -336,23 +451,56 @@ final class Link {
         return !isConnected;
     }
 
-    /**
-     * For how long this server has not received changes of the member's latest run; -1 if it has never known all registrations
-     * of this run.
-     */
-    long knownUntilMs() {
-        return completeEpoch == 0 || completeEpoch != known.getEpoch()
-                ? -1
-                : isConnected ? 0 : loop.nowMs() - changedMs;
+    /** What this server has of the member; null if it has never known all registrations of its latest run. */
+    @Nullable
+    MemberCopy copy() {
+        FormerClaims.Builder head;
+        if (completeEpoch != 0 && completeEpoch == known.getEpoch()) {
+            head = FormerClaims.newBuilder()
+                    .setKnown(true)
+                    .setEpoch(completeEpoch)
+                    .setAgeMs(isConnected ? 0 : loop.nowMs() - changedMs);
+        } else if (completeEpoch == 0 && secondHand.getKnown()) {
+            head = secondHand.toBuilder().setAgeMs(secondHand.getAgeMs() + loop.nowMs() - secondHandMs);
+        } else {
+            return null;
+        }
+        return new MemberCopy(
+                head.setMember(member.name()).build(),
+                context.clients().remote(member.name()),
+                lost.heldRuns().stream().map(Mirror::clients).toList());
+    }
+
+    /** See {@link LostClients#heldRuns}. */
+    List<Mirror> heldRuns() {
+        return lost.heldRuns();
+    }
+
+    /** The epochs of the runs that the member itself holds back. */
+    List<Long> runsHeldThere() {
+        return beacon.getHeldRunsList();
+    }
+
+    /** Whether this server has had registrations of this run of the member. */
+    boolean hasHad(long epoch) {
+        return epochs.contains(epoch);
     }
 
     boolean isForgotten() {
         return lost.isForgotten();
     }
 
-    /** The server belongs to the cluster or has left it. It may still work, so its registrations stay until it ends. */
+    /**
+     * The server belongs to the cluster or has left it. It may still work, so its registrations stay until it ends. Its login tokens do
+     * not: who has left may not let users in.
+     */
     void leaving(boolean isNowLeaving) {
         isLeaving = isNowLeaving;
+        if (isLeaving) {
+            context.access().refuseTokensOf(member.name());
+        } else {
+            context.access().acceptTokensOf(member.name(), known.getTokenKey().toByteArray());
+        }
         connect();
     }
 
@@ -361,36 +509,24 @@ final class Link {
         return isConnected || mirror != null || lost.hasEarlierRuns();
     }
 
-    /**
-     * A client of the member has sent a heartbeat or a deregistration to this server. Called on the loops of
-     * services.
-     */
-    private void onReport(ClientRegistration registration, boolean isRemoved) {
-        Registration claim = (Registration) registration;
-        ClientReport report = ClaimMapper.report(claim, isRemoved);
-        boolean isOrphan =
-                claim.client() instanceof RemoteClient client && !client.home().isConnected();
-        loop.run(() -> {
-            if (isRemoved && isOrphan) {
-                context.toAll().accept(report);
-            } else if (isRemoved) {
-                send(report);
-            } else {
-                reports.addHeartbeat(report);
-            }
-        });
+    /** A client of the member has sent a heartbeat to this server. Called on the loops of services. */
+    private void onHeartbeat(ClientRegistration registration) {
+        ClientReport report = ClaimMapper.report((Registration) registration, false);
+        loop.run(() -> reports.addHeartbeat(report));
     }
 
-    /** Sends a report if the member is connected. */
+    /** Sends a deregistration if the member is connected and knows no tombstones. */
     void send(ClientReport report) {
-        reports.send(report);
+        if (known.getProtocolVersion() < ProtocolVersion.RELAYS_AND_TOMBSTONES) {
+            reports.send(report);
+        }
     }
 
     MemberView view(Follower.Progress progress) {
         Mirror present = mirror;
-        MemberView.State state = isComplete()
+        MemberView.State state = isDirect()
                 ? MemberView.State.CONNECTED
-                : isConnected
+                : isConnected && calls.route() == null
                         ? MemberView.State.COPYING
                         : lost.hasEnded() ? MemberView.State.ENDED : MemberView.State.LOST;
         long nowMs = loop.nowMs();

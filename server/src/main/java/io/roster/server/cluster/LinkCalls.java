@@ -18,12 +18,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class LinkCalls {
 
+    /** How often the direct connection is tried while others relay the calls. */
+    private static final long PING_MS = 2_000;
+
     private final MemberTransport transport;
     private final LinkContext context;
     private final EventLoop loop;
     private final Handler onMessage;
     private final BiConsumer<String, MemberTransport.Ending> onEnd;
     private final Map<Integer, MemberTransport.Call> open = new HashMap<>();
+
+    /** Null if the calls go to the member directly. */
+    private @Nullable Route route;
+
+    private MemberTransport.@Nullable Call ping;
+    private long pingMs;
 
     /** Receives the messages of all calls. */
     @FunctionalInterface
@@ -48,11 +57,55 @@ final class LinkCalls {
 
     void open(int part) {
         PartReceiver receiver = new PartReceiver(part);
-        MemberTransport.Call call = transport.open(receiver);
+        MemberTransport.Call call = (route == null ? transport : route.first()).open(receiver);
         open.put(part, call);
         receiver.call = call;
         call.send(FollowerMessage.newBuilder()
-                .setFollow(context.identity().toBuilder().setPart(part))
+                .setFollow(context.identity().toBuilder()
+                        .setPart(part)
+                        .addAllRoute(route == null ? List.of() : route.rest()))
+                .build());
+    }
+
+    /** The way of the calls; null if they go to the member directly. */
+    @Nullable
+    Route route() {
+        return route;
+    }
+
+    /** Sets the way of the next calls. */
+    void route(@Nullable Route next) {
+        route = next;
+    }
+
+    /** Tries the direct connection, if that is due, and runs a task if it works. */
+    void ping(Runnable onReached) {
+        if (loop.nowMs() - pingMs < (ping == null ? PING_MS : Link.SILENCE_MS)) {
+            return;
+        }
+        if (ping != null) {
+            ping.cancel("no answer");
+            transport.reconnect();
+        }
+        long sentMs = loop.nowMs();
+        pingMs = sentMs;
+        ping = transport.open(new MemberTransport.Receiver() {
+            @Override
+            public void onMessage(FeedMessage message) {}
+
+            @Override
+            public void onEnd(String reason, MemberTransport.Ending ending) {
+                loop.execute(() -> {
+                    ping = pingMs == sentMs ? null : ping;
+                    if (ending == MemberTransport.Ending.REJECTED && route != null && !open.isEmpty()) {
+                        onReached.run();
+                    }
+                });
+            }
+        });
+        // A member of version 1 refuses this part, which is an answer, too.
+        ping.send(FollowerMessage.newBuilder()
+                .setFollow(context.identity().toBuilder().setPing(true).setPart(-1))
                 .build());
     }
 

@@ -2,15 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster;
 
-import io.roster.proto.cluster.v1.ClientReport;
 import io.roster.proto.cluster.v1.FollowRequest;
 import io.roster.server.client.ClientManager;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.security.AccessControl;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the links of a server have in common.
@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * @param config the configuration of this server
  * @param identity the name, epoch and version of this server; each call adds its part
  * @param loop runs all links
- * @param toAll sends a report to all other members; used while the member of a link is lost
+ * @param routes finds a way to a member through other ones
  * @param access accepts the login tokens of the members
  * @param connected the members to which this server is connected
  */
@@ -28,6 +28,6 @@ record LinkContext(
         EventLoop loop,
         Registry registry,
         ClientManager clients,
-        Consumer<ClientReport> toAll,
+        Function<String, @Nullable Route> routes,
         AccessControl access,
         Supplier<List<String>> connected) {}

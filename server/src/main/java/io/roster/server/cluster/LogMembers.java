@@ -12,6 +12,7 @@ import io.roster.proto.cluster.v1.LogStatusRequest;
 import io.roster.proto.cluster.v1.MemberChange;
 import io.roster.proto.cluster.v1.MemberChangeResult;
 import io.roster.server.durable.LogPeers;
+import io.roster.server.storage.VersionTable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,10 @@ final class LogMembers extends DurableLogGrpc.DurableLogImplBase implements LogP
     LogMembers(MemberList members, Map<String, GrpcTransport> others) {
         this.members = members;
         this.others = others;
+    }
+
+    MemberList list() {
+        return members;
     }
 
     void update(MemberList next) {
@@ -90,9 +95,11 @@ final class LogMembers extends DurableLogGrpc.DurableLogImplBase implements LogP
                 : transport.change(change, timeoutMs);
     }
 
-    /** Completes with whether another member that can be reached has a log. */
-    CompletableFuture<Boolean> isLogElsewhere() {
-        return statuses().thenApply(all -> all.stream().anyMatch(LogStatus::getHasLog));
+    /** Completes with whether another member has a log; empty if too few answer to know. */
+    CompletableFuture<Optional<Boolean>> isLogElsewhere() {
+        return statuses()
+                .thenApply(all -> Optional.of(all.stream().anyMatch(LogStatus::getHasLog))
+                        .filter(isFound -> isFound || all.size() + 1 > size() / 2));
     }
 
     /** Completes with the last entry of the log that a majority has; -1 if no other member that can be reached leads it. */
@@ -145,6 +152,7 @@ final class LogMembers extends DurableLogGrpc.DurableLogImplBase implements LogP
             return CompletableFuture.completedFuture(LogAnswer.newBuilder()
                     .setStatus(LogStatus.newBuilder()
                             .setHasLog(hasLog.getAsBoolean())
+                            .setVersion(VersionTable.KNOWN.newest())
                             .setCommitted(-1))
                     .build());
         }

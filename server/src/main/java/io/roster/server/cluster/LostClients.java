@@ -3,7 +3,9 @@
 package io.roster.server.cluster;
 
 import io.roster.server.loop.EventLoop;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,6 +26,8 @@ final class LostClients {
     /** Earlier runs of the member, whose clients may still come back, and when each of them was lost. */
     private final Map<Mirror, Long> earlier = new LinkedHashMap<>();
 
+    private final List<Mirror> ended = new ArrayList<>();
+
     /** Since when the member has counted as lost. */
     private long lostMs;
 
@@ -41,7 +45,23 @@ final class LostClients {
 
     void onConnect() {
         isForgotten = false;
+        hasEnded = false;
+        keep();
+    }
+
+    /** The time of the latest run's clients starts again: they need all of it, also after an interruption of the whole network. */
+    void keep() {
         lostMs = loop.nowMs();
+    }
+
+    /** The same for the clients of earlier runs. */
+    void keepEarlierRuns() {
+        earlier.replaceAll((run, sinceMs) -> loop.nowMs());
+    }
+
+    /** The ended runs of which self-preservation still holds registrations back. */
+    List<Mirror> heldRuns() {
+        return List.copyOf(ended);
     }
 
     /**
@@ -79,19 +99,15 @@ final class LostClients {
      * Ends the clients whose time is over.
      *
      * @param present the registrations of the member's latest run; null if there are none
-     * @param isDisconnected whether this server cannot reach the member
-     * @param isLost whether the member may count as lost then
+     * @param isLost whether the member counts as lost
      * @return whether the clients of the latest run have ended
      */
-    boolean endLate(@Nullable Mirror present, boolean isDisconnected, boolean isLost) {
+    boolean endLate(@Nullable Mirror present, boolean isLost) {
         long nowMs = loop.nowMs();
-        if (!isDisconnected || !isLost) {
-            // Clients need the whole time to connect again, also after an interruption of the whole network.
-            lostMs = nowMs;
-        }
+        ended.removeIf(run -> run.clients().digests().count() == 0);
         long lossGraceMs = context.config().lossGraceMs();
         earlier.entrySet().removeIf(run -> {
-            boolean isOver = nowMs - run.getValue() >= lossGraceMs;
+            boolean isOver = isForgotten || nowMs - run.getValue() >= lossGraceMs;
             if (isOver) {
                 end(run.getKey());
             }
@@ -99,7 +115,7 @@ final class LostClients {
         });
         long graceMs =
                 hasEnded ? lossGraceMs : Math.max(lossGraceMs, context.config().partitionGraceMs());
-        if (present == null || !isDisconnected || (!isForgotten && nowMs - lostMs < graceMs)) {
+        if (present == null || !isLost || (!isForgotten && nowMs - lostMs < graceMs)) {
             return false;
         }
         end(present);
@@ -111,6 +127,7 @@ final class LostClients {
                 "member {} was lost or has restarted: removing {} of its clients, which have not connected again",
                 member,
                 run.clients().all().size());
+        ended.add(run);
         context.clients().end(run.clients(), loop);
     }
 }

@@ -3,7 +3,7 @@
 package io.roster.server.cluster;
 
 import io.roster.proto.cluster.v1.MemberChange;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,14 +2,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster;
 
+import io.roster.proto.cluster.v1.Answer;
 import io.roster.proto.cluster.v1.FeedMessage;
 import io.roster.proto.cluster.v1.FollowerMessage;
+import io.roster.proto.cluster.v1.FormerClaims;
+import io.roster.proto.cluster.v1.Question;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** Opens calls to another member. */
 interface MemberTransport {
 
     /** Opens a call; the receiver's methods are called on any thread, one at a time. */
     Call open(Receiver receiver);
+
+    /** Completes with all parts of the member's answer. */
+    CompletableFuture<List<Answer>> ask(Question question, long timeoutMs);
+
+    /** The same for a question whose answer is registrations. */
+    default CompletableFuture<List<FormerClaims>> askForClaims(Question question, long timeoutMs) {
+        return ask(question, timeoutMs)
+                .thenApply(parts -> parts.stream().map(Answer::getClaims).toList());
+    }
 
     /** Later calls need a new connection: the present one does not work. */
     void reconnect();

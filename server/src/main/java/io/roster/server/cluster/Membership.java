@@ -8,7 +8,6 @@ import io.roster.proto.cluster.v1.ClientReport;
 import io.roster.proto.cluster.v1.FeedStart;
 import io.roster.proto.cluster.v1.FollowRequest;
 import io.roster.proto.cluster.v1.FormerClaims;
-import io.roster.proto.cluster.v1.FormerClaimsRequest;
 import io.roster.server.client.ClientManager;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
@@ -17,17 +16,15 @@ import io.roster.server.operator.MemberInfo;
 import io.roster.server.operator.MemberView;
 import io.roster.server.security.AccessControl;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -40,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class Membership {
 
     private static final long CHECK_MS = 500;
+    private static final long MAX_CLOCK_ERROR_MS = 600_000;
 
     private final ClusterConfig config;
     private final Registry registry;
@@ -52,6 +50,7 @@ final class Membership {
     private final List<Link> former = new ArrayList<>();
 
     private final CatchUp catchUp;
+    private final HeldCopies held;
     private final FeedServer server;
     private final List<Feed> feeds;
     private final String version;
@@ -69,6 +68,15 @@ final class Membership {
 
     /** Written by the loop. */
     private volatile boolean isLogElsewhere;
+
+    /** Written by the loop. */
+    private volatile List<MemberCopy> copies = List.of();
+
+    private final CompletableFuture<Void> copied = new CompletableFuture<>();
+    private long checkedMs;
+
+    /** The times of day on the other members, a moment ago. Written by the loop. */
+    private volatile List<Long> clocks = List.of();
 
     private final Majority majority = new Majority();
 
@@ -137,7 +145,8 @@ final class Membership {
                         .build(),
                 this::owner,
                 this::onFollower,
-                joins);
+                joins,
+                transports);
         FollowRequest identity = FollowRequest.newBuilder()
                 .setProtocolVersion(ProtocolVersion.NEWEST)
                 .setOldestVersion(ProtocolVersion.OLDEST)
@@ -147,7 +156,15 @@ final class Membership {
                 .setSoftwareVersion(version)
                 .build();
         this.context = new LinkContext(
-                config, identity, loop, registry, clients, this::reportToAll, access, () -> beacon.getConnectedList());
+                config,
+                identity,
+                loop,
+                registry,
+                clients,
+                member -> Route.to(member, links),
+                access,
+                () -> beacon.getConnectedList());
+        this.held = new HeldCopies(context, links);
         members.others().forEach(this::addLink);
     }
 
@@ -180,11 +197,21 @@ final class Membership {
         return server;
     }
 
-    /** Starts to send registrations and connects to the other members. Any thread. */
-    void start() {
+    /**
+     * Starts to send registrations and connects to the other members. Any thread.
+     *
+     * @param saved what this server had of each member before its start
+     */
+    void start(Map<String, List<FormerClaims>> saved) {
+        SecondHandCopies secondHand = new SecondHandCopies(loop, links, saved);
+        var unused = CompletableFuture.allOf(links.stream().map(Link::firstCopy).toArray(CompletableFuture<?>[]::new))
+                .thenComposeAsync(tried -> secondHand.ask(), loop::execute)
+                .thenCompose(applied -> registry.whenPublished())
+                .thenAccept(copied::complete);
         feeds.forEach(Feed::start);
         links.forEach(Link::start);
         loop.every(CHECK_MS, this::check);
+        loop.every(HeldCopies.ASK_MS, held::ask);
     }
 
     /** Sets the check whose result the other members receive: whether this server has an open durable log. Any thread. */
@@ -241,27 +268,9 @@ final class Membership {
                 loop::execute);
     }
 
-    /**
-     * What is known of the earlier run of a member that starts again. It is found by its address or by its {@code node-name}. Any
-     * thread.
-     *
-     * @param slow makes the answer
-     */
-    CompletableFuture<Iterator<FormerClaims>> formerClaims(FormerClaimsRequest request, Executor slow) {
-        record Known(String member, long ageMs) {}
-        String nodeName = request.getNodeName().isEmpty() ? request.getMember() : request.getNodeName();
-        return CompletableFuture.supplyAsync(
-                        () -> Stream.concat(links.stream(), former.stream())
-                                .filter(link -> link.member().name().equals(request.getMember())
-                                        || link.nodeName().equals(nodeName))
-                                .map(link -> new Known(link.member().name(), link.knownUntilMs()))
-                                .filter(known -> known.ageMs() >= 0)
-                                .min(Comparator.comparingLong(Known::ageMs)),
-                        loop::execute)
-                .thenApplyAsync(
-                        known -> known.map(each -> FormerClients.of(each.member(), each.ageMs(), context.clients()))
-                                .orElseGet(Collections::emptyIterator),
-                        slow);
+    /** Answers the questions of other members. Any thread. */
+    MemberAnswers answers() {
+        return new MemberAnswers(loop, () -> Stream.concat(links.stream(), former.stream()), held);
     }
 
     /** See {@link CatchUp#await}. Any thread. */
@@ -292,12 +301,25 @@ final class Membership {
         return result;
     }
 
+    private List<String> names(Predicate<Link> wanted) {
+        return links.stream().filter(wanted).map(link -> link.member().name()).toList();
+    }
+
     private void check() {
+        for (Link link : links) {
+            if (!isConnectedElsewhere(link.member())
+                    && links.stream().anyMatch(other -> other.hasForgotten(link.member()))) {
+                link.forget();
+            }
+        }
         Beacon next = Beacon.newBuilder()
-                .addAllConnected(links.stream()
-                        .filter(Link::isComplete)
-                        .map(link -> link.member().name())
+                .addAllConnected(names(Link::isDirect))
+                .addAllHeldRuns(links.stream()
+                        .flatMap(link -> link.heldRuns().stream())
+                        .map(Mirror::epoch)
                         .toList())
+                .setClockMs(loop.wallClockMs())
+                .addAllForgotten(names(Link::isForgotten))
                 .setStreams(streams.getAsInt())
                 .setHasLog(hasLog.getAsBoolean())
                 .setPhase(MemberMapper.phase(phase))
@@ -309,12 +331,20 @@ final class Membership {
         int size =
                 members.size() - (int) links.stream().filter(Link::isForgotten).count();
         majority.update(next.getConnectedCount() + 1, size);
-        for (Link link : links) {
-            link.check(majority.isConnected() && !isConnectedElsewhere(link.member()));
-        }
-        former.forEach(link -> link.check(majority.isConnected() && !isConnectedElsewhere(link.member())));
+
+        int current = names(Link::isCurrent).size();
+        // After a pause of this server, what it has just read may be old.
+        boolean seesMoves = current + 1 > size / 2 && loop.nowMs() - checkedMs < Link.SILENCE_MS;
+        checkedMs = loop.nowMs();
+
+        Stream.concat(links.stream(), former.stream())
+                .forEach(link -> link.check(seesMoves, isConnectedElsewhere(link.member())));
+        context.clients()
+                .expectMoves(links.stream().anyMatch(link -> !link.isCurrent() && isConnectedElsewhere(link.member())));
+        copies = links.stream().map(Link::copy).filter(Objects::nonNull).toList();
         former.stream().filter(link -> !link.isNeeded()).forEach(Link::close);
         former.removeIf(link -> !link.isNeeded());
+        clocks = links.stream().map(Link::clockMs).filter(ms -> ms != 0).toList();
         views = newViews();
         nodeNames = views.stream()
                 .filter(MemberView::isKnown)
@@ -325,10 +355,7 @@ final class Membership {
     }
 
     private String newProblem() {
-        String awaited = links.stream()
-                .filter(Link::isAwaited)
-                .map(link -> link.member().name())
-                .collect(Collectors.joining(", "));
+        String awaited = String.join(", ", names(Link::isAwaited));
         if (phase == MemberInfo.Phase.JOINING && !awaited.isEmpty()) {
             return "waiting for the registrations of " + awaited;
         }
@@ -353,7 +380,7 @@ final class Membership {
                     // Otherwise the views could be older than the connections.
                     check();
                     return links.stream()
-                            .filter(Link::isComplete)
+                            .filter(Link::isDirect)
                             .allMatch(link -> link.connectedMembers()
                                     .contains(members.self().name()));
                 },
@@ -370,11 +397,23 @@ final class Membership {
         loop.run(() -> links.forEach(link -> link.send(report)));
     }
 
-    /** Completes when all registrations of the members that can be reached are known. Any thread. */
+    /** Completes when this server lists all that the reachable members and its own disk have. Any thread. */
     CompletableFuture<Void> copied() {
-        return CompletableFuture.supplyAsync(
-                        () -> links.stream().map(Link::firstCopy).toArray(CompletableFuture<?>[]::new), loop::execute)
-                .thenCompose(CompletableFuture::allOf);
+        return copied;
+    }
+
+    /** What this server has of the other members. Any thread. */
+    List<MemberCopy> copies() {
+        return copies;
+    }
+
+    /** The time of day here or, if that is far off, the median of all members. Of two, the earlier one counts. Any thread. */
+    long wallClockMs() {
+        long ownMs = loop.wallClockMs();
+        List<Long> sorted =
+                Stream.concat(Stream.of(ownMs), clocks.stream()).sorted().toList();
+        long medianMs = sorted.get((sorted.size() - 1) / 2);
+        return Math.abs(medianMs - ownMs) < MAX_CLOCK_ERROR_MS ? ownMs : medianMs;
     }
 
     /** How many clients should connect to other members within the next second. Any thread. */

@@ -3,6 +3,7 @@
 package io.roster.server.cluster;
 
 import io.roster.proto.cluster.v1.ClaimChanges;
+import io.roster.proto.cluster.v1.FormerClaims;
 import io.roster.proto.cluster.v1.Mark;
 import io.roster.proto.cluster.v1.ServiceClaims;
 import io.roster.server.client.ClientRegistration;
@@ -84,6 +85,18 @@ final class Mirror {
         copy++;
     }
 
+    /**
+     * Replaces all registrations by those that another member has, or a file.
+     *
+     * @param loop the loop of the link
+     * @throws IllegalArgumentException if they are malformed
+     */
+    void replace(List<FormerClaims> all, EventLoop loop) {
+        beginCopy(1);
+        all.forEach(part -> part.getServicesList().forEach(service -> apply(0, service, () -> {})));
+        completePart(loop, () -> {});
+    }
+
     /** Whether the copy is complete. */
     boolean isComplete() {
         return isComplete;
@@ -129,8 +142,13 @@ final class Mirror {
         } else if (!isComplete()) {
             changed.computeIfAbsent(service, unused -> new HashSet<>()).addAll(claims.keySet());
         }
-        RemoteChange change =
-                new RemoteChange(clients, claims, message.getWhole(), ClaimMapper.moved(message), moved.get());
+        RemoteChange change = new RemoteChange(
+                clients,
+                claims,
+                message.getWhole(),
+                ClaimMapper.moved(message),
+                moved.get(),
+                ClaimMapper.tombstones(message));
         registry.applyRemote(service, change, outcome -> applied.run());
     }
 

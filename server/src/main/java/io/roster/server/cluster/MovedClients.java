@@ -2,8 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster;
 
+import io.roster.server.client.ClientRegistration;
 import io.roster.server.client.RemoteClients;
 import io.roster.server.loop.EventLoop;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -13,7 +15,7 @@ import java.util.function.Supplier;
 final class MovedClients implements Supplier<RemoteClients> {
 
     private final String member;
-    private final RemoteClients.Reports reports;
+    private final Consumer<ClientRegistration> heartbeats;
     private final LinkContext context;
     private RemoteClients newer;
     private RemoteClients older;
@@ -22,9 +24,9 @@ final class MovedClients implements Supplier<RemoteClients> {
     /**
      * @param member the member that they have left
      */
-    MovedClients(String member, RemoteClients.Reports reports, LinkContext context) {
+    MovedClients(String member, Consumer<ClientRegistration> heartbeats, LinkContext context) {
         this.member = member;
-        this.reports = reports;
+        this.heartbeats = heartbeats;
         this.context = context;
         this.newer = create();
         this.older = create();
@@ -32,7 +34,7 @@ final class MovedClients implements Supplier<RemoteClients> {
     }
 
     private RemoteClients create() {
-        RemoteClients clients = new RemoteClients("moved from " + member, reports);
+        RemoteClients clients = new RemoteClients("moved from " + member, heartbeats);
         context.clients().add(clients);
         return clients;
     }
@@ -41,6 +43,11 @@ final class MovedClients implements Supplier<RemoteClients> {
     @Override
     public RemoteClients get() {
         return newer;
+    }
+
+    /** Their registrations cannot arrive now, so their time starts again. */
+    void keep() {
+        changedMs = context.loop().nowMs();
     }
 
     /** Ends the clients whose registrations have not arrived from another member within a time, or within twice this time. */

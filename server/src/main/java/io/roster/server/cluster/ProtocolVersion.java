@@ -10,8 +10,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProtocolVersion {
 
-    static final int NEWEST = 1;
+    static final int NEWEST = 2;
     static final int OLDEST = 1;
+
+    /** From this version on, members relay calls and send tombstones. */
+    static final int RELAYS_AND_TOMBSTONES = 2;
 
     private ProtocolVersion() {}
 

@@ -4,15 +4,15 @@ package io.roster.server.cluster;
 
 import io.roster.proto.cluster.v1.HeldRemovalsRequest;
 import io.roster.proto.cluster.v1.HeldRemovalsResult;
-import io.roster.server.core.command.Ack;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.command.HeldRemovalsDecision;
-import io.roster.server.core.command.Outcome;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.command.ResolveHeldRemovals;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.state.Registry;
 import io.roster.server.operator.MemberView;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -13,15 +13,13 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
  * Configurations in a zip file, in both formats of Nacos: an entry {@code group/dataId} has the content, and one more entry has the
@@ -29,19 +27,13 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  */
 public final class ConfigArchive {
 
-    /** The attributes in YAML. */
-    private static final String METADATA = ".metadata.yml";
-
     /** The applications alone, in lines such as {@code group.dataId~yaml.app=orders}: the format of Nacos 1. */
     private static final String APPS = ".meta.yml";
 
-    private static final int MAX_ENTRIES = 10_000;
+    static final int MAX_ENTRIES = 10_000;
 
     /** All contents take effect together, so they must fit into one change. */
     private static final int MAX_BYTES = ConfigRules.MAX_CONTENT_BYTES;
-
-    private static final LoadSettings YAML =
-            LoadSettings.builder().setCodePointLimit(MAX_BYTES).build();
 
     private static final byte[] NOTHING = {};
 
@@ -74,7 +66,7 @@ public final class ConfigArchive {
                 }
             }
             String metadata = isVersion1 ? apps(written) : metadata(written);
-            put(zip, isVersion1 ? APPS : METADATA, metadata.getBytes(StandardCharsets.UTF_8));
+            put(zip, isVersion1 ? APPS : ArchiveMetadata.FILE, metadata.getBytes(StandardCharsets.UTF_8));
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
@@ -115,7 +107,7 @@ public final class ConfigArchive {
             if (item.attributes().app() != null && !item.attributes().app().isEmpty()) {
                 lines.append(appKey(item.group(), item.dataId()))
                         .append('=')
-                        .append(item.attributes().app())
+                        .append(ConfigRules.inOneLine(item.attributes().app()))
                         .append("\r\n");
             }
         }
@@ -155,14 +147,14 @@ public final class ConfigArchive {
         } catch (IOException | IllegalArgumentException damaged) {
             throw invalid(String.valueOf(damaged.getMessage()), "a zip file");
         }
-        byte[] metadata = entries.remove(METADATA);
+        byte[] metadata = entries.remove(ArchiveMetadata.FILE);
         byte[] apps = entries.remove(APPS);
         if (entries.isEmpty()) {
             throw invalid("no configurations", "a zip file with entries group/dataId");
         }
         Map<String, ConfigAttributes.Patch> attributes = metadata != null
-                ? readMetadata(metadata)
-                : readApps(apps, entries.keySet().stream().toList());
+                ? ArchiveMetadata.read(new String(metadata, StandardCharsets.UTF_8), entries.keySet())
+                : readApps(apps == null ? NOTHING : apps, entries.keySet());
         List<Item> items = new ArrayList<>();
         entries.forEach((name, content) -> {
             int slash = name.indexOf('/');
@@ -178,69 +170,26 @@ public final class ConfigArchive {
         return items;
     }
 
-    private static RegistryException invalid(String problem, String expected) {
+    static RegistryException invalid(String problem, String expected) {
         return RegistryException.invalid("archive", problem, expected);
     }
 
-    private static Map<String, ConfigAttributes.Patch> readMetadata(byte[] yaml) {
-        Map<String, ConfigAttributes.Patch> attributes = new HashMap<>();
-        String text = new String(yaml, StandardCharsets.UTF_8);
-        String problem = ConfigSyntax.problem("yaml", text);
-        if (problem != null) {
-            throw invalid(METADATA + ", " + problem, "YAML");
-        }
-        Object all;
-        try {
-            all = new Load(YAML).loadFromString(text);
-        } catch (YamlEngineException damaged) {
-            throw invalid(METADATA + " cannot be read", "YAML");
-        }
-        if (!(all instanceof Map<?, ?> root) || !(root.get("metadata") instanceof List<?> list)) {
-            throw invalid(METADATA + " without a list", "metadata: [...]");
-        }
-        for (Object each : list) {
-            if (each instanceof Map<?, ?> fields) {
-                attributes.put(
-                        field(fields, "group") + "/" + field(fields, "dataId"),
-                        new ConfigAttributes.Patch(
-                                field(fields, "type"),
-                                field(fields, "appName"),
-                                field(fields, "configTags"),
-                                field(fields, "desc"),
-                                null,
-                                null,
-                                null,
-                                text(field(fields, "encryptedDataKey"))));
-            }
-        }
-        return attributes;
-    }
-
-    private static @Nullable String field(Map<?, ?> fields, String name) {
-        Object value = fields.get(name);
-        return value == null ? null : value.toString();
-    }
-
-    private static Map<String, ConfigAttributes.Patch> readApps(byte @Nullable [] lines, List<String> names) {
-        Map<String, String> apps = new HashMap<>();
-        new String(lines == null ? new byte[0] : lines, StandardCharsets.UTF_8)
-                .lines()
-                .forEach(line -> {
-                    int equals = line.indexOf('=');
-                    if (equals > 0) {
-                        apps.put(
-                                line.substring(0, equals),
-                                line.substring(equals + 1).strip());
-                    }
-                });
-        Map<String, ConfigAttributes.Patch> attributes = new HashMap<>();
+    /** The applications of some configurations; other lines are left out. */
+    private static Map<String, ConfigAttributes.Patch> readApps(byte[] lines, Set<String> names) {
+        Map<String, String> nameByKey = new HashMap<>();
         for (String name : names) {
             int slash = Math.max(0, name.indexOf('/'));
-            String app = apps.get(appKey(name.substring(0, slash), name.substring(Math.min(name.length(), slash + 1))));
-            if (app != null) {
+            nameByKey.put(appKey(name.substring(0, slash), name.substring(Math.min(name.length(), slash + 1))), name);
+        }
+        Map<String, ConfigAttributes.Patch> attributes = new HashMap<>();
+        new String(lines, StandardCharsets.UTF_8).lines().forEach(line -> {
+            int equals = line.indexOf('=');
+            String name = nameByKey.get(line.substring(0, Math.max(0, equals)));
+            if (name != null) {
+                String app = line.substring(equals + 1).strip();
                 attributes.put(name, new ConfigAttributes.Patch(null, app, null, null, null, null, null, ""));
             }
-        }
+        });
         return attributes;
     }
 }

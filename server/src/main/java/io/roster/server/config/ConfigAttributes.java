@@ -67,6 +67,18 @@ public record ConfigAttributes(
         return with(patch).equals(this);
     }
 
+    /** The characters of all values. */
+    int length() {
+        return type.length()
+                + app.length()
+                + tags.length()
+                + description.length()
+                + use.length()
+                + effect.length()
+                + schema.length()
+                + encryptedDataKey.length();
+    }
+
     private static String or(@Nullable String next, String present) {
         return next == null ? present : next;
     }

@@ -2,8 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import io.roster.server.core.model.Digest;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,25 @@ public record ConfigEntry(
         @Nullable ConfigVersion current,
         List<GrayVersion> grays,
         List<ConfigVersion> history) {
+
+    /** A digest of what clients get, which all servers of a cluster compare; 0 if they get nothing. */
+    long digest() {
+        long digest = current == null ? 0 : digest("", current);
+        for (GrayVersion gray : grays) {
+            digest += digest(gray.name(), gray.version());
+        }
+        return digest;
+    }
+
+    private long digest(String gray, ConfigVersion version) {
+        return Digest.mix(Objects.hash(
+                key.namespace(),
+                key.group(),
+                key.dataId(),
+                gray,
+                version.revision(),
+                version.digest().sha256Text()));
+    }
 
     /** The version for a client, or null. */
     public @Nullable ConfigVersion versionFor(String address, Map<String, String> labels) {

@@ -2,12 +2,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import io.roster.server.core.model.Budget;
+
 /**
  * Identifies a configuration.
  *
  * @param dataId its name within the group
  */
 public record ConfigKey(String namespace, String group, String dataId) implements Comparable<ConfigKey> {
+
+    /** The memory of this key in a client's list of configurations, by estimate. */
+    public long bytes() {
+        return Budget.bytes(namespace, group, dataId);
+    }
 
     @Override
     public int compareTo(ConfigKey other) {

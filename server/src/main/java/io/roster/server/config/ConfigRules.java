@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.Text;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -77,16 +78,16 @@ public final class ConfigRules {
         return content;
     }
 
-    /** Checks the attributes. */
+    /** Checks the attributes. Some of them are sent as headers, or stand in one line with others. */
     public static ConfigAttributes.Patch attributes(ConfigAttributes.Patch patch) {
-        text("type", patch.type(), MAX_SHORT_TEXT);
-        text("app", patch.app(), MAX_TEXT);
+        line("type", patch.type(), MAX_SHORT_TEXT);
+        line("app", patch.app(), MAX_TEXT);
         tags(patch.tags());
         text("description", patch.description(), MAX_TEXT);
-        text("use", patch.use(), MAX_SHORT_TEXT);
-        text("effect", patch.effect(), MAX_SHORT_TEXT);
+        line("use", patch.use(), MAX_SHORT_TEXT);
+        line("effect", patch.effect(), MAX_SHORT_TEXT);
         text("schema", patch.schema(), MAX_SCHEMA);
-        text("encrypted_data_key", patch.encryptedDataKey(), MAX_SCHEMA);
+        line("encrypted_data_key", patch.encryptedDataKey(), MAX_SCHEMA);
         return patch;
     }
 
@@ -96,7 +97,7 @@ public final class ConfigRules {
             throw RegistryException.invalid("tags", all.length + " tags", "at most " + MAX_TAGS);
         }
         for (String tag : all) {
-            text("tags", tag, MAX_TAG_TEXT);
+            line("tags", tag, MAX_TAG_TEXT);
         }
     }
 
@@ -106,10 +107,30 @@ public final class ConfigRules {
         return message;
     }
 
+    /** A text that may have several lines. */
     private static void text(String field, @Nullable String text, int most) {
+        length(field, text, most);
+        if (text != null && (!Text.isValue(text) || Text.hasBidiControl(text))) {
+            throw RegistryException.invalid(field, text, "no control characters and no bidirectional marks");
+        }
+    }
+
+    private static void line(String field, @Nullable String text, int most) {
+        length(field, text, most);
+        if (text != null && !Text.isLine(text)) {
+            throw RegistryException.invalid(field, text, "one line without control characters or bidirectional marks");
+        }
+    }
+
+    private static void length(String field, @Nullable String text, int most) {
         if (text != null && text.length() > most) {
             throw RegistryException.invalid(field, text.length() + " characters", "at most " + most);
         }
+    }
+
+    /** A text as one line: texts that were published by earlier versions can have several. */
+    public static String inOneLine(String text) {
+        return Text.isLine(text) ? text : text.replaceAll("\\p{Cc}+", "");
     }
 
     /** Checks the name and the rule of a gray version. */
@@ -122,7 +143,7 @@ public final class ConfigRules {
         if (rule.kind() == GrayRule.Kind.TAG && rule.expression().length() > MAX_TAG) {
             throw RegistryException.invalid("tag", rule.expression(), "at most " + MAX_TAG + " characters");
         }
-        text("rule", rule.expression(), MAX_SCHEMA);
+        line("rule", rule.expression(), MAX_SCHEMA);
         return rule;
     }
 }

@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.core.model.Budget;
+import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -31,6 +32,9 @@ public final class ConfigState {
     private final ConcurrentNavigableMap<ConfigKey, ConfigEntry> entries = new ConcurrentSkipListMap<>();
     private final ContentStore contents;
 
+    /** The memory of all entries. */
+    private final Budget memory;
+
     private final SharedValues shared = new SharedValues();
     private final ConfigQuotas quotas = new ConfigQuotas();
 
@@ -38,6 +42,8 @@ public final class ConfigState {
 
     /** The number of entries: the map would count them each time. */
     private int size;
+
+    private volatile long digest;
 
     /** The entries with a present version. */
     private final AtomicInteger count = new AtomicInteger();
@@ -51,8 +57,18 @@ public final class ConfigState {
     /** Its revision. */
     private long changedRevision;
 
+    /** Creates an empty state without a limit for its memory. */
     public ConfigState(ContentStore contents) {
+        this(contents, Budget.unlimited());
+    }
+
+    /**
+     * @param memory counts the memory of the configurations without their contents; its limits are only checked by
+     *     {@link #reserve}, never when a command is applied
+     */
+    public ConfigState(ContentStore contents, Budget memory) {
         this.contents = contents;
+        this.memory = memory;
     }
 
     /** The revision of the latest change. */
@@ -75,6 +91,88 @@ public final class ConfigState {
         return entries.tailMap(key, false).values();
     }
 
+    /** The configurations of a namespace. */
+    public Collection<ConfigEntry> ofNamespace(String namespace) {
+        return entries.subMap(new ConfigKey(namespace, "", ""), new ConfigKey(namespace + '\0', "", ""))
+                .values();
+    }
+
+    /** The configurations of a group whose names begin with that of a key. */
+    public Collection<ConfigEntry> startingWith(ConfigKey key) {
+        // No name can contain this character.
+        return entries.subMap(key, new ConfigKey(key.namespace(), key.group(), key.dataId() + '\uffff'))
+                .values();
+    }
+
+    /** The memory of the configurations without their contents. Each version counts for its author. */
+    public Budget memory() {
+        return memory;
+    }
+
+    /**
+     * Reserves the memory that a command will need, before it is written to the log. What the command replaces is free again; a
+     * removal is always possible.
+     *
+     * @return to be ended when the command has taken effect
+     * @throws RegistryException RESOURCE_EXHAUSTED if there is not enough
+     */
+    public Budget.Reservation reserve(ConfigCommand command, HistoryLimits ofCommand) {
+        long growth = growth(command, ofCommand);
+        Budget.Reservation reserved = memory.reservation(author(command));
+        try {
+            reserved.add(Math.max(0, growth));
+        } catch (RegistryException full) {
+            // Trying again does not help.
+            throw full.retryAfter(0);
+        }
+        return reserved;
+    }
+
+    private static String author(ConfigCommand command) {
+        if (command instanceof ConfigCommand.Batch batch) {
+            return batch.commands().isEmpty() ? "" : author(batch.commands().get(0));
+        } else if (command instanceof ConfigCommand.Rollback rollback) {
+            return rollback.change().author();
+        }
+        return command instanceof ConfigCommand.Publish publish
+                ? publish.change().author()
+                : "";
+    }
+
+    private long growth(ConfigCommand command, HistoryLimits ofCommand) {
+        if (command instanceof ConfigCommand.Batch batch) {
+            return batch.commands().stream()
+                    .mapToLong(each -> growth(each, ofCommand))
+                    .sum();
+        }
+        ConfigKey key;
+        GrayRule rule = null;
+        ConfigVersion version;
+        if (command instanceof ConfigCommand.Publish publish) {
+            key = publish.key();
+            rule = publish.rule();
+            ConfigVersion present = present(entries.get(key), publish.gray());
+            version = new ConfigVersion(
+                    Long.MAX_VALUE,
+                    publish.gray(),
+                    ContentDigest.NONE,
+                    (present == null ? ConfigAttributes.NONE : present.attributes()).with(publish.attributes()),
+                    publish.change());
+        } else if (command instanceof ConfigCommand.Rollback rollback) {
+            key = rollback.key();
+            ConfigEntry entry = entries.get(key);
+            ConfigVersion former = entry == null ? null : entry.version(rollback.toRevision());
+            if (former == null) {
+                return 0;
+            }
+            version = new ConfigVersion(Long.MAX_VALUE, "", ContentDigest.NONE, former.attributes(), rollback.change());
+        } else {
+            return 0;
+        }
+        ConfigEntry entry = entries.get(key);
+        return ConfigMemory.of(next(key, entry, rule, version, ofCommand)) - ConfigMemory.of(entry);
+    }
+
     /**
      * Applies a command.
      *
@@ -92,7 +190,7 @@ public final class ConfigState {
         try {
             apply(command, changed);
             quotas.check(entries, changed);
-        } catch (RegistryException refusal) {
+        } catch (RuntimeException refusal) {
             revision = before;
             throw refusal;
         }
@@ -121,6 +219,15 @@ public final class ConfigState {
         return entry == null ? entries.get(key) : entry;
     }
 
+    /** The version in force: a gray one or, if the name is empty, the one of all clients. */
+    private static @Nullable ConfigVersion present(@Nullable ConfigEntry entry, String grayName) {
+        if (entry == null || grayName.isEmpty()) {
+            return entry == null ? null : entry.current();
+        }
+        GrayVersion gray = entry.gray(grayName);
+        return gray == null ? null : gray.version();
+    }
+
     private static void check(ConfigKey key, @Nullable ConfigVersion present, ConfigCommand.Condition condition) {
         Long expected = condition.revision();
         long actual = present == null ? 0 : present.revision();
@@ -142,16 +249,13 @@ public final class ConfigState {
 
     private void publish(ConfigCommand.Publish publish, Map<ConfigKey, ConfigEntry> changed) {
         ConfigEntry entry = present(publish.key(), changed);
-        GrayVersion gray = entry == null ? null : entry.gray(publish.gray());
-        ConfigVersion present = entry == null
-                ? null
-                : publish.gray().isEmpty() ? entry.current() : gray == null ? null : gray.version();
+        ConfigVersion present = present(entry, publish.gray());
         check(publish.key(), present, publish.condition());
         if (entry == null && size >= MAX_CONFIGS) {
             throw RegistryException.exhausted("configurations", MAX_CONFIGS, "remove some");
         }
         if (!publish.gray().isEmpty()
-                && gray == null
+                && present == null
                 && entry != null
                 && entry.grays().size() >= MAX_GRAYS) {
             throw RegistryException.exhausted("gray versions of " + publish.key(), MAX_GRAYS, "remove some")
@@ -177,9 +281,7 @@ public final class ConfigState {
     /** Removes one gray version or, with the configuration itself, all of them. */
     private void remove(ConfigCommand.Remove remove, Map<ConfigKey, ConfigEntry> changed) {
         ConfigEntry entry = present(remove.key(), changed);
-        GrayVersion gray = entry == null ? null : entry.gray(remove.gray());
-        ConfigVersion present =
-                entry == null ? null : remove.gray().isEmpty() ? entry.current() : gray == null ? null : gray.version();
+        ConfigVersion present = present(entry, remove.gray());
         check(remove.key(), present, remove.condition());
         if (entry != null && remove.gray().isEmpty()) {
             entry.grays().forEach(each -> remove(each.version(), remove, changed));
@@ -219,9 +321,18 @@ public final class ConfigState {
             ConfigKey key,
             @Nullable ConfigEntry entry,
             @Nullable GrayRule rule,
-            ConfigVersion newVersion,
+            ConfigVersion version,
             Map<ConfigKey, ConfigEntry> changed) {
-        ConfigVersion version = shared.of(newVersion);
+        changed.put(key, next(entry == null ? shared.of(key) : entry.key(), entry, rule, shared.of(version), limits));
+    }
+
+    /** An entry with one more version. */
+    private static ConfigEntry next(
+            ConfigKey key,
+            @Nullable ConfigEntry entry,
+            @Nullable GrayRule rule,
+            ConfigVersion version,
+            HistoryLimits limits) {
         List<ConfigVersion> history = new ArrayList<>();
         history.add(version);
         if (entry != null) {
@@ -238,14 +349,12 @@ public final class ConfigState {
                 grays.sort(Comparator.comparingInt(gray -> -gray.rule().priority()));
             }
         }
-        changed.put(
+        return new ConfigEntry(
                 key,
-                new ConfigEntry(
-                        entry == null ? shared.of(key) : entry.key(),
-                        entry == null ? version.revision() : entry.created(),
-                        current,
-                        List.copyOf(grays),
-                        limits.kept(history, current, grays, version.change().atMs())));
+                entry == null ? version.revision() : entry.created(),
+                current,
+                List.copyOf(grays),
+                limits.kept(history, current, grays, version.change().atMs()));
     }
 
     /**
@@ -255,13 +364,18 @@ public final class ConfigState {
     private void expire(long nowMs) {
         for (ConfigEntry entry : entries.values()) {
             List<ConfigVersion> kept = limits.kept(entry.history(), entry.current(), entry.grays(), nowMs);
+            if (kept.size() == entry.history().size()) {
+                continue;
+            }
+            count(entry, -1);
             if (kept.isEmpty()) {
                 entries.remove(entry.key());
                 size--;
-            } else if (kept.size() < entry.history().size()) {
-                entries.put(
-                        entry.key(),
-                        new ConfigEntry(entry.key(), entry.created(), entry.current(), entry.grays(), kept));
+            } else {
+                ConfigEntry shorter =
+                        new ConfigEntry(entry.key(), entry.created(), entry.current(), entry.grays(), kept);
+                entries.put(entry.key(), shorter);
+                count(shorter, 1);
             }
         }
     }
@@ -294,6 +408,8 @@ public final class ConfigState {
 
     private void put(ConfigEntry entry) {
         ConfigEntry before = entries.put(entry.key(), entry);
+        count(before, -1);
+        count(entry, 1);
         size += before == null ? 1 : 0;
         int added = (entry.current() == null ? 0 : 1) - (before == null || before.current() == null ? 0 : 1);
         count.addAndGet(added);
@@ -303,6 +419,17 @@ public final class ConfigState {
             changedRevision = latest.revision();
             changedMs = latest.change().atMs();
         }
+    }
+
+    private void count(@Nullable ConfigEntry entry, int sign) {
+        ConfigMemory.count(entry, sign, memory);
+        long next = digest + (entry == null ? 0 : sign * entry.digest());
+        digest = next;
+    }
+
+    /** The sum of the digests of all entries. */
+    public long digest() {
+        return digest;
     }
 
     /** How many configurations exist. */
@@ -343,6 +470,7 @@ public final class ConfigState {
 
     /** Removes everything. */
     public synchronized void clear() {
+        entries.values().forEach(entry -> count(entry, -1));
         entries.clear();
         quotas.clear();
         count.set(0);

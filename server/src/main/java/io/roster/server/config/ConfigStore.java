@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
-import io.roster.server.core.command.Ack;
-import io.roster.server.core.command.Outcome;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +34,9 @@ public interface ConfigStore {
 
     /** The configurations now. Call it for each read: after a restart of the log, there is another object. */
     ConfigState configs();
+
+    /** Throws UNAVAILABLE while this server cannot know which configurations exist. Once it has returned, it always does. */
+    default void checkPresent() {}
 
     /**
      * Applies a command. Its outcome comes when the change is on disk and every later read returns it; the revision of the

@@ -10,9 +10,11 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.dataformat.toml.TomlMapper;
 import java.io.IOException;
 import java.io.StringReader;
+import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.Locale;
-import java.util.Properties;
-import java.util.function.IntFunction;
+import java.util.Optional;
+import java.util.Set;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
@@ -25,6 +27,7 @@ import org.snakeyaml.engine.v2.events.CollectionStartEvent;
 import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.ParserException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
@@ -37,6 +40,11 @@ public final class ConfigSyntax {
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
 
+    /** The parsers of these types can need 40 times the memory of the content. */
+    private static final Set<String> WITH_TREES = Set.of("toml", "xml");
+
+    private static final long LONGEST_TREE = Runtime.getRuntime().maxMemory() / 100;
+
     /** Levels of lists and maps in YAML; the parsers of JSON and TOML have the same limit. */
     private static final int MAX_DEPTH = 1_000;
 
@@ -46,9 +54,22 @@ public final class ConfigSyntax {
 
     private ConfigSyntax() {}
 
-    /** The first mistake, such as {@code line 3, column 7: ...}, or null. */
+    /** The first mistake, such as {@code line 3, column 7: ...}, or why there is no check; null if all is well. */
     public static @Nullable String problem(String type, String content) {
-        return switch (type.toLowerCase(Locale.ROOT)) {
+        return problem(type, content, LONGEST_TREE);
+    }
+
+    /**
+     * The same with another limit.
+     *
+     * @param longestTree the longest content whose parser keeps much of it in memory
+     */
+    static @Nullable String problem(String type, String content, long longestTree) {
+        String kind = type.toLowerCase(Locale.ROOT);
+        if (WITH_TREES.contains(kind) && content.length() > longestTree) {
+            return "more than " + longestTree + " characters are not checked";
+        }
+        return switch (kind) {
             case "json" -> json(content);
             case "yaml", "yml" -> yaml(content);
             case "toml" -> toml(content);
@@ -91,23 +112,57 @@ public final class ConfigSyntax {
 
     private static @Nullable String yaml(String content) {
         try {
-            int depth = 0;
-            for (Event event : new Parse(YAML).parseString(content)) {
+            yamlEvents(content).forEachRemaining(event -> {});
+            return null;
+        } catch (YamlEngineException mistake) {
+            return problem(mistake);
+        }
+    }
+
+    /**
+     * The parts of a YAML text, which is read while they are visited.
+     *
+     * @return throws a {@link YamlEngineException} at the first mistake
+     */
+    static Iterator<Event> yamlEvents(String content) {
+        Iterator<Event> events = new Parse(YAML).parseString(content).iterator();
+        return new Iterator<>() {
+
+            private int depth;
+
+            @Override
+            public boolean hasNext() {
+                return events.hasNext();
+            }
+
+            @Override
+            public Event next() {
+                Event event = events.next();
                 depth += event instanceof CollectionStartEvent ? 1 : event instanceof CollectionEndEvent ? -1 : 0;
                 if (depth > MAX_DEPTH) {
                     // The parser takes time in proportion to the square of the depth.
-                    Mark mark = event.getStartMark().orElseThrow();
-                    return at(mark.getLine() + 1, mark.getColumn() + 1, "more than " + MAX_DEPTH + " levels");
+                    throw new ParserException("more than " + MAX_DEPTH + " levels", event.getStartMark());
                 }
+                return event;
             }
-            return null;
-        } catch (MarkedYamlEngineException mistake) {
-            return mistake.getProblemMark()
-                    .map(mark -> at(mark.getLine() + 1, mark.getColumn() + 1, mistake.getProblem()))
-                    .orElseGet(() -> at(1, 1, mistake.getProblem()));
-        } catch (YamlEngineException mistake) {
-            return at(1, 1, mistake.getMessage());
-        }
+        };
+    }
+
+    /** Describes a mistake in YAML. */
+    static String problem(YamlEngineException mistake) {
+        return mistake instanceof MarkedYamlEngineException marked
+                ? at(marked.getProblemMark(), marked.getProblem())
+                : at(1, 1, mistake.getMessage());
+    }
+
+    /** Describes a part of a YAML text that is not as expected. */
+    static String at(Event event, String problem) {
+        return at(event.getStartMark(), problem);
+    }
+
+    private static String at(Optional<Mark> mark, String problem) {
+        return mark.map(place -> at(place.getLine() + 1, place.getColumn() + 1, problem))
+                .orElseGet(() -> at(1, 1, problem));
     }
 
     private static @Nullable String toml(String content) {
@@ -149,18 +204,25 @@ public final class ConfigSyntax {
 
     /** Any text is valid, except for escapes such as {@code \\u12}. */
     private static @Nullable String properties(String content) {
-        IntFunction<String> mistake = line -> at(line, 1, "\\u is not followed by four hexadecimal digits");
         int number = 0;
         for (String line : (Iterable<String>) content.lines()::iterator) {
             number++;
-            try {
-                new Properties().load(new StringReader(line));
-            } catch (IllegalArgumentException malformed) {
-                return mistake.apply(number);
-            } catch (IOException impossible) {
-                throw new IllegalStateException("a text needs no file", impossible);
+            String text = line.stripLeading();
+            if (!text.startsWith("#") && !text.startsWith("!") && !hasValidEscapes(text)) {
+                return at(number, 1, "\\u is not followed by four hexadecimal digits");
             }
         }
         return null;
+    }
+
+    private static boolean hasValidEscapes(String line) {
+        for (int at = line.indexOf('\\'); at >= 0; at = line.indexOf('\\', at + 2)) {
+            if (line.startsWith("u", at + 1)
+                    && (line.length() < at + 6
+                            || !line.substring(at + 2, at + 6).chars().allMatch(HexFormat::isHexDigit))) {
+                return false;
+            }
+        }
+        return true;
     }
 }

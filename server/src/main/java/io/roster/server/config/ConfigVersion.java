@@ -14,6 +14,11 @@ import org.jspecify.annotations.Nullable;
 public record ConfigVersion(
         long revision, String gray, @Nullable ContentDigest content, ConfigAttributes attributes, ConfigChange change) {
 
+    /** This version with other attributes. */
+    ConfigVersion with(ConfigAttributes others) {
+        return new ConfigVersion(revision, gray, content, others, change);
+    }
+
     /** Whether the configuration was removed. */
     public boolean isRemoval() {
         return content == null;

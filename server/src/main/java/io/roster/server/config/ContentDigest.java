@@ -13,6 +13,9 @@ import java.util.HexFormat;
  */
 public final class ContentDigest {
 
+    /** Stands for a content that does not matter. */
+    static final ContentDigest NONE = of(0, new byte[32], new byte[16]);
+
     private final int length;
     private final long sha0;
     private final long sha1;

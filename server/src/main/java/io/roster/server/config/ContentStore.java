@@ -2,8 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import io.roster.server.files.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -34,7 +36,8 @@ public final class ContentStore implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(ContentStore.class);
 
-    private static final long CACHE_BYTES = 64L << 20;
+    private static final long CACHE_BYTES =
+            Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
 
     /** Larger contents would displace too many others. */
     private static final int MAX_CACHED_BYTES = 1 << 20;
@@ -48,7 +51,7 @@ public final class ContentStore implements AutoCloseable {
     private static final long WRITE_AFTER_MS = 500;
 
     /** If more bytes have no file yet, they are written at once. */
-    private static final long MAX_UNWRITTEN_BYTES = 64L << 20;
+    private static final long MAX_UNWRITTEN_BYTES = CACHE_BYTES;
 
     private final Path directory;
     private boolean isOpen;
@@ -83,13 +86,13 @@ public final class ContentStore implements AutoCloseable {
         if (isOpen) {
             return;
         }
-        Files.createDirectories(directory);
+        PrivateFiles.createDirectories(directory);
         Path boot = directory.resolve(BOOT_FILE);
         String present = Files.isReadable(BOOT) ? Files.readString(BOOT).strip() : "";
         isTrusted = !present.isEmpty()
                 && Files.exists(boot)
                 && Files.readString(boot).equals(present);
-        Files.writeString(boot, present);
+        PrivateFiles.write(boot, present.getBytes(StandardCharsets.US_ASCII));
         isOpen = true;
     }
 
@@ -147,11 +150,11 @@ public final class ContentStore implements AutoCloseable {
             open();
             Path file = file(digest);
             if (!has(file, content)) {
-                Files.createDirectories(file.resolveSibling("."));
+                PrivateFiles.createDirectories(file.resolveSibling("."));
                 // Two threads may write the same content.
                 Path next = file.resolveSibling(
                         file.getFileName() + "." + Thread.currentThread().getId());
-                Files.write(next, content);
+                PrivateFiles.write(next, content);
                 Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             }
         } catch (IOException failure) {

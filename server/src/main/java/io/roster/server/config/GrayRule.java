@@ -4,14 +4,14 @@ package io.roster.server.config;
 
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which clients get a gray version. If several rules match, the one with the highest priority decides.
- *
- * @param expression addresses separated by commas, the name of a tag, or {@code label=value}, depending on the kind
+ * Which clients get a gray version. If several rules match, the one with the highest priority decides. Immutable. Each read of
+ * the configuration uses it, so its expression is taken apart only once.
  */
-public record GrayRule(Kind kind, String expression, int priority) {
+public final class GrayRule {
 
     /** The name of the gray version for addresses, as in Nacos. */
     public static final String BETA = "beta";
@@ -31,6 +31,32 @@ public record GrayRule(Kind kind, String expression, int priority) {
         PERCENT
     }
 
+    private final Kind kind;
+    private final String expression;
+    private final int priority;
+
+    /** The hash codes of the addresses, sorted: a set of thousands of texts would need much more memory than the expression. */
+    private final int[] addresses;
+
+    /** The name before {@code =}; empty for other kinds. */
+    private final String label;
+
+    /**
+     * @param expression addresses separated by commas, the name of a tag, {@code label=value} or a number, depending on the kind
+     */
+    public GrayRule(Kind kind, String expression, int priority) {
+        this.kind = kind;
+        this.expression = expression;
+        this.priority = priority;
+        this.addresses = kind == Kind.ADDRESS
+                ? Arrays.stream(expression.split(",", -1))
+                        .mapToInt(String::hashCode)
+                        .sorted()
+                        .toArray()
+                : new int[0];
+        this.label = kind == Kind.LABEL ? expression.substring(0, Math.max(0, expression.indexOf('='))) : "";
+    }
+
     /** A rule for clients with these addresses. */
     public static GrayRule addresses(String addresses) {
         return new GrayRule(Kind.ADDRESS, addresses, Integer.MAX_VALUE);
@@ -41,6 +67,19 @@ public record GrayRule(Kind kind, String expression, int priority) {
         return new GrayRule(Kind.TAG, tag, Integer.MAX_VALUE - 1);
     }
 
+    public Kind kind() {
+        return kind;
+    }
+
+    /** What the rule compares, as it was published. */
+    public String expression() {
+        return expression;
+    }
+
+    public int priority() {
+        return priority;
+    }
+
     /**
      * Whether a client gets the gray version.
      *
@@ -49,12 +88,15 @@ public record GrayRule(Kind kind, String expression, int priority) {
      */
     boolean matches(ConfigKey key, String address, Map<String, String> labels) {
         return switch (kind) {
-            case ADDRESS -> Arrays.asList(expression.split(",", -1)).contains(address);
+            case ADDRESS ->
+                Arrays.binarySearch(addresses, address.hashCode()) >= 0
+                        && (',' + expression + ',').contains(',' + address + ',');
             case TAG -> expression.equals(labels.get(TAG_LABEL));
             case LABEL -> {
-                int equals = expression.indexOf('=');
-                yield equals > 0
-                        && expression.substring(equals + 1).equals(labels.get(expression.substring(0, equals)));
+                String value = label.isEmpty() ? null : labels.get(label);
+                yield value != null
+                        && value.length() == expression.length() - label.length() - 1
+                        && expression.endsWith(value);
             }
             case PERCENT -> share(key + "/" + address) < percent();
         };
@@ -78,5 +120,23 @@ public record GrayRule(Kind kind, String expression, int priority) {
             case LABEL -> expression.indexOf('=') > 0 ? null : "label=value";
             case PERCENT -> expression.matches("[0-9]{1,2}|100") ? null : "0 to 100";
         };
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof GrayRule rule
+                && kind == rule.kind
+                && priority == rule.priority
+                && expression.equals(rule.expression);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(kind, expression, priority);
+    }
+
+    @Override
+    public String toString() {
+        return kind + " " + expression + " (" + priority + ')';
     }
 }

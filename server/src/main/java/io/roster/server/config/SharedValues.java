@@ -15,6 +15,9 @@ final class SharedValues {
     /** When there are more values, all are forgotten: later configurations then share new ones. */
     private static final int MAX_VALUES = 10_000;
 
+    /** Longer attributes are only shared within one configuration, so that they are not kept when it is removed. */
+    private static final int MAX_LENGTH = 200;
+
     private final Map<Object, Object> values = new HashMap<>();
 
     @SuppressWarnings("unchecked") // An equal value has the same class.
@@ -37,15 +40,17 @@ final class SharedValues {
                 version.revision(),
                 of(version.gray()),
                 version.content(),
-                of(version.attributes()),
+                version.attributes().length() > MAX_LENGTH ? version.attributes() : of(version.attributes()),
                 new ConfigChange(of(change.author()), of(change.address()), change.message(), change.atMs()));
     }
 
     /** An equal entry. */
     ConfigEntry of(ConfigEntry entry) {
         Map<Long, ConfigVersion> versions = new HashMap<>();
-        UnaryOperator<ConfigVersion> shared =
-                version -> versions.computeIfAbsent(version.revision(), unused -> of(version));
+        Map<ConfigAttributes, ConfigAttributes> attributes = new HashMap<>();
+        UnaryOperator<ConfigVersion> shared = version -> versions.computeIfAbsent(
+                version.revision(),
+                unused -> of(version.with(attributes.computeIfAbsent(version.attributes(), same -> same))));
         ConfigVersion current = entry.current();
         return new ConfigEntry(
                 of(entry.key()),

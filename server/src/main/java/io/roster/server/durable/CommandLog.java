@@ -21,7 +21,8 @@ public interface CommandLog extends AutoCloseable {
 
     /**
      * Writes a command to the disk and applies it. The future completes when the command has been applied. It fails with an
-     * IOException if the command was not written; if its fate is unknown, with an {@link UnknownOutcomeException}.
+     * IOException if the command was not written, such as a {@link NotUpdatedException}; if its fate is unknown, with an {@link
+     * UnknownOutcomeException}.
      */
     CompletableFuture<Void> append(byte[] command);
 
@@ -66,6 +67,24 @@ public interface CommandLog extends AutoCloseable {
          */
         CompletableFuture<?> apply(long index, byte[] command) throws IOException;
 
+        /**
+         * Checks a command that another server wants to write.
+         *
+         * @throws IOException if this server could not apply it
+         */
+        void check(byte[] command) throws IOException;
+
+        /** The same for a command that a leader has written, which may also come from a backup. */
+        default void checkWritten(byte[] command) throws IOException {
+            check(command);
+        }
+
+        /** The lowest version of servers that can apply a command. */
+        int version(byte[] command);
+
+        /** A digest of the effect of all commands until now. Called between two commands. */
+        long digest();
+
         /** Takes the effect of all commands until now. Later commands can be applied before it is written. */
         Snapshot snapshot();
 
@@ -86,6 +105,16 @@ public interface CommandLog extends AutoCloseable {
         private static final long serialVersionUID = 1;
 
         public UnreachableException(String message) {
+            super(message);
+        }
+    }
+
+    /** A server must be updated before the command can be written. */
+    final class NotUpdatedException extends IOException {
+
+        private static final long serialVersionUID = 1;
+
+        public NotUpdatedException(String message) {
             super(message);
         }
     }

@@ -3,14 +3,12 @@
 package io.roster.server.durable;
 
 import io.roster.server.client.PrincipalQuota;
-import io.roster.server.core.command.Ack;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.command.ConfigureCluster;
 import io.roster.server.core.command.ConfigureService;
 import io.roster.server.core.command.DeclareService;
 import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.command.EditMetadata;
-import io.roster.server.core.command.Outcome;
 import io.roster.server.core.command.RegisterPersistentInstances;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.command.RemoveOverride;
@@ -20,10 +18,12 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.MemoryLimits;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registry;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

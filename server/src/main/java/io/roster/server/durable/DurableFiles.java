@@ -159,11 +159,7 @@ public final class DurableFiles {
         Path next = directory.resolveSibling(directory.getFileName() + ".new-" + System.currentTimeMillis());
         try (CommandLog log = opener.open(next, new StateApplier(new DurableState(contents)))) {
             for (Iterator<Record> records = state.records(); records.hasNext(); ) {
-                log.append(StoredCommand.newBuilder()
-                                .setVersion(CommandMapper.VERSION)
-                                .setRestore(records.next())
-                                .build()
-                                .toByteArray())
+                log.append(CommandMapper.entry(StoredCommand.newBuilder().setRestore(renumbered(records.next()))))
                         .get();
             }
         } catch (InterruptedException interruption) {
@@ -175,6 +171,17 @@ public final class DurableFiles {
         return next;
     }
 
+    /** The revisions of accounts and roles are indexes of the log. A later change in the new log must not get the same one. */
+    private static Record renumbered(Record record) {
+        Record.Builder next = record.toBuilder();
+        if (record.hasAccount()) {
+            next.getAccountBuilder().setRevision(1);
+        } else if (record.hasRole()) {
+            next.getRoleBuilder().setRevision(1);
+        }
+        return next.build();
+    }
+
     /** Applies a log to a state that no registry shows. */
     private record StateApplier(DurableState state) implements CommandLog.Applier {
 
@@ -182,6 +189,21 @@ public final class DurableFiles {
         public CompletableFuture<?> apply(long index, byte[] command) throws IOException {
             state.replay(CommandMapper.parse(command), index);
             return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public void check(byte[] command) throws IOException {
+            CommandMapper.check(command);
+        }
+
+        @Override
+        public int version(byte[] command) {
+            return CommandMapper.version(command);
+        }
+
+        @Override
+        public long digest() {
+            return state.digest();
         }
 
         @Override

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
+import com.google.common.collect.FluentIterable;
 import com.google.protobuf.UnsafeByteOperations;
 import io.roster.proto.storage.v1.Record;
 import io.roster.proto.storage.v1.StoredNamespace;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,37 +36,39 @@ final class DurableRecords {
 
     private DurableRecords() {}
 
-    /** The quotas, and the configurations, each after those of its contents that come for the first time. */
-    static Stream<Record> of(ConfigState configs) {
+    /**
+     * The quotas, and the configurations, each after those of its contents that come for the first time. The contents may be larger than
+     * the heap, so each is read when its turn comes. The iterator of a stream with {@code flatMap} would read ahead.
+     */
+    static Iterator<Record> of(ConfigState configs) {
         Set<ContentDigest> written = new HashSet<>();
-        Stream<Record> quotas = List.copyOf(configs.quotas()).stream()
+        List<Record> quotas = configs.quotas().stream()
                 .map(quota -> Record.newBuilder()
                         .setConfigQuota(ConfigMapper.stored(quota))
-                        .build());
-        Stream<Record> entries = Stream.concat(
-                List.copyOf(configs.all()).stream()
-                        .flatMap(entry -> Stream.concat(
-                                entry.history().stream()
-                                        .filter(version -> !version.isRemoval() && written.add(version.digest()))
-                                        .flatMap(version -> content(configs, version.digest())),
-                                Stream.of(Record.newBuilder()
-                                        .setConfig(ConfigMapper.stored(entry))
-                                        .build()))),
-                configs.revision() == 0
-                        ? Stream.empty()
-                        : Stream.of(Record.newBuilder()
-                                .setConfigRevision(configs.revision())
+                        .build())
+                .toList();
+        Iterable<Record> entries = FluentIterable.from(List.copyOf(configs.all()))
+                .transformAndConcat(entry -> FluentIterable.from(entry.history())
+                        .filter(version -> !version.isRemoval() && written.add(version.digest()))
+                        .transform(version -> content(configs, version.digest()))
+                        .append(Record.newBuilder()
+                                .setConfig(ConfigMapper.stored(entry))
                                 .build()));
-        return Stream.concat(quotas, entries);
+        List<Record> revision = configs.revision() == 0
+                ? List.of()
+                : List.of(Record.newBuilder()
+                        .setConfigRevision(configs.revision())
+                        .build());
+        return FluentIterable.concat(quotas, entries, revision).iterator();
     }
 
-    private static Stream<Record> content(ConfigState configs, ContentDigest digest) {
+    private static Record content(ConfigState configs, ContentDigest digest) {
         try {
-            return Stream.of(Record.newBuilder()
+            return Record.newBuilder()
                     .setContentSha256(UnsafeByteOperations.unsafeWrap(digest.sha256()))
                     .setContent(
                             UnsafeByteOperations.unsafeWrap(configs.contents().read(digest)))
-                    .build());
+                    .build();
         } catch (IOException failure) {
             throw new UncheckedIOException("the content of a configuration cannot be saved", failure);
         }

@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
+import com.google.common.collect.Iterators;
 import io.roster.proto.storage.v1.Record;
 import io.roster.proto.storage.v1.StoredCommand;
 import io.roster.proto.storage.v1.StoredNamespace;
+import io.roster.proto.storage.v1.StoredRequests;
 import io.roster.proto.storage.v1.StoredService;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigKey;
@@ -14,12 +16,13 @@ import io.roster.server.config.HistoryLimits;
 import io.roster.server.core.command.DeclareService;
 import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.command.NamespaceCommand;
+import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.Namespace;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccountCommand;
 import io.roster.server.security.Accounts;
 import io.roster.server.storage.AccountMapper;
@@ -38,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,11 +65,18 @@ final class DurableState {
     private final TreeMap<String, Namespace> namespaces = new TreeMap<>();
     private Accounts accounts = Accounts.NONE;
     private final ConfigState configs;
+    private final AppliedRequests requests = new AppliedRequests();
 
     /** The number of persistent instances and their estimated memory. */
     private long instanceCount;
 
     private long instanceBytes;
+
+    /** The sum of the digests of all services. */
+    private long servicesDigest;
+
+    /** The digest of the rest without configurations; null after a change. */
+    private @Nullable Long othersDigest;
 
     /** The keys of configurations that have changed since {@link #takeChangedConfigs}. */
     private Set<ConfigKey> changedConfigs = new HashSet<>();
@@ -74,7 +85,14 @@ final class DurableState {
      * @param contents stores the contents of configurations
      */
     DurableState(ContentStore contents) {
-        this.configs = new ConfigState(contents);
+        this(contents, Budget.unlimited());
+    }
+
+    /**
+     * @param configMemory counts the memory of configurations
+     */
+    DurableState(ContentStore contents, Budget configMemory) {
+        this.configs = new ConfigState(contents, configMemory);
     }
 
     /**
@@ -96,12 +114,14 @@ final class DurableState {
         ServiceData present = services.get(name);
         ServiceData data = present == null ? new ServiceData() : present;
         ServiceDataEditor editor = new ServiceDataEditor(name, data, LIMITS, index);
-        count(data, -1);
+        count(name, data, -1);
         T value;
         try {
             value = command.applyToDurable(editor);
+        } catch (RuntimeException failure) {
+            throw asRefusal(failure);
         } finally {
-            count(data, 1);
+            count(name, data, 1);
         }
         if (data.isEmpty()) {
             services.remove(name);
@@ -111,9 +131,34 @@ final class DurableState {
         return new Applied<>(editor.change(), value);
     }
 
-    private void count(ServiceData data, int sign) {
+    /**
+     * A command that fails because of its content fails on all servers, and at each start. So it counts as refused, and the log goes on.
+     * A failure of the disk is this server's alone, and must stop it.
+     */
+    private static RuntimeException asRefusal(RuntimeException failure) {
+        if (failure instanceof RegistryException
+                || failure instanceof UncheckedIOException
+                || failure instanceof RejectedExecutionException) {
+            return failure;
+        }
+        log.error("a durable command has failed, and counts as refused", failure);
+        return RegistryException.of(RegistryException.Code.INTERNAL, "the server failed; see its log");
+    }
+
+    private void count(ServiceName name, ServiceData data, int sign) {
+        servicesDigest += sign * data.digest(name);
         instanceCount += (long) sign * data.instances.size();
         instanceBytes += sign * data.instanceBytes;
+    }
+
+    /** A digest of everything that readers see. The same commands lead to the same one on all servers. */
+    synchronized long digest() {
+        Long others = othersDigest;
+        if (others == null) {
+            others = StateDigest.of(namespaces.values(), accounts, configs);
+            othersDigest = others;
+        }
+        return servicesDigest + others + configs.digest();
     }
 
     /** The number of persistent instances. */
@@ -128,6 +173,7 @@ final class DurableState {
 
     /** Applies a command about namespaces; see {@link #apply(DurableCommand, long)}. */
     synchronized void apply(NamespaceCommand command) {
+        othersDigest = null;
         boolean exists = namespaces.containsKey(command.id());
         if (command instanceof NamespaceCommand.Put put) {
             if (put.condition() == DeclareService.Condition.NEW && exists) {
@@ -145,16 +191,31 @@ final class DurableState {
 
     /** Applies a command about accounts; see {@link #apply(DurableCommand, long)}. */
     synchronized void apply(AccountCommand command, long index) {
-        accounts = accounts.after(command, index);
+        othersDigest = null;
+        try {
+            accounts = accounts.after(command, index);
+        } catch (RuntimeException failure) {
+            throw asRefusal(failure);
+        }
     }
 
     /** Applies a command about configurations and returns its revision; see {@link #apply(DurableCommand, long)}. */
     long apply(ConfigCommand command, HistoryLimits limits) {
-        Set<ConfigKey> changed = configs.apply(command, limits);
+        Set<ConfigKey> changed;
+        try {
+            changed = configs.apply(command, limits);
+        } catch (RuntimeException failure) {
+            throw asRefusal(failure);
+        }
         synchronized (this) {
+            othersDigest = command instanceof ConfigCommand.SetQuota ? null : othersDigest;
             changedConfigs.addAll(changed);
         }
         return configs.revision();
+    }
+
+    AppliedRequests requests() {
+        return requests;
     }
 
     ConfigState configs() {
@@ -182,13 +243,18 @@ final class DurableState {
 
     /** Applies an entry of the log. It has no effect if it was refused when it was submitted. */
     void replay(StoredCommand stored, long index) {
+        if (requests.revision(stored.getRequestKey()) != null) {
+            return;
+        }
         StateChange change = CommandMapper.stateChange(stored);
         try {
+            long revision = 0;
             if (change != null) {
-                change.applyTo(this, index);
+                revision = change.applyTo(this, index);
             } else {
                 apply(CommandMapper.command(stored), index);
             }
+            requests.add(stored.getRequestKey(), revision);
         } catch (RegistryException refused) {
             log.debug("the durable command {} was refused: {}", index, refused.getMessage());
         }
@@ -244,6 +310,7 @@ final class DurableState {
 
     /** Replaces a namespace or an account, or adds to a service what a record has of it. */
     synchronized void restore(Record record) {
+        othersDigest = null;
         if (record.hasClient()) {
             throw new IllegalArgumentException("it is the saved state of a server (expected: a backup)");
         }
@@ -258,6 +325,10 @@ final class DurableState {
         }
         if (record.hasRole()) {
             accounts = accounts.with(AccountMapper.role(record.getRole()));
+            return;
+        }
+        if (record.hasRequests()) {
+            requests.restore(record.getRequests());
             return;
         }
         if (record.hasContent()) {
@@ -279,30 +350,37 @@ final class DurableState {
             configs.restoreRevision(record.getConfigRevision());
             return;
         }
+        if (!record.hasService()) {
+            throw new IllegalArgumentException("a record of an unknown kind");
+        }
         StoredService stored = record.getService();
-        ServiceData data = services.computeIfAbsent(name(stored), unused -> new ServiceData());
+        ServiceName name = name(stored);
+        ServiceData data = services.computeIfAbsent(name, unused -> new ServiceData());
+        count(name, data, -1);
         if (stored.hasSettings()) {
             data.settings = StoredMapper.settings(stored.getSettings());
         }
-        count(data, -1);
         stored.getClaimsList().forEach(claim -> {
             Instance instance = StoredMapper.persistentInstance(claim);
             data.put(instance);
         });
-        count(data, 1);
         stored.getOverridesList()
                 .forEach(override ->
-                        data.overrides.put(StoredMapper.key(override.getKey()), StoredMapper.override(override)));
+                        data.putOverride(StoredMapper.key(override.getKey()), StoredMapper.override(override)));
+        count(name, data, 1);
     }
 
-    /** Writes everything to a file. */
+    /** Writes a backup. */
     void save(Path file) throws IOException {
-        snapshot().writeTo(file);
+        snapshot(records()).writeTo(file);
     }
 
     /** See {@link CommandLog.Applier#snapshot}. */
     CommandLog.Snapshot snapshot() {
-        Iterator<Record> records = records();
+        return snapshot(Iterators.concat(records(), requests.records().iterator()));
+    }
+
+    private static CommandLog.Snapshot snapshot(Iterator<Record> records) {
         return file -> {
             try {
                 new RecordFile(file).write(records);
@@ -326,7 +404,7 @@ final class DurableState {
             if (!configs.hasAllContents()) {
                 records.read(kind -> kind == Record.CONTENT_FIELD_NUMBER, this::restore);
             }
-        } catch (UnusableRecordsException | IllegalArgumentException unusable) {
+        } catch (UnusableRecordsException | IllegalArgumentException | RegistryException unusable) {
             throw new IOException(file + ": " + unusable.getMessage(), unusable);
         }
     }
@@ -336,8 +414,11 @@ final class DurableState {
         namespaces.clear();
         accounts = Accounts.NONE;
         configs.clear();
+        requests.restore(StoredRequests.getDefaultInstance());
         instanceCount = 0;
         instanceBytes = 0;
+        servicesDigest = 0;
+        othersDigest = null;
     }
 
     /** How much there is, for operators. */
@@ -364,7 +445,7 @@ final class DurableState {
                         .setAccount(AccountMapper.stored(account))
                         .build()));
         services.forEach((name, data) -> all.add(DurableRecords.of(name, data)));
-        all.add(DurableRecords.of(configs));
-        return all.stream().flatMap(part -> part).iterator();
+        return Iterators.concat(
+                Iterators.concat(all.stream().map(Stream::iterator).iterator()), DurableRecords.of(configs));
     }
 }

@@ -10,15 +10,16 @@ import io.roster.server.config.ConfigState;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ContentStore;
 import io.roster.server.config.HistoryLimits;
-import io.roster.server.core.command.Ack;
 import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.command.NamespaceCommand;
-import io.roster.server.core.command.Outcome;
+import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.Namespace;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.state.Registry;
 import io.roster.server.operator.DurableLogView;
 import io.roster.server.operator.Namespaces;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccountCommand;
 import io.roster.server.security.AccountStore;
 import io.roster.server.security.Accounts;
@@ -32,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,12 +54,19 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     private static final Logger log = LoggerFactory.getLogger(DurableStore.class);
 
     private static final String DIRECTORY = "durable";
+    private static final String NO_COPY =
+            "waiting for a copy of the durable data, which needs a majority of the servers that have it";
+    private static final String NO_MAJORITY =
+            "waiting for a majority of the servers, which may have durable data that this one lacks";
     private static final String CONTENTS = "configs";
 
     private final Path directory;
     private final RegistryUpdater registry;
     private final CommandLog.Opener opener;
     private final HistoryLimits configHistory;
+
+    /** Each state has a budget of its own with these limits. */
+    private final Budget configMemory;
 
     /** Identifies the commands of this run in the log. */
     private final long origin = ThreadLocalRandom.current().nextLong();
@@ -69,6 +78,10 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     private final ChangeListeners listeners = new ChangeListeners();
     private final ContentStore contents;
     private volatile DurableState state;
+    private volatile boolean isShared;
+
+    /** Why this server may lack durable data that others have; empty, and then for good, if it does not. */
+    private final AtomicReference<String> missing = new AtomicReference<>("");
 
     /** What the log contains while it is opened; null otherwise. Written by the thread that opens it. */
     private volatile @Nullable DurableState restored;
@@ -76,6 +89,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     /**
      * @param data the data directory of the server
      * @param configHistory the limits of the history of configurations
+     * @param configMemory the limits of their memory
      * @param opener opens the log
      */
     public DurableStore(
@@ -83,13 +97,19 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
             Registry registry,
             ClientManager clients,
             HistoryLimits configHistory,
+            Budget configMemory,
             CommandLog.Opener opener) {
         this.configHistory = configHistory;
+        this.configMemory = configMemory;
         this.directory = data.resolve(DIRECTORY);
         this.registry = new RegistryUpdater(registry, clients);
         this.opener = opener;
         this.contents = contentsIn(data);
-        this.state = new DurableState(contents);
+        this.state = newState();
+    }
+
+    private DurableState newState() {
+        return new DurableState(contents, configMemory.unused());
     }
 
     /** The directory of the log in a data directory. */
@@ -105,6 +125,34 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     /** Whether this server has a copy of the log. */
     public boolean hasLog() {
         return Files.exists(directory.resolve(CommandLog.ROLE_FILE));
+    }
+
+    /** This server belongs to a cluster. Without a log of its own it knows nothing until {@link #onOthers} is called. */
+    public void share() {
+        isShared = true;
+        missing.set(hasLog() ? "" : NO_MAJORITY);
+    }
+
+    /** Another server has a log, or a majority has none. */
+    public void onOthers(boolean haveLog) {
+        missing.compareAndSet(NO_MAJORITY, haveLog ? NO_COPY : "");
+        if (haveLog) {
+            openForOthers();
+        }
+    }
+
+    /** Whether others have durable data, and this server has no copy yet. */
+    public boolean isCopying() {
+        return NO_COPY.equals(missing.get());
+    }
+
+    @Override
+    public void checkPresent() {
+        String reason = String.valueOf(missing.get());
+        if (!reason.isEmpty()) {
+            throw RegistryException.of(RegistryException.Code.UNAVAILABLE, reason)
+                    .retryAfter(WaitingCommands.RETRY_MS);
+        }
     }
 
     /** Opens the log, because another server has one, or needs this one to create it. Returns at once. */
@@ -125,21 +173,31 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     }
 
     /**
-     * Waits until the data of an earlier run is visible. If no server that has it can be reached, it follows later.
+     * Waits until the data of an earlier run is visible. If no server that has it can be reached, it follows later. A server
+     * that {@linkplain #isCopying needs a copy} waits for it, however long that takes.
      *
      * @throws IOException if it cannot be used
      */
     public void awaitRestored() throws IOException {
-        try {
-            commands.awaitOpen();
-        } catch (CommandLog.UnreachableException later) {
-            log.warn("starting without durable data: {}", later.getMessage());
-        }
+        do {
+            try {
+                if (isCopying()) {
+                    openForOthers();
+                }
+                commands.awaitOpen();
+            } catch (CommandLog.UnreachableException later) {
+                log.warn("{}: {}", isCopying() ? NO_COPY : "starting without durable data", later.getMessage());
+            }
+        } while (isCopying());
     }
 
     /** The state of the log. */
     public DurableLogView view() {
-        return commands.view().with(waiting.problem());
+        DurableLogView view = commands.view();
+        if (isCopying()) {
+            return view.with(NO_COPY, 0);
+        }
+        return view.with(view.problem().isEmpty() ? waiting.problem() : view.problem(), waiting.failed());
     }
 
     DurableState state() {
@@ -171,26 +229,31 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
 
     /** Writes a command to the disk and applies it. It is refused at once if it is too long or too many wait. */
     <T extends @Nullable Object> void submit(DurableCommand<T> command, Ack<T> ack) {
-        submit(CommandMapper.stored(command), CommandLog.MAX_CHANGE_BYTES, new WaitingCommands.Waiting() {
-            @Override
-            CompletableFuture<?> apply(long index) {
-                return DurableStore.this.apply(command, index, ack);
-            }
+        submit(
+                CommandMapper.stored(command).setRequestKey(ack.requestKey()),
+                CommandLog.MAX_CHANGE_BYTES,
+                new WaitingCommands.Waiting() {
+                    @Override
+                    CompletableFuture<?> apply(long index, long requestKey) {
+                        return DurableStore.this.apply(command, index, requestKey, ack);
+                    }
 
-            @Override
-            void refuse(RegistryException refusal) {
-                answer(ack, Outcome.refused(refusal));
-            }
-        });
+                    @Override
+                    void refuse(RegistryException refusal) {
+                        answer(ack, Outcome.refused(refusal));
+                    }
+                });
     }
 
     /** Writes a change of data that the registry does not show, and applies it. */
     private void submit(StoredCommand.Builder stored, StateChange change, Ack<@Nullable Void> ack) {
         submit(stored, CommandLog.MAX_COMMAND_BYTES, new WaitingCommands.Waiting() {
             @Override
-            CompletableFuture<?> apply(long index) {
+            CompletableFuture<?> apply(long index, long requestKey) {
                 try {
-                    long revision = change.applyTo(state, index);
+                    Long earlier = state.requests().revision(requestKey);
+                    long revision = earlier == null ? change.applyTo(state, index) : earlier;
+                    state.requests().add(requestKey, revision);
                     listeners.show(state);
                     answer(ack, Outcome.applied(revision, null));
                 } catch (RegistryException refusal) {
@@ -218,7 +281,20 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
 
     @Override
     public void execute(ConfigCommand command, Ack<@Nullable Void> ack) {
-        submit(CommandMapper.stored(command, configHistory), CommandMapper.change(command, configHistory), ack);
+        Budget.Reservation reserved;
+        try {
+            reserved = configs().reserve(command, configHistory);
+        } catch (RegistryException refusal) {
+            answer(ack, Outcome.refused(refusal));
+            return;
+        }
+        submit(
+                CommandMapper.stored(command, configHistory).setRequestKey(ack.requestKey()),
+                CommandMapper.change(command, configHistory),
+                outcome -> {
+                    reserved.end();
+                    ack.done(outcome);
+                });
     }
 
     @Override
@@ -243,7 +319,11 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
 
     private void submit(StoredCommand.Builder stored, int maxBytes, WaitingCommands.Waiting submitted) {
         long number = lastNumber.incrementAndGet();
-        byte[] command = stored.setOrigin(origin).setNumber(number).build().toByteArray();
+        if (isShared && stored.getRequestKey() == 0) {
+            // A new leader that has started from a snapshot would not recognize an entry that is sent again.
+            stored.setRequestKey(origin + number);
+        }
+        byte[] command = CommandMapper.entry(stored.setOrigin(origin).setNumber(number));
         if (command.length > maxBytes) {
             submitted.refuse(RegistryException.of(
                     RegistryException.Code.RESOURCE_EXHAUSTED,
@@ -255,21 +335,26 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
 
     private CommandLog openLog() throws IOException {
         try {
-            DurableState next = new DurableState(contents);
+            DurableState next = newState();
             restored = next;
             LogApplier applier = new LogApplier();
             CommandLog opened = opener.open(directory, applier);
             applier.show(next);
+            missing.set("");
             return opened;
         } finally {
             restored = null;
         }
     }
 
-    private <T extends @Nullable Object> CompletableFuture<?> apply(DurableCommand<T> command, long index, Ack<T> ack) {
+    private <T extends @Nullable Object> CompletableFuture<?> apply(
+            DurableCommand<T> command, long index, long requestKey, Ack<T> ack) {
         DurableState.Applied<T> applied;
         try {
-            applied = state.apply(command, index);
+            applied = state.requests().revision(requestKey) == null
+                    ? state.apply(command, index)
+                    : new DurableState.Applied<>(new ServiceChange(), null);
+            state.requests().add(requestKey, 0);
         } catch (RegistryException refusal) {
             answer(ack, Outcome.refused(refusal));
             return CompletableFuture.completedFuture(null);
@@ -326,13 +411,13 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
             WaitingCommands.Waiting submitted = stored.getOrigin() == origin ? waiting.take(stored.getNumber()) : null;
             DurableState target = restored;
             if (target == null && submitted != null) {
-                return submitted.apply(index);
+                return submitted.apply(index, stored.getRequestKey());
             }
             if (target != null) {
                 target.replay(stored, index);
             } else if (stored.getRestore().hasService()) {
                 // The log was made from a backup. The registry gets the difference, as after a restart.
-                DurableState next = new DurableState(contents);
+                DurableState next = newState();
                 state.records().forEachRemaining(next::restore);
                 next.restore(stored.getRestore());
                 show(next);
@@ -341,13 +426,35 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
                 listeners.show(state);
             } else {
                 // The client has already received an answer: the outcome is unknown.
-                return DurableStore.this.apply(CommandMapper.command(stored), index, Ack.ignored());
+                return DurableStore.this.apply(
+                        CommandMapper.command(stored), index, stored.getRequestKey(), Ack.ignored());
             }
             if (submitted != null) {
                 submitted.refuse(RegistryException.of(
                         RegistryException.Code.UNAVAILABLE, "the log was opened again; the change has taken effect"));
             }
             return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public void check(byte[] command) throws IOException {
+            CommandMapper.check(command);
+        }
+
+        @Override
+        public void checkWritten(byte[] command) throws IOException {
+            CommandMapper.checkWritten(command);
+        }
+
+        @Override
+        public int version(byte[] command) {
+            return CommandMapper.version(command);
+        }
+
+        @Override
+        public long digest() {
+            DurableState target = restored;
+            return (target == null ? state : target).digest();
         }
 
         @Override
@@ -386,7 +493,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
                 return;
             }
             // This server has missed so many commands that another one has sent a snapshot instead.
-            DurableState next = new DurableState(contents);
+            DurableState next = newState();
             next.load(file);
             show(next);
             waiting.refuseAll("the change may have taken effect");

@@ -2,16 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
-import io.roster.server.client.Client;
 import io.roster.server.client.ClientManager;
-import io.roster.server.client.IpPortBasedClient;
-import io.roster.server.core.command.Ack;
 import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.DurableChange;
-import io.roster.server.core.command.RegistrationRequest;
-import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.AddressClients;
 import io.roster.server.core.state.Registry;
+import io.roster.server.core.state.RegistryStats;
+import io.roster.server.outcome.Ack;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -54,20 +53,34 @@ final class RegistryUpdater {
         if (!services.isEmpty()) {
             log.info("restored the durable data of {} services", services.size());
         }
+        RegistryStats stats = registry.stats();
+        Limits limits = registry.limits();
+        if (stats.claims() > limits.instances()
+                || stats.heldServices() > limits.services()
+                || stats.bytes() > limits.memory().registryBytes()) {
+            log.warn(
+                    "the durable data exceeds the present limits; it is kept, and new instances are refused: {} instances of {}"
+                            + " services with {} bytes (expected: at most {}, {} and {})",
+                    stats.claims(),
+                    stats.heldServices(),
+                    stats.bytes(),
+                    limits.instances(),
+                    limits.services(),
+                    limits.memory().registryBytes());
+        }
     }
 
     private DurableChange visible(ServiceName service, ServiceChange change) {
-        String scope = service.namespace().equals(ServiceName.DEFAULT_NAMESPACE) ? "" : service.namespace();
-        List<RegistrationRequest> registered = change.registered.values().stream()
-                .map(instance -> new RegistrationRequest(owner(instance.key(), scope), instance, null))
-                .toList();
-        List<ClaimKey> deregistered = change.deregistered.stream()
-                .map(key -> new ClaimKey(IpPortBasedClient.idOfPersistent(key.ip(), key.port(), scope), key))
-                .toList();
-        return new DurableChange(change.settings, registered, deregistered, change.overrides, change.removedOverrides);
-    }
 
-    private Client owner(InstanceKey key, String scope) {
-        return clients.persistent(IpPortBasedClient.idOfPersistent(key.ip(), key.port(), scope), registry.nowMs());
+        List<ClaimKey> deregistered = change.deregistered.stream()
+                .map(key -> new ClaimKey(AddressClients.persistentId(service, key), key))
+                .toList();
+        return new DurableChange(
+                change.settings,
+                List.copyOf(change.registered.values()),
+                key -> clients.persistent(AddressClients.persistentId(service, key), registry.nowMs()),
+                deregistered,
+                change.overrides,
+                change.removedOverrides);
     }
 }

@@ -3,6 +3,7 @@
 package io.roster.server.durable;
 
 import io.roster.server.operator.DurableLogView;
+import io.roster.server.storage.NewerVersionException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -28,6 +29,9 @@ final class ReopeningLog implements AutoCloseable {
     private @Nullable ExecutorService thread;
     private boolean isClosed;
 
+    /** Why the log could not be opened the last time; empty if it could. Written by the thread that opens it. */
+    private volatile String problem = "";
+
     /** Opens the log and restores what it contains. Runs on a thread of its own. */
     @FunctionalInterface
     interface Opener {
@@ -44,7 +48,7 @@ final class ReopeningLog implements AutoCloseable {
         if (isClosed) {
             return CompletableFuture.failedFuture(new IOException("the server is stopping"));
         }
-        if (present != null && !(present.isDone() && needsReopening(present))) {
+        if (present != null && !(present.isDone() && !isUsable(present) && !isNewer(present))) {
             return present;
         }
         if (thread == null) {
@@ -60,8 +64,14 @@ final class ReopeningLog implements AutoCloseable {
         return next;
     }
 
-    private static boolean needsReopening(CompletableFuture<CommandLog> log) {
-        return log.isCompletedExceptionally() || !log.join().isUsable();
+    private static boolean isUsable(CompletableFuture<CommandLog> log) {
+        return !log.isCompletedExceptionally() && log.join().isUsable();
+    }
+
+    /** Whether a newer server has written the log: opening it again does not help. */
+    private static boolean isNewer(CompletableFuture<CommandLog> log) {
+        return log.isCompletedExceptionally()
+                && log.handle((open, failure) -> failure.getCause()).join() instanceof NewerVersionException;
     }
 
     private CommandLog openAfter(@Nullable CompletableFuture<CommandLog> earlier) {
@@ -69,8 +79,12 @@ final class ReopeningLog implements AutoCloseable {
             if (earlier != null && !earlier.isCompletedExceptionally()) {
                 earlier.join().close();
             }
-            return opener.open();
+            CommandLog next = opener.open();
+            problem = "";
+            return next;
         } catch (IOException unusable) {
+            // Without the other servers there may be no log yet, and nobody may need one.
+            problem = unusable instanceof CommandLog.UnreachableException ? "" : String.valueOf(unusable.getMessage());
             throw new CompletionException(unusable);
         }
     }
@@ -84,7 +98,7 @@ final class ReopeningLog implements AutoCloseable {
 
     /** Whether the log is open. */
     synchronized boolean isOpen() {
-        return opened != null && opened.isDone() && !needsReopening(opened);
+        return opened != null && opened.isDone() && isUsable(opened);
     }
 
     private synchronized @Nullable CompletableFuture<CommandLog> present() {
@@ -115,7 +129,7 @@ final class ReopeningLog implements AutoCloseable {
     DurableLogView view() {
         CompletableFuture<CommandLog> log = present();
         return log == null || !log.isDone() || log.isCompletedExceptionally()
-                ? DurableLogView.CLOSED
+                ? DurableLogView.CLOSED.with(problem, 0)
                 : log.join().view();
     }
 

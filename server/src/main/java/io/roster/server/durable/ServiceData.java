@@ -2,10 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
+import io.roster.server.core.model.Digest;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.MemoryLimits;
+import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,7 +26,13 @@ final class ServiceData {
     /** The estimated memory of the instances. */
     long instanceBytes;
 
-    /** The overrides of persistent instances; in a cluster also those of ephemeral ones. */
+    /** The sum of the digests of all instances and overrides. */
+    private long digest;
+
+    /**
+     * The overrides of persistent instances; in a cluster also those of ephemeral ones. Only {@link #putOverride} and {@link
+     * #removeOverride} change it.
+     */
     final Map<InstanceKey, InstanceOverride> overrides = new HashMap<>(2);
 
     boolean isEmpty() {
@@ -35,13 +43,55 @@ final class ServiceData {
         remove(instance.key());
         instances.put(instance.key(), instance);
         instanceBytes += MemoryLimits.of(instance);
+        digest += digest(instance);
     }
 
     void remove(InstanceKey key) {
         Instance removed = instances.remove(key);
         if (removed != null) {
             instanceBytes -= MemoryLimits.of(removed);
+            digest -= digest(removed);
         }
+    }
+
+    void putOverride(InstanceKey key, InstanceOverride override) {
+        removeOverride(key);
+        overrides.put(key, override);
+        digest += digest(key, override);
+    }
+
+    /** Returns whether there was one. */
+    boolean removeOverride(InstanceKey key) {
+        InstanceOverride removed = overrides.remove(key);
+        if (removed != null) {
+            digest -= digest(key, removed);
+        }
+        return removed != null;
+    }
+
+    private static long digest(Instance instance) {
+        return Digest.mix(instance.digest() + (instance.isEnabled() ? 1 : 0));
+    }
+
+    private static long digest(InstanceKey key, InstanceOverride override) {
+        return StateDigest.of(
+                key.ip(), key.port(), key.cluster(), override.enabled(), override.weight(), override.metadata());
+    }
+
+    /** See {@link DurableState#digest}. */
+    long digest(ServiceName name) {
+        return isEmpty()
+                ? 0
+                : Digest.mix(digest
+                        + StateDigest.of(
+                                name.namespace(),
+                                name.group(),
+                                name.name(),
+                                settings.revision(),
+                                settings.protectionThreshold(),
+                                settings.healthChecked(),
+                                settings.declared(),
+                                settings.selector()));
     }
 
     /** What must change to get from this data to another. */

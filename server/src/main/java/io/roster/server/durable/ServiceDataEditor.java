@@ -8,9 +8,9 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Limits;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
+import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +82,7 @@ final class ServiceDataEditor implements DurablePart {
     }
 
     private void dropOverride(InstanceKey key) {
-        if (data.overrides.remove(key) != null) {
+        if (data.removeOverride(key)) {
             change.removedOverrides.add(key);
         }
     }
@@ -135,13 +135,13 @@ final class ServiceDataEditor implements DurablePart {
 
     @Override
     public void setOverrides(Map<InstanceKey, InstanceOverride> overrides) {
-        data.overrides.putAll(overrides);
+        overrides.forEach(data::putOverride);
         change.overrides.putAll(overrides);
     }
 
     @Override
     public void removeOverride(InstanceKey key) {
-        if (data.overrides.remove(key) == null) {
+        if (!data.removeOverride(key)) {
             throw RegistryException.of(RegistryException.Code.NOT_FOUND, "no override of " + key + " in " + name);
         }
         change.removedOverrides.add(key);

@@ -2,19 +2,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
-import io.roster.server.core.command.Ack;
 import io.roster.server.core.command.EditMetadata;
-import io.roster.server.core.command.Outcome;
 import io.roster.server.core.command.RemoveOverride;
 import io.roster.server.core.command.ReplaceOverrides;
 import io.roster.server.core.command.SetOverride;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.OverrideView;
 import io.roster.server.core.state.Registry;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,14 +42,14 @@ public final class SharedOverrides {
     }
 
     void set(SetOverride command, Ack<InstanceOverride> ack) {
-        if (command.condition() == SetOverride.Condition.ALWAYS) {
-            // From the saved state of this server: the log has what is in force now.
+        if (command.condition() == SetOverride.Condition.RESTORED) {
+            // The log has what is in force now.
             ack.done(Outcome.applied(0, command.patch()));
             return;
         }
         withOverrides(command.service(), ack, present -> {
             InstanceKey key = command.key();
-            if (!present.containsKey(key)) {
+            if (!present.containsKey(key) && command.condition() == SetOverride.Condition.INSTANCE_REGISTERED) {
                 throw RegistryException.of(
                         RegistryException.Code.NOT_FOUND,
                         "instance " + key + " of " + command.service() + " is not registered");

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 
 /** A change of durable data that the registry does not show, for example of a namespace or an account. */
 @FunctionalInterface

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -38,13 +38,14 @@ final class WaitingCommands {
     private final AtomicInteger pending = new AtomicInteger();
 
     private final AtomicLong pendingBytes = new AtomicLong();
+    private final AtomicLong failures = new AtomicLong();
     private volatile String problem = "";
 
     /** A command without an answer. */
     abstract static class Waiting {
 
         /** Applies the command; completes when the change is visible. */
-        abstract CompletableFuture<?> apply(long index);
+        abstract CompletableFuture<?> apply(long index, long requestKey);
 
         abstract void refuse(RegistryException refusal);
     }
@@ -58,8 +59,13 @@ final class WaitingCommands {
         return problem;
     }
 
+    /** How many commands could not be written. */
+    long failed() {
+        return failures.get();
+    }
+
     /**
-     * Writes a command. It is refused at once if too many wait.
+     * Writes a command. It is refused at once if too many wait. Its request key is left out if another server knows no keys.
      *
      * @param number identifies the command in this run
      */
@@ -74,32 +80,48 @@ final class WaitingCommands {
         all.put(number, submitted);
         pending.incrementAndGet();
         pendingBytes.addAndGet(command.length);
-        CompletableFuture<?> unused = commands.append(command).whenComplete((applied, failure) -> {
-            pending.decrementAndGet();
-            pendingBytes.addAndGet(-command.length);
-            if (failure != null) {
-                onFailure(number, failure instanceof CompletionException ? failure.getCause() : failure);
-                return;
-            }
-            if (!problem.isEmpty()) {
-                log.info("durable data can be written again");
-                problem = "";
-            }
-            if (all.containsKey(number)) {
-                // Another server has written it. This one receives it soon, unless the connection breaks.
-                // Without an executor of its own, each of these tasks might get a new thread.
-                CompletableFuture.delayedExecutor(VISIBLE_TIMEOUT_MS, TimeUnit.MILLISECONDS, Runnable::run)
-                        .execute(() -> refuse(number, "the change was written, but is not visible here yet"));
-            }
-        });
+        CompletableFuture<?> unused = commands.append(command)
+                .exceptionallyCompose(failure -> cause(failure) instanceof CommandLog.NotUpdatedException
+                        ? commands.append(CommandMapper.withoutRequestKey(command))
+                        : CompletableFuture.failedFuture(failure))
+                .whenComplete((applied, failure) -> {
+                    pending.decrementAndGet();
+                    pendingBytes.addAndGet(-command.length);
+                    if (failure != null) {
+                        onFailure(number, cause(failure));
+                        return;
+                    }
+                    if (!problem.isEmpty()) {
+                        log.info("durable data can be written again");
+                        problem = "";
+                    }
+                    if (all.containsKey(number)) {
+                        // Another server has written it. This one receives it soon, unless the connection breaks.
+                        // Without an executor of its own, each of these tasks might get a new thread.
+                        CompletableFuture.delayedExecutor(VISIBLE_TIMEOUT_MS, TimeUnit.MILLISECONDS, Runnable::run)
+                                .execute(() -> refuse(
+                                        number,
+                                        RegistryException.Code.UNAVAILABLE,
+                                        "the change was written, but is not visible here yet"));
+                    }
+                });
+    }
+
+    private static @Nullable Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException ? failure.getCause() : failure;
     }
 
     private void onFailure(long number, @Nullable Throwable failure) {
+        if (failure instanceof CommandLog.NotUpdatedException) {
+            refuse(number, RegistryException.Code.FAILED_PRECONDITION, String.valueOf(failure.getMessage()));
+            return;
+        }
         String reason = failure == null || failure.getMessage() == null ? "unknown" : failure.getMessage();
         if (problem.isEmpty()) {
             log.error("durable data cannot be written: {}", reason);
         }
         problem = reason;
+        failures.incrementAndGet();
         Waiting failed = all.remove(number);
         if (failed != null) {
             boolean isUnknown = failure instanceof CommandLog.UnknownOutcomeException;
@@ -120,14 +142,14 @@ final class WaitingCommands {
     /** Refuses all commands with UNAVAILABLE. */
     void refuseAll(String reason) {
         for (Long number : Set.copyOf(all.keySet())) {
-            refuse(number, reason);
+            refuse(number, RegistryException.Code.UNAVAILABLE, reason);
         }
     }
 
-    private void refuse(long number, String reason) {
+    private void refuse(long number, RegistryException.Code code, String reason) {
         Waiting left = all.remove(number);
         if (left != null) {
-            left.refuse(RegistryException.of(RegistryException.Code.UNAVAILABLE, reason));
+            left.refuse(RegistryException.of(code, reason));
         }
     }
 }

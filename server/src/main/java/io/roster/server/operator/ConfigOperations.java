@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.operator;
 
-import io.roster.server.config.ConfigArchive;
-import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigEntry;
@@ -17,13 +15,12 @@ import io.roster.server.config.ConfigSyntax;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
-import io.roster.server.core.command.Ack;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -33,13 +30,11 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,10 +46,16 @@ public final class ConfigOperations {
     /** Contents that wait for the disk. */
     private static final int MAX_READS = 10_000;
 
-    /** The most contents that wait for a check of their syntax, and the most characters in them. */
+    /** Calls that wait because others look through all configurations. */
+    private static final int MAX_SEARCHES = 1_000;
+
+    /** The most contents that wait for a check of their syntax. */
     private static final int MAX_CHECKS = 10_000;
 
-    private static final long MAX_CHECKED_LENGTH = 100L << 20;
+    /** The most characters in them. Each request is in memory with its text and its bytes until the check is done. */
+    private static final long MAX_CHECKED_LENGTH = Math.max(
+            ConfigRules.MAX_CONTENT_BYTES,
+            Math.min(100 << 20, Runtime.getRuntime().maxMemory() / 16));
 
     private final ConfigStore store;
     private final AccessControl access;
@@ -65,10 +66,13 @@ public final class ConfigOperations {
     private final LongAdder reads = new LongAdder();
 
     /** Reads contents that are not in memory. */
-    private final Executor disk = threads("roster-config", 2, MAX_READS);
+    private final Executor disk = threads("roster-config", 2, MAX_READS, "reads that wait");
+
+    /** Answers calls that look through many configurations. */
+    private final Executor searches = threads("roster-config-search", 2, MAX_SEARCHES, "searches that wait");
 
     /** Checks the syntax of contents. This takes long for some, so other contents are read meanwhile. */
-    private final Executor syntax = threads("roster-syntax", 1, MAX_CHECKS);
+    private final Executor syntax = threads("roster-syntax", 1, MAX_CHECKS, "contents that wait for a check");
 
     /** The characters of the contents that wait for a check. */
     private final AtomicLong checkedLength = new AtomicLong();
@@ -83,25 +87,46 @@ public final class ConfigOperations {
         this.members = members;
     }
 
-    /** Threads that end when they have nothing to do. */
-    static Executor threads(String name, int count, int mostWaiting) {
+    /**
+     * Threads that end when they have nothing to do. If too many tasks are waiting, another one is refused with a
+     * RegistryException.
+     *
+     * @param waiting describes the tasks that wait
+     */
+    static Executor threads(String name, int count, int mostWaiting, String waiting) {
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                count, count, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(mostWaiting), task -> {
+                count,
+                count,
+                10,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(mostWaiting),
+                task -> {
                     Thread daemon = new Thread(task, name);
                     daemon.setDaemon(true);
                     return daemon;
+                },
+                (task, full) -> {
+                    throw RegistryException.exhausted(waiting, mostWaiting, "try again later");
                 });
         threads.allowCoreThreadTimeOut(true);
         return threads;
+    }
+
+    /** For calls that look through many configurations: an event loop would not do its other work meanwhile. */
+    public Executor searches() {
+        return searches;
     }
 
     private static String name(ConfigKey key) {
         return key.group() + '/' + key.dataId();
     }
 
-    /** Checks that a caller has a role on a configuration. */
+    /** Checks that a caller has a role on a configuration and, for a read, that this server has the data. */
     public void authorize(Caller caller, Role role, ConfigKey key, String action) {
         access.authorizeConfig(caller, role, key.namespace(), name(key), action);
+        if (role == Role.READ) {
+            store.checkPresent();
+        }
     }
 
     /** Checks that a caller has a role on some configurations of a namespace, before a long request is read. */
@@ -111,6 +136,7 @@ public final class ConfigOperations {
 
     /** Tests whether a caller may read a configuration. Each test uses the present permissions. */
     public Predicate<ConfigKey> readable(Caller caller) {
+        store.checkPresent();
         return key -> access.mayConfig(caller, Role.READ, key.namespace(), name(key));
     }
 
@@ -171,9 +197,9 @@ public final class ConfigOperations {
         }
     }
 
-    /** Describes a change that a caller makes now. */
+    /** Describes a change that a caller makes now. Its time decides which versions of all configurations are too old. */
     public ConfigChange change(Caller caller, String message) {
-        return new ConfigChange(caller.authenticatedName(), host(caller.from()), message, System.currentTimeMillis());
+        return new ConfigChange(caller.authenticatedName(), host(caller.from()), message, members.wallClockMs());
     }
 
     private static String host(String from) {
@@ -183,10 +209,10 @@ public final class ConfigOperations {
     /** Changes one configuration. The change is recorded in the audit log. */
     public void execute(Caller caller, ConfigKey key, String action, ConfigCommand command, Ack<@Nullable Void> ack) {
         authorize(caller, Role.WRITE, key, action);
-        executeAudited(caller, action, key.toString(), command, outcome -> {
+        executeAudited(caller, action, key.toString(), command, Ack.keyed(ack.requestKey(), outcome -> {
             changes.add(outcome.refusal() == null ? 1 : 0);
             ack.done(outcome);
-        });
+        }));
     }
 
     /** The quotas of the namespaces and groups that a caller may read, sorted. */
@@ -206,12 +232,12 @@ public final class ConfigOperations {
 
     private void executeAudited(
             Caller caller, String action, String subject, ConfigCommand command, Ack<@Nullable Void> ack) {
-        store.execute(command, outcome -> {
+        store.execute(command, Ack.keyed(ack.requestKey(), outcome -> {
             RegistryException refusal = outcome.refusal();
             access.auditOperation(
                     caller, action, subject, refusal == null ? "OK" : String.valueOf(refusal.getMessage()));
             ack.done(outcome);
-        });
+        }));
     }
 
     /**
@@ -247,47 +273,20 @@ public final class ConfigOperations {
 
     /** The first mistake in the syntax of a content, or an empty text. */
     public CompletableFuture<String> syntaxProblem(String type, String content) {
-        return check(content.length(), () -> Objects.requireNonNullElse(ConfigSyntax.problem(type, content), ""));
-    }
-
-    /** The same for each configuration of an archive, in their order. */
-    public CompletableFuture<List<String>> syntaxProblems(List<ConfigArchive.Item> items) {
-        return check(
-                ConfigRules.MAX_CONTENT_BYTES,
-                () -> items.stream()
-                        .map(item -> {
-                            String type =
-                                    Objects.requireNonNullElse(item.attributes().type(), ConfigAttributes.DEFAULT_TYPE);
-                            return Objects.requireNonNullElse(
-                                    ConfigSyntax.problem(type, new String(item.content(), StandardCharsets.UTF_8)), "");
-                        })
-                        .toList());
-    }
-
-    private <T> CompletableFuture<T> check(long length, Supplier<T> mistakes) {
+        int length = content.length();
         if (checkedLength.addAndGet(length) > MAX_CHECKED_LENGTH) {
             checkedLength.addAndGet(-length);
-            throw tooManyChecks();
+            throw RegistryException.exhausted(
+                    "characters that wait for a check", MAX_CHECKED_LENGTH, "try again later, or do without the check");
         }
         try {
             return CompletableFuture.supplyAsync(
-                    () -> {
-                        try {
-                            return mistakes.get();
-                        } finally {
-                            checkedLength.addAndGet(-length);
-                        }
-                    },
-                    syntax);
-        } catch (RejectedExecutionException full) {
+                            () -> Objects.requireNonNullElse(ConfigSyntax.problem(type, content), ""), syntax)
+                    .whenComplete((problem, failure) -> checkedLength.addAndGet(-length));
+        } catch (RegistryException full) {
             checkedLength.addAndGet(-length);
-            throw tooManyChecks();
+            throw full;
         }
-    }
-
-    private static RegistryException tooManyChecks() {
-        return RegistryException.exhausted(
-                "characters that wait for a check", MAX_CHECKED_LENGTH, "try again later, or do without the check");
     }
 
     /** The clients of this server that listen to configurations. Each protocol adds its own. */

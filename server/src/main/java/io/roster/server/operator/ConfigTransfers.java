@@ -9,9 +9,10 @@ import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
+import io.roster.server.config.ConfigSyntax;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ContentDigest;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
 import java.nio.charset.StandardCharsets;
@@ -22,23 +23,28 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Copies configurations out of the server and into it. Thread: any; no method blocks. */
+/** Copies configurations out of the server and into it. Thread: any; no method waits. */
 public final class ConfigTransfers {
 
     /** Archives are written in memory, so the longest one depends on the size of the heap. */
     private static final int MAX_ARCHIVE_BYTES =
             (int) Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 16);
 
-    private static final int MAX_WAITING = 10;
+    private static final int MAX_EXPORTS = 10;
+
+    /** Archives that wait are in memory, too. */
+    private static final int MAX_IMPORTS = Math.max(1, Math.min(10, MAX_ARCHIVE_BYTES / ConfigRules.MAX_CONTENT_BYTES));
 
     private final ConfigOperations configs;
 
     /** Writes one archive at a time. */
-    private final Executor archives = ConfigOperations.threads("roster-export", 1, MAX_WAITING);
+    private final Executor archives = ConfigOperations.threads("roster-export", 1, MAX_EXPORTS, "exports that wait");
+
+    /** Reads one archive at a time. */
+    private final Executor imports = ConfigOperations.threads("roster-import", 1, MAX_IMPORTS, "imports that wait");
 
     ConfigTransfers(ConfigOperations configs) {
         this.configs = configs;
@@ -83,12 +89,23 @@ public final class ConfigTransfers {
                 .filter(entry -> entry.current() != null)
                 .map(this::item)
                 .iterator();
-        try {
-            return CompletableFuture.supplyAsync(
-                    () -> ConfigArchive.write(items, isVersion1, MAX_ARCHIVE_BYTES), archives);
-        } catch (RejectedExecutionException full) {
-            throw RegistryException.exhausted("exports that wait", MAX_WAITING, "try again later");
-        }
+        return CompletableFuture.supplyAsync(() -> ConfigArchive.write(items, isVersion1, MAX_ARCHIVE_BYTES), archives);
+    }
+
+    /** For calls that read an archive: it can take seconds, and much memory. */
+    public Executor imports() {
+        return imports;
+    }
+
+    /** The first mistake in the syntax of each configuration of an archive, or an empty text. Takes long. */
+    public static List<String> syntaxProblems(List<ConfigArchive.Item> items) {
+        return items.stream()
+                .map(item -> {
+                    String type = Objects.requireNonNullElse(item.attributes().type(), ConfigAttributes.DEFAULT_TYPE);
+                    String content = new String(item.content(), StandardCharsets.UTF_8);
+                    return Objects.requireNonNullElse(ConfigSyntax.problem(type, content), "");
+                })
+                .toList();
     }
 
     private ConfigArchive.Item item(ConfigEntry entry) {
@@ -175,7 +192,7 @@ public final class ConfigTransfers {
                         "",
                         null,
                         item.content(),
-                        ConfigRules.attributes(item.attributes()),
+                        attributes(item),
                         new ConfigCommand.Condition(current == null ? 0 : current.revision(), null),
                         change));
             }
@@ -185,6 +202,14 @@ public final class ConfigTransfers {
         }
         return configs.executeAll(caller, namespace, action, commands)
                 .thenApply(revision -> new Import(effects, revision));
+    }
+
+    private static ConfigAttributes.Patch attributes(ConfigArchive.Item item) {
+        try {
+            return ConfigRules.attributes(item.attributes());
+        } catch (RegistryException refusal) {
+            throw refusal.within(item.group() + '/' + item.dataId());
+        }
     }
 
     private static Effect effect(@Nullable ConfigVersion current, ConfigArchive.Item item, Existing existing) {

@@ -2,19 +2,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.operator;
 
-import io.roster.server.core.command.Ack;
-import io.roster.server.core.command.Outcome;
 import io.roster.server.core.command.SetHealth;
 import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registry;
 import io.roster.server.health.probe.ActiveChecks;
 import io.roster.server.health.probe.CheckView;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.AuthorizedRegistry;
 import io.roster.server.security.Caller;
@@ -62,7 +62,7 @@ public final class HealthOperations {
     public CompletableFuture<Explanation> explain(
             Caller caller, ServiceName service, InstanceKey instance, View view, String user) {
         access.authorize(caller, Role.OPERATE, service, "Explain");
-        List<Explanation.Fact> others = new ArrayList<>(List.of(permission(service, user)));
+        List<Explanation.Fact> others = new ArrayList<>(List.of(permission(caller, service, user)));
         String dnsName = dns.apply(service);
         if (!dnsName.isEmpty()) {
             others.add(new Explanation.Fact(Explanation.Topic.DNS, dnsName, false));
@@ -74,8 +74,8 @@ public final class HealthOperations {
                                 .explain(claims, health, others));
     }
 
-    private Explanation.Fact permission(ServiceName service, String user) {
-        boolean isRefused = access.isOn() && !user.isEmpty() && !access.may(user, Role.READ, service);
+    private Explanation.Fact permission(Caller caller, ServiceName service, String user) {
+        boolean isRefused = access.isOn() && !user.isEmpty() && !access.may(caller, user, Role.READ, service);
         String text = !access.isOn()
                 ? "every client may read the service: authentication is off"
                 : user.isEmpty()
@@ -116,6 +116,6 @@ public final class HealthOperations {
         return checks.isOn()
                 && instance.isPersistent()
                 && HealthCheck.of(registry.settings(service), instance).isSome()
-                && registry.limits().checked().allows(instance.key());
+                && registry.limits().checked().allows(instance.key().ip());
     }
 }

@@ -4,11 +4,11 @@ package io.roster.server.operator;
 
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.ListChange;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.ServiceHistory;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.AuditEvent;
 import io.roster.server.security.Caller;

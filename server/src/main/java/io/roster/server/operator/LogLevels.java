@@ -4,7 +4,7 @@ package io.roster.server.operator;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import java.util.Locale;
 import java.util.Set;
 import org.slf4j.LoggerFactory;

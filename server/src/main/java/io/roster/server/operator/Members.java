@@ -4,8 +4,8 @@ package io.roster.server.operator;
 
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ListeningClient;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.SubscriberReport;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +68,11 @@ public interface Members {
                     "this server belongs to no cluster (expected: cluster-members is set)"));
         }
     };
+
+    /** The time of day in milliseconds since 1970: that of the other servers, if the clock of this one is far from theirs. */
+    default long wallClockMs() {
+        return System.currentTimeMillis();
+    }
 
     /**
      * Waits until the subscribers of all other servers have a list that contains every change that this server lists now.

@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.operator;
 
-import io.roster.server.core.command.Ack;
 import io.roster.server.core.command.NamespaceCommand;
-import io.roster.server.core.command.Outcome;
 import io.roster.server.core.model.Namespace;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

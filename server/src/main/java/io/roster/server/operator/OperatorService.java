@@ -9,17 +9,18 @@ import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ListeningClients;
-import io.roster.server.core.command.Ack;
 import io.roster.server.core.command.NamespaceCommand;
 import io.roster.server.core.command.RegistryCommand;
+import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.Namespace;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.HeldRemovals;
 import io.roster.server.core.state.OverrideView;
 import io.roster.server.core.state.Registry;
 import io.roster.server.health.probe.ActiveChecks;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.Fanouts;
 import io.roster.server.push.Propagation;
 import io.roster.server.push.SubscriptionView;
@@ -30,8 +31,10 @@ import io.roster.server.security.Role;
 import io.roster.server.transport.PortLimits;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
@@ -112,6 +115,9 @@ public final class OperatorService {
 
     /** The same for use within the server. Needs no permission. */
     public ServerStats stats() {
+        Budget configMemory = configs.all().memory();
+        Map<String, Long> heldBytes = new HashMap<>(configMemory.byCaller());
+        server.listening().byCaller().forEach((principal, bytes) -> heldBytes.merge(principal, bytes, Long::sum));
         return new ServerStats(
                 registry.stats(),
                 registry.nowMs() - startedMs,
@@ -127,7 +133,11 @@ public final class OperatorService {
                 server.unread().disconnectedCount(),
                 startupGrace.remainingMs(),
                 checks.stats(),
-                clients.usages().largest(MAX_PRINCIPALS));
+                configMemory.used(),
+                server.listening().used(),
+                clients.usages().largest(MAX_PRINCIPALS, heldBytes).stream()
+                        .map(usage -> new PrincipalStats(usage, heldBytes.getOrDefault(usage.principal(), 0L)))
+                        .toList());
     }
 
     private long sum(ToLongFunction<PortLimits> number) {
@@ -152,10 +162,20 @@ public final class OperatorService {
         return clients.after(id);
     }
 
-    /** A client; NOT_FOUND if it has ended. */
+    /**
+     * A client; NOT_FOUND if it has ended.
+     *
+     * @param id its id, which may lack the namespace as in earlier versions: {@code ip:port#true}
+     */
     public Client client(Caller caller, String id) {
         access.authorizeAll(caller, Role.OPERATE, "GetClient");
         Client client = clients.find(id);
+        if (client == null) {
+            client = clients.after(id).stream()
+                    .findFirst()
+                    .filter(next -> next.id().startsWith(id + '@'))
+                    .orElse(null);
+        }
         if (client == null) {
             throw RegistryException.of(RegistryException.Code.NOT_FOUND, "client " + id + " does not exist");
         }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.operator;
 
+import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.transport.PortLimits;
 import io.roster.server.transport.UnreadResponses;
@@ -17,6 +18,7 @@ import java.util.function.Supplier;
  * @param settings the settings in force, by the name of their option
  * @param ports the limits of each port
  * @param unread the limit for responses that clients have not read
+ * @param listening the memory of what clients listen to and ask for, by their names: configurations, services, resources
  * @param streams the limits of all gRPC streams
  * @param state whether the server accepts requests now
  * @param durableLog the log of the durable data
@@ -28,6 +30,7 @@ public record ServerInfo(
         Map<String, String> settings,
         List<PortLimits> ports,
         UnreadResponses unread,
+        Budget listening,
         StreamLimits streams,
         Supplier<ServerState> state,
         Supplier<DurableLogView> durableLog,

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.operator;
 
-import io.roster.server.client.PrincipalUsage;
 import io.roster.server.core.state.RegistryStats;
 import io.roster.server.health.probe.CheckStats;
 import java.util.List;
@@ -18,11 +17,13 @@ import java.util.List;
  * @param rejectedStreams streams refused by a limit, since the start
  * @param connections open connections of all ports
  * @param rejectedConnections connections closed by a limit, since the start
- * @param partialMessageBytes bytes in memory of messages that have not arrived completely
+ * @param partialMessageBytes bytes in memory of requests that are not answered
  * @param unreadBytes bytes in memory of long responses that clients have not read
  * @param slowConsumerConnections connections closed because their clients did not read long responses, since the start
  * @param startupGraceMs how long the startup grace will still last if no client connects
  * @param checks health checks for which the server connects to instances
+ * @param configBytes memory of configurations without their contents
+ * @param listeningBytes memory of the names that clients listen to
  * @param principals the principals that use most memory
  */
 public record ServerStats(
@@ -40,4 +41,6 @@ public record ServerStats(
         long slowConsumerConnections,
         long startupGraceMs,
         CheckStats checks,
-        List<PrincipalUsage> principals) {}
+        long configBytes,
+        long listeningBytes,
+        List<PrincipalStats> principals) {}

@@ -5,10 +5,11 @@ package io.roster.server.protocol;
 import io.roster.server.client.ClientManager;
 import io.roster.server.client.PauseDetector;
 import io.roster.server.client.StartupGrace;
-import io.roster.server.core.command.Ack;
 import io.roster.server.core.command.RegistryCommand;
+import io.roster.server.core.model.Budget;
 import io.roster.server.core.state.Registry;
 import io.roster.server.operator.OperatorService;
+import io.roster.server.outcome.Ack;
 import io.roster.server.push.Fanouts;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.AuthorizedRegistry;
@@ -35,6 +36,13 @@ public record ProtocolContext(
     /** The registry, for reading. */
     public Registry registry() {
         return commands.registry();
+    }
+
+    /**
+     * Starts to count the memory of what a caller listens to. The caller of this method must end it.
+     */
+    public Budget.Reservation listening(Caller caller) {
+        return operator.server().listening().reservation(caller.authenticatedName());
     }
 
     public AccessControl access() {

@@ -3,7 +3,6 @@
 package io.roster.server.push;
 
 import io.roster.server.client.Client;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
@@ -11,6 +10,7 @@ import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.SnapshotListener;
 import io.roster.server.loop.DelayHistogram;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;

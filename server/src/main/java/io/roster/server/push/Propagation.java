@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.push;
 
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.outcome.RegistryException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -4,10 +4,10 @@ package io.roster.server.push;
 
 import io.roster.server.client.Client;
 import io.roster.server.client.PrincipalUsage;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
+import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security;
 
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.outcome.RegistryException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -126,6 +126,13 @@ public final class AccessControl implements AutoCloseable {
     public void acceptTokensOf(String server, byte[] key) {
         if (tokens != null && key.length > 0) {
             tokens.accept(server, key);
+        }
+    }
+
+    /** Refuses the login tokens of a server that has left the cluster. */
+    public void refuseTokensOf(String server) {
+        if (tokens != null) {
+            tokens.refuse(server);
         }
     }
 
@@ -291,17 +298,19 @@ public final class AccessControl implements AutoCloseable {
     }
 
     /**
-     * Whether a user, token or certificate has a role in a service.
+     * Whether a user, token or certificate has a role in a service. Only operators of the whole server learn whether there is one
+     * with this name.
      *
+     * @param caller who asks
      * @param name its name
      * @throws RegistryException NOT_FOUND if there is none with this name
      */
-    public boolean may(String name, Role role, ServiceName service) {
+    public boolean may(Caller caller, String name, Role role, ServiceName service) {
         Principal known = directory.find(name);
-        if (known == null) {
+        if (known == null && current(caller).mayEverywhere(Role.OPERATE)) {
             throw RegistryException.of(RegistryException.Code.NOT_FOUND, "there is no user " + name);
         }
-        return known.may(role, service);
+        return known != null && known.may(role, service);
     }
 
     /**

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security;
 
-import io.roster.server.core.command.Ack;
-import io.roster.server.core.command.Outcome;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the durable accounts. Thread: any; does not block. */

@@ -2,13 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security;
 
-import io.roster.server.core.command.Ack;
 import io.roster.server.core.command.CommandExecutor;
-import io.roster.server.core.command.Outcome;
 import io.roster.server.core.command.RegistryCommand;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -7,6 +7,7 @@ import io.roster.server.core.command.ApplyClientReport;
 import io.roster.server.core.command.ApplyDurableChange;
 import io.roster.server.core.command.ApplyRemoteChange;
 import io.roster.server.core.command.CheckHeartbeats;
+import io.roster.server.core.command.CompleteRegistrations;
 import io.roster.server.core.command.ConfigureCluster;
 import io.roster.server.core.command.ConfigureService;
 import io.roster.server.core.command.DeclareService;
@@ -60,6 +61,7 @@ final class CommandPermissions {
             Map.entry(ApplyClientReport.class, Role.OPERATE),
             Map.entry(ReleaseClient.class, Role.OPERATE),
             Map.entry(AdoptRegistrations.class, Role.OPERATE),
+            Map.entry(CompleteRegistrations.class, Role.OPERATE),
             Map.entry(CheckHeartbeats.class, Role.OPERATE),
             Map.entry(ResolveSuspicion.class, Role.OPERATE),
             Map.entry(SetCheckResult.class, Role.OPERATE),

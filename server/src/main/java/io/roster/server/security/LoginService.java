@@ -3,7 +3,7 @@
 package io.roster.server.security;
 
 import io.roster.server.client.ClientNetwork;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -142,6 +142,11 @@ public final class LoginService implements AutoCloseable {
      */
     public @Nullable String renew(String token) {
         return tokens.renew(token, directory.get());
+    }
+
+    /** Ends the login of a token: neither it nor those that have replaced it are valid any more. An invalid one is ignored. */
+    public void end(String token) {
+        tokens.end(token);
     }
 
     /** How long a token is valid. */

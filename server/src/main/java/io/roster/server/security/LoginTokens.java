@@ -10,11 +10,12 @@ import com.nimbusds.jose.crypto.MACVerifier;
 import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.VerifiedTokenCache.Claims;
 import java.text.ParseException;
 import java.time.Instant;
 import java.util.Date;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
@@ -50,7 +51,11 @@ final class LoginTokens {
 
     private final long lifetimeMs;
     private final LongSupplier wallMs;
-    private final VerifiedTokenCache verified = new VerifiedTokenCache(CACHE_SIZE);
+
+    /** Replaced when a key does not count any more. */
+    private volatile VerifiedTokenCache verified = new VerifiedTokenCache(CACHE_SIZE);
+
+    private final EndedLogins ended = new EndedLogins();
 
     /**
      * @param wallMs the time of day, milliseconds since 1970
@@ -89,13 +94,20 @@ final class LoginTokens {
         }
     }
 
+    /** Refuses the tokens of another server from now on. */
+    void refuse(String server) {
+        if (others.remove(server) != null) {
+            verified = new VerifiedTokenCache(CACHE_SIZE);
+        }
+    }
+
     long lifetimeMs() {
         return lifetimeMs;
     }
 
     /** Creates a token for a user whose password was checked. */
     String issue(User user) {
-        return issue(user, TimeUnit.MILLISECONDS.toSeconds(wallMs.getAsLong()));
+        return issue(user, UUID.randomUUID().toString(), TimeUnit.MILLISECONDS.toSeconds(wallMs.getAsLong()));
     }
 
     /**
@@ -111,14 +123,14 @@ final class LoginTokens {
             Long loginS = SignedJWT.parse(token).getJWTClaimsSet().getLongClaim(LOGIN_TIME);
             boolean isRecent =
                     loginS != null && wallMs.getAsLong() - TimeUnit.SECONDS.toMillis(loginS) < LONGEST_SESSION_MS;
-            return user == null || !isRecent ? null : issue(user, loginS);
+            return user == null || !isRecent ? null : issue(user, check(token).login(), loginS);
         } catch (ParseException malformed) {
             throw invalid();
         }
     }
 
     @SuppressWarnings("JavaUtilDate") // The library's own type.
-    private String issue(User user, long loginS) {
+    private String issue(User user, String login, long loginS) {
         // Times in a JWT are whole seconds, so the lifetime is rounded up.
         Instant now = Instant.ofEpochMilli(wallMs.getAsLong());
         JWTClaimsSet claims = new JWTClaimsSet.Builder()
@@ -126,6 +138,7 @@ final class LoginTokens {
                 .subject(user.principal().name())
                 .issueTime(Date.from(now))
                 .expirationTime(Date.from(now.plusMillis(lifetimeMs + 999)))
+                .jwtID(login)
                 .claim(PASSWORD, user.fingerprint())
                 .claim(LOGIN_TIME, loginS)
                 .build();
@@ -141,24 +154,35 @@ final class LoginTokens {
     /**
      * Verifies a token and finds its principal.
      *
-     * @throws RegistryException UNAUTHENTICATED if neither this server nor another one of the cluster issued the token, if it has expired, or if its
-     *     user was removed or has a new password
+     * @throws RegistryException UNAUTHENTICATED if neither this server nor another one of the cluster issued the token, if it has
+     *     expired, if its login was ended, or if its user was removed or has a new password
      */
     Principal verify(String token, UserDirectory directory) {
         String sha256 = Sha256.of(token);
-        Claims known = verified.find(sha256);
+        // A key that is refused meanwhile must not leave its tokens in the next cache.
+        VerifiedTokenCache cache = verified;
+        Claims known = cache.find(sha256);
         Claims claims = known == null ? check(token) : known;
         User user = directory.user(claims.subject());
-        if (user == null || !user.fingerprint().equals(claims.fingerprint())) {
+        if (user == null || !user.fingerprint().equals(claims.fingerprint()) || ended.contains(claims.login())) {
             throw invalid();
         }
         if (claims.expiresMs() <= wallMs.getAsLong()) {
             throw RegistryException.of(RegistryException.Code.UNAUTHENTICATED, "the token has expired; log in again");
         }
         if (known == null) {
-            verified.add(sha256, claims);
+            cache.add(sha256, claims);
         }
         return user.principal();
+    }
+
+    /** Ends the login of a token, if the token was valid at any time. */
+    void end(String token) {
+        try {
+            ended.add(check(token).login());
+        } catch (RegistryException invalid) {
+            // There is nothing to end.
+        }
     }
 
     private Claims check(String token) {
@@ -169,7 +193,7 @@ final class LoginTokens {
                     || !isSigned(signed)) {
                 throw invalid();
             }
-            return claims(signed.getJWTClaimsSet());
+            return claims(signed.getJWTClaimsSet(), Sha256.of(token));
         } catch (ParseException | JOSEException | IllegalArgumentException | IllegalStateException malformed) {
             throw invalid();
         }
@@ -196,15 +220,21 @@ final class LoginTokens {
         return token.equals(parsed.serialize()) && signature.equals(Base64URL.encode(signature.decode()));
     }
 
+    /**
+     * The claims of a signed token.
+     *
+     * @param digest stands for the login in tokens of earlier versions
+     */
     @SuppressWarnings("JavaUtilDate") // The library's own type.
-    private static Claims claims(JWTClaimsSet signed) throws ParseException {
+    private static Claims claims(JWTClaimsSet signed, String digest) throws ParseException {
         String subject = signed.getSubject();
         String fingerprint = signed.getStringClaim(PASSWORD);
         Date expiry = signed.getExpirationTime();
         if (!ISSUER.equals(signed.getIssuer()) || subject == null || fingerprint == null || expiry == null) {
             throw invalid();
         }
-        return new Claims(subject, fingerprint, expiry.getTime());
+        String login = signed.getJWTID();
+        return new Claims(subject, login == null ? digest : login, fingerprint, expiry.getTime());
     }
 
     static RegistryException invalid() {

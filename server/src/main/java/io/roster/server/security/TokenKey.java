@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security;
 
+import io.roster.server.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -13,11 +14,12 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.Base64;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The key that signs login tokens. The first start generates it at random; only its owner can read the file. */
-final class TokenKey {
+public final class TokenKey {
 
     private static final Logger log = LoggerFactory.getLogger(TokenKey.class);
 
@@ -28,6 +30,11 @@ final class TokenKey {
             "256 bits in base64; if the file is deleted, a new key is generated" + " and old tokens become invalid";
 
     private TokenKey() {}
+
+    /** Reads the key in a data directory; null if there is none. */
+    public static byte @Nullable [] readIfPresent(Path directory) throws UnusableFileException {
+        return Files.exists(directory.resolve(FILE)) ? readOrCreate(directory) : null;
+    }
 
     /** Reads the key in a data directory. Creates the directory and the key if they do not exist. */
     static byte[] readOrCreate(Path directory) throws UnusableFileException {
@@ -69,7 +76,7 @@ final class TokenKey {
             throw new UnusableFileException("data-dir", file, "contains no key", EXPECTED);
         }
         if (!PrivateFiles.isPrivate(file)) {
-            log.error("{} is readable by other users: with this key they can create tokens", file);
+            log.error("{} was readable by other users: with this key they can create tokens", file);
         }
         return key;
     }
@@ -78,7 +85,7 @@ final class TokenKey {
     private static void create(Path directory, Path file) throws IOException {
         byte[] key = new byte[BYTES];
         new SecureRandom().nextBytes(key);
-        Files.createDirectories(directory);
+        PrivateFiles.createDirectories(directory);
         Path incomplete = Files.createTempFile(directory, FILE, ".new", PrivateFiles.attributes());
         try {
             try (FileChannel channel = FileChannel.open(incomplete, StandardOpenOption.WRITE)) {

@@ -16,10 +16,11 @@ final class VerifiedTokenCache {
     /**
      * The claims of a signed token.
      *
+     * @param login identifies the login; the tokens that replace each other have the same one
      * @param fingerprint the fingerprint of the user's password hash when the token was issued
      * @param expiresMs the time of expiry, milliseconds since 1970
      */
-    record Claims(String subject, String fingerprint, long expiresMs) {}
+    record Claims(String subject, String login, String fingerprint, long expiresMs) {}
 
     private final int maxSize;
     private final Map<String, Claims> byDigest = new ConcurrentHashMap<>();

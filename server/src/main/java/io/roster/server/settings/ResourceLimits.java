@@ -18,7 +18,7 @@ import java.util.Map;
  * @param grpcPerAddress of these, the connections of one address
  * @param httpConnections connections of the main port
  * @param httpPerAddress of these, the connections of one address
- * @param partialMessageBytes for each port, the bytes of messages that have not arrived completely
+ * @param partialMessageBytes for each port, the bytes of requests that are not answered
  * @param unreadBytes the bytes of responses that clients have not read
  */
 public record ResourceLimits(

@@ -6,6 +6,7 @@ import io.roster.server.client.PrincipalQuota;
 import io.roster.server.cluster.ClusterConfig;
 import io.roster.server.cluster.Member;
 import io.roster.server.cluster.MemberSource;
+import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.CheckedNetworks;
 import io.roster.server.core.model.HeartbeatLimits;
 import io.roster.server.core.model.Limits;
@@ -94,21 +95,9 @@ public final class ServerConfig {
                         values.number(Setting.DELETE_TIMEOUT),
                         true),
                 checkedNetworks());
-        checkAboveInterval(Setting.HEARTBEAT_TIMEOUT);
-        checkAboveInterval(Setting.DELETE_TIMEOUT);
         tls.clientAuth();
         isAcknowledgedByAll();
         checkCluster();
-    }
-
-    /** An instance that times out between two heartbeats would come and go for ever. */
-    private void checkAboveInterval(Setting timeout) {
-        if (values.number(timeout) <= values.number(Setting.HEARTBEAT_INTERVAL)) {
-            throw ConfigException.of(
-                    timeout,
-                    values.text(timeout),
-                    "more than heartbeat-interval, " + values.text(Setting.HEARTBEAT_INTERVAL));
-        }
     }
 
     /**
@@ -123,8 +112,32 @@ public final class ServerConfig {
         return new MemoryLimits(registry, client > 0 ? client : registry / 4);
     }
 
+    private long heldBytes() {
+        long held = values.number(Setting.MAX_HELD_BYTES);
+        return held > 0 ? held : Runtime.getRuntime().maxMemory() / 5;
+    }
+
+    /** The limits for the memory of configurations without their contents; nothing is counted yet. */
+    public Budget configMemory() {
+        return new Budget(
+                "bytes of attributes, rules and history of configurations",
+                heldBytes(),
+                values.share(Setting.PRINCIPAL_SHARE),
+                "shorten them, lower config-history-versions, or raise max-held-bytes");
+    }
+
+    /** The limits for the memory of what clients listen to; nothing is counted yet. */
+    public Budget listeningMemory() {
+        return new Budget(
+                "bytes of names that clients listen to",
+                heldBytes() / 2,
+                values.share(Setting.PRINCIPAL_SHARE),
+                "listen to less, or raise max-held-bytes");
+    }
+
     private CheckedNetworks checkedNetworks() {
-        return new CheckedNetworks(values.networks(Setting.CHECKED_NETWORKS), isLoopback());
+        boolean isLocal = isLoopback() && (!isCluster() || isLoopback(clusterBind()));
+        return new CheckedNetworks(values.networks(Setting.CHECKED_NETWORKS), isLocal);
     }
 
     /** How DNS queries are answered; null if they are not. */
@@ -188,6 +201,7 @@ public final class ServerConfig {
         shown.put(
                 Setting.REGISTRY_BYTES_PER_CLIENT.key(),
                 String.valueOf(limits.memory().clientBytes()));
+        shown.put(Setting.MAX_HELD_BYTES.key(), String.valueOf(heldBytes()));
         return shown;
     }
 

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.settings;
 
+import java.util.List;
+import java.util.Locale;
+
 /**
  * A setting of the server. It can be set by an option {@code --name}, an environment variable {@code ROSTER_NAME} or a
  * key {@code name} of the configuration file, in this order of precedence. The texts are those of {@code --help} and of
@@ -29,9 +32,9 @@ public enum Setting {
             ValueType.text(
                     "HOST:PORT,...",
                     "1 to 9 comma-separated addresses such as 10.0.0.1:7848, or file:PATH or dns:NAME:PORT"),
-            "Addresses of the cluster ports of all servers, this one included. Each server then lists the instances of all."
-                    + " file:PATH: a file with one address in each line. dns:NAME:PORT: all addresses of a name. Both are read"
-                    + " again every 3 s. Empty: no cluster."),
+            "Addresses of the cluster ports of all servers, this one included. Each server then lists the instances of"
+                    + " all. file:PATH: a file with one address in each line. dns:NAME:PORT: all addresses of a name. Both"
+                    + " are read again every 3 s. Empty: no cluster."),
     CLUSTER_SIZE(
             Group.CLUSTER,
             "cluster-size",
@@ -58,22 +61,23 @@ public enum Setting {
             "",
             "the address in cluster-members",
             ValueType.text("NAME", "a text"),
-            "Name of this server, shown to operators. Set it if the server may return with another address: the others then"
-                    + " recognize it. Each server needs another name."),
+            "Name of this server, shown to operators. Set it if the server may return with another address: the others"
+                    + " then recognize it. Each server needs another name."),
     LEAVE_GRACE(
             Group.CLUSTER,
             "leave-grace",
             "3000",
             ValueType.millis(0, 600_000),
-            "Time over which a stopping server sends its clients to the other ones, so that they do not all connect at once."
-                    + " Comes before shutdown-grace."),
+            "Time over which a stopping server sends its clients to the other ones, so that they do not all connect at"
+                    + " once. Comes before shutdown-grace."),
     CLUSTER_CA(
             Group.CLUSTER,
             "cluster-ca",
             "",
             ValueType.FILE,
-            "Certificate authorities of the other servers (PEM). If it is set, all servers must present a certificate, which is"
-                    + " the one of tls-cert. Required if other machines can reach the cluster port, unless insecure is set."),
+            "Certificate authorities of the other servers (PEM). If it is set, all servers must present a certificate,"
+                    + " which is the one of tls-cert. Required if other machines can reach the cluster port, unless"
+                    + " insecure is set."),
     CLUSTER_ADVERTISE(
             Group.CLUSTER,
             "cluster-advertise",
@@ -86,15 +90,16 @@ public enum Setting {
             "ack-level",
             "local",
             ValueType.text("LEVEL", "local or all"),
-            "When the registration of an ephemeral instance is acknowledged. local: when this server lists it. all: when all"
-                    + " connected servers do. Requests of the Roster API can choose for themselves."),
+            "When the registration of an ephemeral instance is acknowledged. local: when this server lists it. all:"
+                    + " when all connected servers do. Requests of the Roster API can choose for themselves."),
     NODE_LOSS_GRACE(
             Group.CLUSTER,
             "node-loss-grace",
             "15000",
             ValueType.millis(0, 3_600_000),
-            "Time for which the instances of an ended server's clients stay listed, so that the clients can connect to another"
-                    + " server. They stay longer while this server is connected to fewer than half of the others."),
+            "Time for which the instances of an ended server's clients stay listed, so that the clients can connect to"
+                    + " another server. They stay longer while this server is connected to fewer than half of the"
+                    + " others."),
     PARTITION_GRACE(
             Group.CLUSTER,
             "partition-grace",
@@ -107,7 +112,8 @@ public enum Setting {
             "event-loops",
             "0",
             ValueType.number("COUNT", 0, 1_024),
-            "Number of event loops. 0: one for every two processors."),
+            "Number of event loops. 0: one for every two processors.",
+            "loops"),
     SHUTDOWN_GRACE(
             Group.SERVER,
             "shutdown-grace",
@@ -120,13 +126,15 @@ public enum Setting {
             "10000",
             ValueType.millis(0, 3_600_000),
             "After a start, missing instances are not removed until hardly any client has connected for this time."
-                    + " 0: no startup grace."),
+                    + " 0: no startup grace.",
+            "settling"),
     MAX_STARTUP_GRACE(
             Group.LIVENESS,
             "max-startup-grace",
             "600000",
             ValueType.millis(0, 86_400_000),
-            "Maximum length of the startup grace, however many clients still connect."),
+            "Maximum length of the startup grace, however many clients still connect.",
+            "settling"),
     MAX_GRACE_PERIOD(
             Group.LIVENESS,
             "max-grace-period",
@@ -134,16 +142,17 @@ public enum Setting {
             ValueType.millis(0, 3_600_000),
             "Maximum grace period: the time that a client may be disconnected before its instances are removed."
                     + " Clients that"
-                    + " request more get this value. 0: no grace period."),
+                    + " request more get this value. 0: no grace period.",
+            "max-grace"),
     DATA_DIR(
             Group.SERVER,
             "data-dir",
             "",
             "roster-data; in a cluster roster-data/member-PORT",
             ValueType.DIRECTORY,
-            "Directory of the files that the server writes: durable data, the saved state of warm-start and the key of login"
-                    + " tokens."
-                    + " Created when it is needed. If it is set and cannot be written, the server does not start."),
+            "Directory of the files that the server writes: durable data, the saved state of warm-start and the key of"
+                    + " login tokens. Created when it is needed. If it is set and cannot be written, the server does not"
+                    + " start."),
     WARM_START(
             Group.SERVER,
             "warm-start",
@@ -156,9 +165,9 @@ public enum Setting {
             "durable",
             "true",
             ValueType.BOOLEAN,
-            "Keep persistent instances, settings of services and namespaces in data-dir. Each change is on the disk before it"
-                    + " takes effect. false: only warm-start saves settings of services; persistent instances and namespaces"
-                    + " are refused."),
+            "Keep persistent instances, settings of services and namespaces in data-dir. Each change is on the disk"
+                    + " before it takes effect. false: only warm-start saves settings of services; persistent instances"
+                    + " and namespaces are refused."),
     CONFIG_HISTORY_VERSIONS(
             Group.SERVER,
             "config-history-versions",
@@ -176,8 +185,8 @@ public enum Setting {
             "nacos-single-kind",
             "true",
             ValueType.BOOLEAN,
-            "Refuse a persistent instance of a Nacos client in a service with ephemeral instances, and the other way round,"
-                    + " as Nacos does."),
+            "Refuse a persistent instance of a Nacos client in a service with ephemeral instances, and the other way"
+                    + " round, as Nacos does."),
     HEALTH_CHECK(
             Group.LIVENESS,
             "health-check",
@@ -189,14 +198,15 @@ public enum Setting {
             "health-check-period",
             "5000",
             ValueType.millis(10, 3_600_000),
-            "Time between two health checks."),
+            "Time between two health checks.",
+            "sweep-period"),
     HEARTBEAT_INTERVAL(
             Group.LIVENESS,
             "heartbeat-interval",
             "5000",
             ValueType.millis(1, Integer.MAX_VALUE),
-            "Interval at which clients should send heartbeats. An instance can override it with the metadata"
-                    + " preserved.heart.beat.interval."),
+            "Interval at which clients should send heartbeats; a third of the shorter timeout if that is not longer. An"
+                    + " instance can override it with the metadata preserved.heart.beat.interval."),
     HEARTBEAT_TIMEOUT(
             Group.LIVENESS,
             "heartbeat-timeout",
@@ -219,27 +229,30 @@ public enum Setting {
             ValueType.SHARE,
             "Share of a service's instances (0 to 1) that may be lost at once; self-preservation holds back"
                     + " further removals."
-                    + " 1: self-preservation is off."),
+                    + " 1: self-preservation is off.",
+            "mass-loss-share"),
     SELF_PRESERVATION_MIN_INSTANCES(
             Group.LIVENESS,
             "self-preservation-min-instances",
             "10",
             ValueType.COUNT,
-            "Minimum size of a service for self-preservation; smaller services are not protected."),
+            "Minimum size of a service for self-preservation; smaller services are not protected.",
+            "mass-loss-min-instances"),
     SELF_PRESERVATION_WINDOW(
             Group.LIVENESS,
             "self-preservation-window",
             "60000",
             ValueType.millis(1, 86_400_000),
-            "Maximum time for which self-preservation holds back a removal."),
+            "Maximum time for which self-preservation holds back a removal.",
+            "mass-loss-window"),
     CHECKED_NETWORKS(
             Group.LIVENESS,
             "checked-networks",
             "",
-            "all addresses except link-local, multicast and cloud platform ones, and loopback if other machines can reach the"
-                    + " server",
+            "loopback addresses if bind and cluster-bind are such; otherwise all except loopback, link-local,"
+                    + " multicast and cloud platform ones",
             ValueType.text("NETWORKS", "comma-separated networks such as 10.0.0.0/8,192.168.1.7"),
-            "Networks to which the server may connect for health checks."),
+            "Networks to which the server may connect for health checks. Instances elsewhere are not checked."),
     PROBES_PER_SECOND(
             Group.LIVENESS,
             "probes-per-second",
@@ -251,8 +264,9 @@ public enum Setting {
             "check-lost-clients",
             "true",
             ValueType.BOOLEAN,
-            "Connect to the instances of a lost client: if they refuse the connection, the client has crashed, and they are"
-                    + " removed at once. Therefore, the server also connects to the instances of each new client."),
+            "Connect to the instances of a lost client: if they refuse the connection, the client has crashed, and"
+                    + " they are removed at once. Therefore, the server also connects to the instances of each new"
+                    + " client."),
     MAX_NAMESPACE_LENGTH(
             Group.REGISTRY_LIMITS, "max-namespace-length", "64", ValueType.LENGTH, "Maximum length of a namespace."),
     MAX_GROUP_LENGTH(Group.REGISTRY_LIMITS, "max-group-length", "128", ValueType.LENGTH, "Maximum length of a group."),
@@ -339,27 +353,36 @@ public enum Setting {
             "0",
             ValueType.bytes(0, Long.MAX_VALUE),
             "Maximum memory of one client's registrations, by estimate. 0: a quarter of max-registry-bytes."),
+    MAX_HELD_BYTES(
+            Group.REGISTRY_LIMITS,
+            "max-held-bytes",
+            "0",
+            ValueType.bytes(0, Long.MAX_VALUE),
+            "Maximum memory of all configurations without their contents, by estimate: attributes, rules and history."
+                    + " What clients listen to (long polls, watches, xDS) may use half as much in addition. 0: a fifth of"
+                    + " the heap."),
     PRINCIPAL_SHARE(
             Group.REGISTRY_LIMITS,
             "principal-share",
             "0.5",
             ValueType.SHARE,
-            "Share of max-clients, max-instances and max-registry-bytes that one user, token or certificate can use. It"
-                    + " can have as many subscriptions as this share of max-services. All persistent instances count together"
-                    + " like those of one more user. No effect without users."),
+            "Share of max-clients, max-instances, max-registry-bytes and what others leave of max-held-bytes that one user,"
+                    + " token or certificate can use. It can have as many subscriptions as this share of max-services. All"
+                    + " persistent instances count like those of one more user. No effect without users."),
     REQUESTS_PER_SECOND(
             Group.CONNECTION_LIMITS,
             "requests-per-second",
             "50000",
             ValueType.COUNT,
-            "Maximum number of gRPC requests per second of one stream or connection. One user can send ten times as many in"
-                    + " all, HTTP requests included."),
+            "Maximum number of gRPC requests per second of one stream or connection. One user can send ten times as"
+                    + " many in all, HTTP requests included."),
     SLOW_CONSUMER_TIMEOUT(
             Group.CONNECTION_LIMITS,
             "slow-consumer-timeout",
             "300000",
             ValueType.millis(0, 86_400_000),
-            "Time after which a slow consumer (a client that does not read its messages) is disconnected. 0: never."),
+            "Time after which a slow consumer (a client that does not read its messages) is disconnected. 0: never.",
+            "stalled-reader-limit"),
     MAX_MESSAGE_BYTES(
             Group.CONNECTION_LIMITS,
             "max-message-bytes",
@@ -373,9 +396,10 @@ public enum Setting {
             "max-partial-message-bytes",
             "0",
             ValueType.bytes(0, Long.MAX_VALUE),
-            "Maximum memory of each port for messages that have not arrived completely; a call that needs more"
-                    + " is refused."
-                    + " 0: a quarter of the heap."),
+            "Maximum memory of each port for requests, from their first bytes until they are answered; a call that"
+                    + " needs more is refused. Requests that need more than 128 KiB leave a quarter of it to others. 0: a"
+                    + " quarter of the heap.",
+            "max-unfinished-bytes"),
     MAX_UNREAD_BYTES(
             Group.CONNECTION_LIMITS,
             "max-unread-bytes",
@@ -388,7 +412,8 @@ public enum Setting {
             "max-queued-commands",
             "100000",
             ValueType.COUNT,
-            "Maximum number of client commands that wait for each event loop; further ones are refused."),
+            "Maximum number of client commands that wait for each event loop; further ones are refused.",
+            "max-waiting-commands"),
     CONTEXT_PATH(
             Group.HTTP,
             "context-path",
@@ -400,8 +425,8 @@ public enum Setting {
             "cors-origins",
             "",
             ValueType.text("ORIGINS", "* or comma-separated origins such as https://console.example.com"),
-            "Origins whose web pages may call the HTTP APIs from a browser, changes included. *: all. Changes from pages"
-                    + " of other origins are refused."),
+            "Origins whose web pages may call the HTTP APIs from a browser, changes included. *: all. Changes from"
+                    + " pages of other origins are refused."),
     HTTP_IDLE_TIMEOUT(
             Group.HTTP,
             "http-idle-timeout",
@@ -413,8 +438,8 @@ public enum Setting {
             "max-http-connections",
             "10000",
             ValueType.COUNT,
-            "Maximum number of HTTP connections; further ones wait. At most two tenths of the files that the process may"
-                    + " open; more only if max-connections is lowered."),
+            "Maximum number of HTTP connections; further ones wait. At most two tenths of the files that the process"
+                    + " may open; more only if max-connections is lowered."),
     MAX_HTTP_HEADER_BYTES(
             Group.HTTP,
             "max-http-header-bytes",
@@ -438,8 +463,8 @@ public enum Setting {
             "dns-port",
             "",
             ValueType.PORT,
-            "Port on which DNS queries are answered, over UDP and TCP. 53 is DNS's own; 8053 needs no privileges. 0: any free"
-                    + " port. Empty: no DNS."),
+            "Port on which DNS queries are answered, over UDP and TCP. 53 is DNS's own; 8053 needs no privileges. 0:"
+                    + " any free port. Empty: no DNS."),
     DNS_ZONE(
             Group.DNS,
             "dns-zone",
@@ -471,9 +496,9 @@ public enum Setting {
             "dns-answers-per-second",
             "10000",
             ValueType.number("COUNT", 0, 1_000_000_000),
-            "Maximum number of answers over UDP to one network (/24 for IPv4, /64 for IPv6) per second, because senders can be"
-                    + " forged. Above it, half of the queries are answered with the request to use TCP, the others not at all."
-                    + " 0: no limit."),
+            "Maximum number of answers over UDP to one network (/24 for IPv4, /64 for IPv6) per second, because"
+                    + " senders can be forged. Above it, half of the queries are answered with the request to use TCP, the"
+                    + " others not at all. 0: no limit."),
     TLS_CERT(
             Group.SECURITY,
             "tls-cert",
@@ -557,17 +582,28 @@ public enum Setting {
 
     private final String description;
 
-    Setting(Group group, String key, String defaultValue, ValueType type, String description) {
-        this(group, key, defaultValue, defaultValue.isEmpty() ? "none" : defaultValue, type, description);
+    @SuppressWarnings("ImmutableEnumChecker") // List.of makes an immutable copy.
+    private final List<String> formerKeys;
+
+    Setting(Group group, String key, String defaultValue, ValueType type, String description, String... formerKeys) {
+        this(group, key, defaultValue, defaultValue.isEmpty() ? "none" : defaultValue, type, description, formerKeys);
     }
 
-    Setting(Group group, String key, String defaultValue, String defaultText, ValueType type, String description) {
+    Setting(
+            Group group,
+            String key,
+            String defaultValue,
+            String defaultText,
+            ValueType type,
+            String description,
+            String... formerKeys) {
         this.group = group;
         this.key = key;
         this.defaultValue = defaultValue;
         this.defaultText = defaultText;
         this.type = type;
         this.description = description;
+        this.formerKeys = List.of(formerKeys);
     }
 
     Group group() {
@@ -619,8 +655,18 @@ public enum Setting {
         return description;
     }
 
+    /** The keys that earlier versions had. They still work; one key may stand for several settings. */
+    public List<String> formerKeys() {
+        return formerKeys;
+    }
+
     /** The name of the environment variable. */
     public String variable() {
-        return "ROSTER_" + name();
+        return variable(key);
+    }
+
+    /** The name of the environment variable for a present or former key. */
+    public static String variable(String key) {
+        return "ROSTER_" + key.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 }

@@ -2,12 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.snapshot;
 
+import io.roster.server.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,9 +32,8 @@ public final class DirectoryLock implements AutoCloseable {
      * @throws IOException if the directory cannot be created, or if another server has locked it
      */
     public static DirectoryLock take(Path directory) throws IOException {
-        Files.createDirectories(directory);
-        FileChannel channel =
-                FileChannel.open(directory.resolve(NAME), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        PrivateFiles.createDirectories(directory);
+        FileChannel channel = PrivateFiles.open(directory.resolve(NAME));
         try {
             if (channel.tryLock() != null) {
                 return new DirectoryLock(channel);

@@ -129,7 +129,7 @@ final class HistoryFile {
                 StoredMapper.key(stored.getKey()),
                 stored.hasBefore() ? StoredMapper.instance(stored.getBefore()) : null,
                 stored.hasAfter() ? StoredMapper.instance(stored.getAfter()) : null,
-                ChangeReason.valueOf(stored.getReason()),
+                StoredMapper.constant(ChangeReason.class, stored.getReason()),
                 stored.getClientId(),
                 new ClientInfo("", stored.getAddress(), stored.getApp(), "", Map.of(), 0),
                 2 * stored.getSerializedSize());

@@ -3,7 +3,7 @@
 package io.roster.server.snapshot;
 
 import io.roster.proto.storage.v1.Record;
-import io.roster.server.security.PrivateFiles;
+import io.roster.server.files.PrivateFiles;
 import io.roster.server.storage.RecordFile;
 import io.roster.server.storage.UnusableRecordsException;
 import java.io.IOException;
@@ -57,7 +57,7 @@ final class SnapshotFile {
     /** Notes whether the registry has changes that the file lacks. */
     void setOutdated(boolean isOutdated) throws IOException {
         if (isOutdated) {
-            Files.write(outdated, new byte[0]);
+            PrivateFiles.write(outdated, new byte[0]);
             records.forceDirectory();
         } else {
             Files.deleteIfExists(outdated);

@@ -9,11 +9,11 @@ import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.ServiceRecord;
+import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.storage.StoredMapper;
 import io.roster.server.storage.UnusableRecordsException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -59,6 +59,10 @@ public final class SnapshotStore implements AutoCloseable {
     private static final long HISTORY_EVERY_MS = 300_000;
 
     private final SnapshotFile file;
+
+    /** Null if it cannot be written. */
+    private final @Nullable RemovalFile removals;
+
     private final HistoryFile history;
     private final Registry registry;
     private final BooleanSupplier mayMissInstances;
@@ -85,8 +89,9 @@ public final class SnapshotStore implements AutoCloseable {
     public SnapshotStore(
             Path directory, Registry registry, BooleanSupplier mayMissInstances, @Nullable CommandExecutor durable)
             throws IOException {
-        Files.createDirectories(directory);
+        PrivateFiles.createDirectories(directory);
         this.file = new SnapshotFile(directory);
+        this.removals = openRemovals(directory);
         this.history = new HistoryFile(directory, registry);
         this.registry = registry;
         this.mayMissInstances = mayMissInstances;
@@ -101,6 +106,17 @@ public final class SnapshotStore implements AutoCloseable {
                     return daemon;
                 },
                 new ThreadPoolExecutor.DiscardPolicy());
+    }
+
+    private static @Nullable RemovalFile openRemovals(Path directory) {
+        try {
+            return new RemovalFile(directory);
+        } catch (IOException failure) {
+            log.warn(
+                    "warm start: if this server is killed, the instances that were removed last may return: {}",
+                    failure.toString());
+            return null;
+        }
     }
 
     /** Restores the registry of a server without others; see {@link #restore(ClientManager, EventLoop, Optional)}. */
@@ -158,12 +174,12 @@ public final class SnapshotStore implements AutoCloseable {
             return EarlierState.UNKNOWN;
         }
         try {
-            file.read(records);
+            file.read(removals == null ? records : removals.without(records));
         } catch (IOException | UnusableRecordsException unusable) {
             setAside(unusable, "with the records before the error");
             return EarlierState.UNKNOWN;
         }
-        return isOutdated ? EarlierState.OUTDATED : EarlierState.RESTORED;
+        return isOutdated || (removals != null && removals.count() > 0) ? EarlierState.OUTDATED : EarlierState.RESTORED;
     }
 
     private void setAside(Exception unusable, String with) {
@@ -190,6 +206,10 @@ public final class SnapshotStore implements AutoCloseable {
 
     /** Starts to save the state after each change. */
     public void start() {
+        RemovalFile removed = removals;
+        if (removed != null) {
+            registry.shards().forEach(shard -> shard.loop().run(() -> shard.onSavedClaimEnded(removed::add)));
+        }
         noteNextChange();
         saveAfter(MIN_PAUSE_MS);
         var unused =
@@ -246,8 +266,12 @@ public final class SnapshotStore implements AutoCloseable {
             if (changes != writtenChanges) {
                 // Writing may take long; this thread could not note a change meanwhile.
                 noteChange();
+                long removed = removals == null ? 0 : removals.count();
                 List<ServiceRecord> records = registry.records().get(COLLECT_MS, TimeUnit.MILLISECONDS);
                 file.write(RecordWriter.records(durable == null ? records : ephemeralParts(records)));
+                if (removals != null) {
+                    removals.clear(removed);
+                }
                 writtenChanges = changes;
                 failures.succeeded();
             }

@@ -13,6 +13,7 @@ import io.roster.server.client.Client;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.client.ClientManager;
 import io.roster.server.client.ConnectionBasedClient;
+import io.roster.server.client.IpPortBasedClient;
 import io.roster.server.client.RestoredClients;
 import io.roster.server.client.SessionHash;
 import io.roster.server.core.command.ClaimKey;
@@ -29,10 +30,11 @@ import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Lease;
 import io.roster.server.core.model.Limits;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.storage.StoredMapper;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -40,14 +42,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Restores the registry from a snapshot. Settings and overrides stay; instances stay if their client returns in time or
- * sends heartbeats. Every value is checked and restored by the same commands that clients use. Records that exceed the
- * present limits or that this version cannot read are left out. Used by one thread, before the server accepts clients.
+ * sends heartbeats. Every value is checked and restored by the same commands that clients use. What exceeds the present
+ * limits is kept and counted; records that this version cannot read are left out. Used by one thread, before the server
+ * accepts clients.
  */
 final class WarmStart {
 
@@ -59,12 +63,13 @@ final class WarmStart {
     private final Registry registry;
     private final CommandExecutor executor;
     private final Limits limits;
-    private final ClientManager clients;
+    private final Limits savedLimits;
     private final RestoredClients restored;
     private final EventLoop loop;
     private final Map<Integer, Client> clientsByIndex = new HashMap<>();
     private final Semaphore running = new Semaphore(RUNNING);
     private final AtomicInteger refused = new AtomicInteger();
+    private final AtomicInteger beyondLimits = new AtomicInteger();
     private int services;
     private int claims;
 
@@ -76,7 +81,7 @@ final class WarmStart {
         this.registry = registry;
         this.executor = executor;
         this.limits = registry.limits();
-        this.clients = clients;
+        this.savedLimits = limits.ofSavedData();
         this.restored = new RestoredClients(clients);
         this.loop = loop;
     }
@@ -108,14 +113,19 @@ final class WarmStart {
         }
         if (services > 0) {
             log.info(
-                    "warm start: restored {} instances of {} services; the server waits for the return of their {} clients",
+                    "warm start: restored {} instances of {} services; the server waits for the return of their {}"
+                            + " clients",
                     claims,
                     services,
                     clientsByIndex.size());
         }
-        if (refused.get() > 0) {
+        if (beyondLimits.get() > 0) {
             log.warn(
-                    "warm start: {} records were left out because the present limits do not allow them", refused.get());
+                    "warm start: {} saved values exceed the present limits; they are kept, and new ones are refused",
+                    beyondLimits.get());
+        }
+        if (refused.get() > 0) {
+            log.warn("warm start: {} records were left out because they cannot be read", refused.get());
         }
         return refused.get() == 0;
     }
@@ -124,9 +134,6 @@ final class WarmStart {
         if (clientsByIndex.containsKey(stored.getIndex())) {
             throw new IllegalArgumentException("a second client " + stored.getIndex() + " (expected: one)");
         }
-        if (stored.getClientId().isEmpty()) {
-            throw new IllegalArgumentException("the client " + stored.getIndex() + " has an empty id (expected: text)");
-        }
         ClientInfo info = new ClientInfo(
                 stored.getProtocol(),
                 stored.getAddress(),
@@ -134,14 +141,21 @@ final class WarmStart {
                 stored.getSdk(),
                 stored.getLabelsMap(),
                 stored.getConnectedAtMs());
-        Client client = stored.getKind() == StoredClient.Kind.KIND_IP_PORT
-                ? clients.ipPort(stored.getClientId(), info, loop.nowMs())
-                : stream(stored, info);
+        Client client =
+                stored.getKind() == StoredClient.Kind.KIND_IP_PORT ? address(stored, info) : stream(stored, info);
         if (client == null) {
             refused.incrementAndGet();
         } else {
             clientsByIndex.put(stored.getIndex(), client);
         }
+    }
+
+    private Client address(StoredClient stored, ClientInfo info) {
+        String id = stored.getClientId();
+        if (!IpPortBasedClient.isIdOfEphemeral(id)) {
+            throw new IllegalArgumentException("id of a client with heartbeats: " + id + " (expected: ip:port#true)");
+        }
+        return restored.ipPort(id, info, loop.nowMs());
     }
 
     private @Nullable Client stream(StoredClient stored, ClientInfo info) {
@@ -152,7 +166,7 @@ final class WarmStart {
     }
 
     private void service(StoredService stored) {
-        ServiceName name = limits.service(stored.getNamespace(), stored.getGroup(), stored.getName());
+        ServiceName name = read(present -> present.service(stored.getNamespace(), stored.getGroup(), stored.getName()));
         Map<ClaimKey, RegistrationRequest> requests = new LinkedHashMap<>();
         for (StoredClaim claim : stored.getClaimsList()) {
             addRequest(claim, requests);
@@ -168,19 +182,17 @@ final class WarmStart {
         stored.getOverridesList().forEach(override -> override(name, override));
     }
 
-    /** Registers all instances; if they cannot all be registered, then those that can. */
+    /** Registers all instances; one after the other if they exceed a limit, so that those beyond it are counted. */
     private void register(ServiceName name, List<RegistrationRequest> requests) {
         running.acquireUninterruptibly();
         registry.execute(new RegisterInstances(name, requests), outcome -> {
-            if (outcome.isApplied() || requests.size() == 1) {
-                refused.addAndGet(outcome.isApplied() ? 0 : 1);
+            if (outcome.isApplied()) {
                 running.release();
                 return;
             }
             AtomicInteger left = new AtomicInteger(requests.size());
             for (RegistrationRequest request : requests) {
-                registry.execute(new RegisterInstances(name, List.of(request)), single -> {
-                    refused.addAndGet(single.isApplied() ? 0 : 1);
+                restore(registry, new RegisterInstances(name, List.of(request)), () -> {
                     if (left.decrementAndGet() == 0) {
                         running.release();
                     }
@@ -195,8 +207,9 @@ final class WarmStart {
             refused.incrementAndGet();
             return;
         }
-        Instance instance = limits.instance(
-                key(claim.getKey()), claim.getWeight(), claim.getEnabled(), claim.getHealthy(), claim.getMetadataMap());
+        InstanceKey key = key(claim.getKey());
+        Instance instance = read(present -> present.instance(
+                key, claim.getWeight(), claim.getEnabled(), claim.getHealthy(), claim.getMetadataMap()));
         Lease lease = client instanceof ConnectionBasedClient ? null : Lease.restored(loop.nowMs());
         requests.put(
                 new ClaimKey(client.id(), instance.key()),
@@ -206,18 +219,18 @@ final class WarmStart {
     private void settings(ServiceName name, StoredSettings stored) {
         double threshold = limits.threshold(stored.getProtectionThreshold());
         if (stored.hasDeclared()) {
-            Map<String, String> metadata = limits.metadata(stored.getDeclared().getEntriesMap());
+            Map<String, String> metadata = metadata(stored.getDeclared().getEntriesMap());
             execute(new DeclareService(
                     name,
                     metadata,
-                    limits.metadata(stored.getSelectorMap()),
+                    metadata(stored.getSelectorMap()),
                     threshold,
                     DeclareService.Condition.ALWAYS,
                     null));
         }
         stored.getClustersMap()
-                .forEach((cluster, settings) ->
-                        execute(new ConfigureCluster(name, limits.cluster(cluster), StoredMapper.cluster(settings))));
+                .forEach((cluster, settings) -> execute(new ConfigureCluster(
+                        name, read(present -> present.cluster(cluster)), StoredMapper.cluster(settings))));
         execute(new ConfigureService(name, threshold, stored.getHealthChecked()));
     }
 
@@ -225,22 +238,54 @@ final class WarmStart {
         InstanceOverride override = new InstanceOverride(
                 stored.hasEnabled() ? (Boolean) stored.getEnabled() : null,
                 stored.hasWeight() ? (Double) limits.weight(stored.getWeight()) : null,
-                stored.hasMetadata() ? limits.metadata(stored.getMetadata().getEntriesMap()) : null);
-        execute(new SetOverride(name, key(stored.getKey()), override, SetOverride.Condition.ALWAYS));
+                stored.hasMetadata() ? metadata(stored.getMetadata().getEntriesMap()) : null);
+        execute(new SetOverride(name, key(stored.getKey()), override, SetOverride.Condition.RESTORED));
     }
 
     private InstanceKey key(StoredKey stored) {
-        return limits.key(stored.getIp(), stored.getPort(), stored.getCluster());
+        return read(present -> present.key(stored.getIp(), stored.getPort(), stored.getCluster()));
     }
 
-    /** Executes a command; waits while too many are running. */
+    private Map<String, String> metadata(Map<String, String> stored) {
+        return read(present -> present.metadata(stored));
+    }
+
+    /**
+     * Checks a saved value. One that is only longer than the present limits allow is kept and counted.
+     *
+     * @throws RegistryException if it is invalid
+     */
+    private <T> T read(Function<Limits, T> check) {
+        try {
+            return check.apply(limits);
+        } catch (RegistryException refusal) {
+            T value = check.apply(savedLimits);
+            beyondLimits.incrementAndGet();
+            return value;
+        }
+    }
+
+    /** Executes a command of an operator; waits while too many are running. */
     private <T extends @Nullable Object> void execute(RegistryCommand<T> command) {
         running.acquireUninterruptibly();
-        executor.execute(command, outcome -> {
-            running.release();
-            if (!outcome.isApplied()) {
-                refused.incrementAndGet();
+        restore(executor, command, running::release);
+    }
+
+    /** Executes a command, and once more without limits if it exceeds one. */
+    private <T extends @Nullable Object> void restore(
+            CommandExecutor first, RegistryCommand<T> command, Runnable done) {
+        first.execute(command, outcome -> {
+            if (outcome.isRefusedWith(RegistryException.Code.RESOURCE_EXHAUSTED)) {
+                beyondLimits.incrementAndGet();
+                registry.restore(command, again -> finish(again, done));
+            } else {
+                finish(outcome, done);
             }
         });
+    }
+
+    private void finish(Outcome<?> outcome, Runnable done) {
+        refused.addAndGet(outcome.isApplied() ? 0 : 1);
+        done.run();
     }
 }

@@ -64,9 +64,9 @@ public final class AccountMapper {
     private static List<Grant> grants(List<StoredGrant> stored) {
         return stored.stream()
                 .map(grant -> new Grant(
-                        Role.valueOf(grant.getRole()),
+                        StoredMapper.constant(Role.class, grant.getRole()),
                         grant.getNamespace(),
-                        Grant.Scope.valueOf(grant.getScope()),
+                        StoredMapper.constant(Grant.Scope.class, grant.getScope()),
                         grant.getPrefix()))
                 .toList();
     }

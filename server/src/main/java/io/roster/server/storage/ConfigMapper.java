@@ -29,7 +29,6 @@ import io.roster.server.config.GrayRule;
 import io.roster.server.config.GrayVersion;
 import io.roster.server.config.HistoryLimits;
 import java.util.List;
-import java.util.Objects;
 
 /** Converts between configurations and their stored messages, without checks. Stateless; thread: any. */
 public final class ConfigMapper {
@@ -70,7 +69,12 @@ public final class ConfigMapper {
     }
 
     private static GrayRule rule(StoredGrayRule stored) {
-        return new GrayRule(GrayRule.Kind.valueOf(stored.getKind()), stored.getExpression(), stored.getPriority());
+        GrayRule.Kind kind = StoredMapper.constant(GrayRule.Kind.class, stored.getKind());
+        if (kind == GrayRule.Kind.PERCENT && !stored.getExpression().matches("[0-9]{1,3}")) {
+            throw new IllegalArgumentException(
+                    "percent of clients: " + stored.getExpression() + " (expected: 0 to 100)");
+        }
+        return new GrayRule(kind, stored.getExpression(), stored.getPriority());
     }
 
     private static StoredConfigCondition stored(ConfigCommand.Condition condition) {
@@ -182,11 +186,19 @@ public final class ConfigMapper {
                         condition(stored.getRollback().getCondition()),
                         change(stored.getRollback().getChange()));
             case QUOTA -> new ConfigCommand.SetQuota(quota(stored.getQuota()));
-            case BATCH, BODY_NOT_SET ->
+            case BATCH ->
                 new ConfigCommand.Batch(stored.getBatch().getCommandsList().stream()
-                        .map(ConfigMapper::command)
+                        .map(ConfigMapper::partOfBatch)
                         .toList());
+            case BODY_NOT_SET -> throw new IllegalArgumentException("a change of configurations without a kind");
         };
+    }
+
+    private static ConfigCommand partOfBatch(StoredConfigCommand stored) {
+        if (stored.hasQuota()) {
+            throw new IllegalArgumentException("a quota among other changes (expected: a command of its own)");
+        }
+        return command(stored);
     }
 
     private static ConfigCommand publish(StoredConfigPublish stored) {
@@ -259,24 +271,46 @@ public final class ConfigMapper {
         return stored.build();
     }
 
+    /**
+     * A configuration.
+     *
+     * @throws IllegalArgumentException if a version is missing or malformed
+     */
     public static ConfigEntry entry(StoredConfig stored) {
+        if (stored.getHistoryCount() == 0) {
+            throw new IllegalArgumentException("configuration " + key(stored.getKey()) + " has no versions");
+        }
         List<ConfigVersion> history =
                 stored.getHistoryList().stream().map(ConfigMapper::version).toList();
         List<GrayVersion> grays = stored.getGraysList().stream()
-                .map(gray -> new GrayVersion(
-                        gray.getName(),
-                        rule(gray.getRule()),
-                        Objects.requireNonNull(find(history, gray.getRevision()))))
+                .map(gray ->
+                        new GrayVersion(gray.getName(), rule(gray.getRule()), inForce(history, gray.getRevision())))
                 .toList();
         return new ConfigEntry(
-                key(stored.getKey()), stored.getCreated(), find(history, stored.getCurrent()), grays, history);
+                key(stored.getKey()),
+                stored.getCreated(),
+                stored.getCurrent() == 0 ? null : inForce(history, stored.getCurrent()),
+                grays,
+                history);
     }
 
-    private static @org.jspecify.annotations.Nullable ConfigVersion find(List<ConfigVersion> history, long revision) {
+    private static ConfigVersion inForce(List<ConfigVersion> history, long revision) {
         return history.stream()
-                .filter(version -> version.revision() == revision)
+                .filter(version -> version.revision() == revision && !version.isRemoval())
                 .findAny()
-                .orElse(null);
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "revision in force: " + revision + " (expected: one of the history that has a content)"));
+    }
+
+    private static ContentDigest digest(StoredConfigVersion stored) {
+        if (stored.getSha256().size() != 32 || stored.getMd5().size() != 16 || stored.getLength() < 0) {
+            throw new IllegalArgumentException("digests of revision " + stored.getRevision() + ": "
+                    + stored.getSha256().size() + " and " + stored.getMd5().size() + " bytes (expected: 32 and 16)");
+        }
+        return ContentDigest.of(
+                stored.getLength(),
+                stored.getSha256().toByteArray(),
+                stored.getMd5().toByteArray());
     }
 
     private static ConfigVersion version(StoredConfigVersion stored) {
@@ -292,12 +326,7 @@ public final class ConfigMapper {
         return new ConfigVersion(
                 stored.getRevision(),
                 stored.getGray(),
-                stored.getSha256().isEmpty()
-                        ? null
-                        : ContentDigest.of(
-                                stored.getLength(),
-                                stored.getSha256().toByteArray(),
-                                stored.getMd5().toByteArray()),
+                stored.getSha256().isEmpty() ? null : digest(stored),
                 attributes.equals(ConfigAttributes.NONE) ? ConfigAttributes.NONE : attributes,
                 change(stored.getChange()));
     }

@@ -6,7 +6,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import io.roster.proto.storage.v1.Record;
-import io.roster.server.security.PrivateFiles;
+import io.roster.server.files.PrivateFiles;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -38,7 +38,6 @@ public final class RecordFile {
     /** Contains a line end, as in PNG, to detect a transfer that has converted line ends. */
     private static final byte[] MAGIC = "ROSTER\r\n".getBytes(StandardCharsets.US_ASCII);
 
-    private static final int VERSION = 1;
     private static final int CRC_AT = 20;
     private static final int HEADER = 24;
     private static final int BUFFER = 1 << 16;
@@ -86,15 +85,18 @@ public final class RecordFile {
             OutputStream body =
                     new BufferedOutputStream(new CheckedOutputStream(Channels.newOutputStream(channel), crc), BUFFER);
             long forced = HEADER;
+            int version = VersionTable.KNOWN.of(Record.getDefaultInstance());
             while (records.hasNext()) {
-                records.next().writeDelimitedTo(body);
+                Record next = records.next();
+                version = Math.max(version, VersionTable.KNOWN.of(next));
+                next.writeDelimitedTo(body);
                 if (channel.position() - forced > FORCED_BYTES) {
                     channel.force(false);
                     forced = channel.position();
                 }
             }
             body.flush();
-            ByteBuffer header = header(channel.position() - HEADER, crc);
+            ByteBuffer header = header(version, channel.position() - HEADER, crc);
             while (header.hasRemaining()) {
                 channel.write(header, header.position());
             }
@@ -102,9 +104,9 @@ public final class RecordFile {
         }
     }
 
-    private static ByteBuffer header(long length, CRC32C crcOfBody) {
+    private static ByteBuffer header(int version, long length, CRC32C crcOfBody) {
         ByteBuffer header = ByteBuffer.allocate(HEADER);
-        header.put(MAGIC).putInt(VERSION).putLong(length);
+        header.put(MAGIC).putInt(version).putLong(length);
         crcOfBody.update(header.array(), 0, CRC_AT);
         return header.putInt((int) crcOfBody.getValue()).flip();
     }
@@ -161,7 +163,8 @@ public final class RecordFile {
      * Verifies the header, length and checksum of the file.
      *
      * @throws java.nio.file.NoSuchFileException if the file does not exist
-     * @throws UnusableRecordsException if the file is damaged or has another format or version
+     * @throws UnusableRecordsException if the file is damaged or has another format
+     * @throws NewerVersionException if a newer server has written it
      */
     public void check() throws IOException, UnusableRecordsException {
         try (InputStream input = open()) {
@@ -176,9 +179,6 @@ public final class RecordFile {
                 throw new UnusableRecordsException("not a snapshot or backup of Roster");
             }
             int version = header.getInt();
-            if (version != VERSION) {
-                throw new UnusableRecordsException("version " + version + " (expected: " + VERSION + ")");
-            }
             long length = header.getLong();
             CRC32C crc = new CRC32C();
             long read = 0;
@@ -193,6 +193,9 @@ public final class RecordFile {
             crc.update(head, 0, CRC_AT);
             if ((int) crc.getValue() != header.getInt()) {
                 throw new UnusableRecordsException("its checksum is wrong");
+            }
+            if (version > VersionTable.KNOWN.newest()) {
+                throw new NewerVersionException(path.toString(), version);
             }
         }
     }

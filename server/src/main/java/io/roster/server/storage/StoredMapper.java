@@ -13,6 +13,7 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.ServiceSettings;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -20,6 +21,17 @@ import java.util.Map;
 public final class StoredMapper {
 
     private StoredMapper() {}
+
+    /** The constant of an enum whose name was stored. */
+    public static <E extends Enum<E>> E constant(Class<E> type, String name) {
+        for (E each : type.getEnumConstants()) {
+            if (each.name().equals(name)) {
+                return each;
+            }
+        }
+        throw new IllegalArgumentException(type.getSimpleName() + ": " + name + " (expected: one of "
+                + Arrays.toString(type.getEnumConstants()) + ")");
+    }
 
     public static StoredSettings settings(ServiceSettings settings) {
         StoredSettings.Builder stored = StoredSettings.newBuilder()

@@ -4,7 +4,7 @@ package io.roster.server.storage;
 
 import java.io.Serial;
 
-/** A file of records that is damaged or has another format or version. */
+/** A file of records that is damaged or has another format. */
 public final class UnusableRecordsException extends Exception {
 
     @Serial

@@ -229,7 +229,7 @@ public final class Metrics {
                         .add(stats.slowConsumerConnections(), "of", "connection"),
                 Series.gauge("roster_unread_bytes", "Memory of long responses that clients have not read")
                         .add(stats.unreadBytes()),
-                Series.gauge("roster_partial_message_bytes", "Memory of messages that have not arrived completely")
+                Series.gauge("roster_partial_message_bytes", "Memory of requests that are not answered")
                         .add(stats.partialMessageBytes()),
                 Series.counter("roster_internal_failures", "Failures that the server has recovered from")
                         .add(stats.registry().failures()),
@@ -242,6 +242,15 @@ public final class Metrics {
                         .add(stats.checks().late()),
                 Series.gauge("roster_durable_writable", "Whether durable data can be written; 1 also if there is none")
                         .add(log.problem().isEmpty() ? 1 : 0),
+                Series.counter(
+                                "roster_durable_failed_changes",
+                                "Changes of durable data through this server that failed")
+                        .add(log.failedChanges()),
+                Series.gauge(
+                                "roster_durable_silent_voters",
+                                "Servers that count for the majority of the durable log, but do not follow it; known"
+                                        + " to its leader")
+                        .add(log.silentVoters().size()),
                 Series.counter("roster_durable_entries", "Entries of the durable log that are visible on this server")
                         .add(Math.max(0, log.applied())),
                 Series.gauge("roster_durable_term", "Grows with each election of the leader of the durable log")
@@ -266,6 +275,9 @@ public final class Metrics {
                         .add(stats.changes()),
                 Series.counter("roster_config_reads", "Contents of configurations that this server has read")
                         .add(stats.reads()),
+                Series.gauge("roster_held_bytes", "Memory that max-held-bytes limits, by estimate")
+                        .add(operator.configs().all().memory().used(), "of", "configurations")
+                        .add(operator.server().listening().used(), "of", "listeners"),
                 listened);
     }
 }

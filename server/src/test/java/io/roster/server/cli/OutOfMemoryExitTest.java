@@ -3,12 +3,16 @@
 package io.roster.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import ch.qos.logback.classic.Level;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
@@ -66,7 +70,7 @@ class OutOfMemoryExitTest {
                 .start();
         try {
             assertThat(process.waitFor(60, TimeUnit.SECONDS)).as("has ended").isTrue();
-            assertThat(process.exitValue()).isEqualTo(OutOfMemoryExit.EXIT_CODE);
+            assertThat(process.exitValue()).isEqualTo(3);
             if (!how.equals("unread")) {
                 assertThat(new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8))
                         .contains("roster-server: out of memory");
@@ -74,5 +78,17 @@ class OutOfMemoryExitTest {
         } finally {
             process.destroyForcibly();
         }
+    }
+
+    @Test
+    void aServerWithoutMemoryForBuffersGoesOn() {
+        AtomicBoolean hasEnded = new AtomicBoolean();
+        OutOfMemoryExit watching = new OutOfMemoryExit(() -> hasEnded.set(true));
+        Throwable failure = catchThrowable(() -> ByteBuffer.allocateDirect(Integer.MAX_VALUE));
+        assertThat(failure).isInstanceOf(OutOfMemoryError.class);
+        watching.uncaughtException(new Thread("reader"), new IllegalStateException(failure));
+        assertThat(hasEnded).isFalse();
+        watching.uncaughtException(new Thread("reader"), new OutOfMemoryError("Java heap space"));
+        assertThat(hasEnded).isTrue();
     }
 }

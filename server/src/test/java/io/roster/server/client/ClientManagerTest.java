@@ -40,7 +40,7 @@ class ClientManagerTest {
         assertThat(clients.open(new ConnectionBasedClient("c", INFO, 0))).isTrue();
         clients.close(first, CloseReason.GRACEFUL, "the test closes it");
         assertThat(clients.open(new ConnectionBasedClient("b", ann, 0))).isTrue();
-        assertThat(clients.usages().largest(10))
+        assertThat(clients.usages().largest(10, Map.of()))
                 .singleElement()
                 .satisfies(usage -> assertThat(usage.clients()).isEqualTo(2));
     }
@@ -53,12 +53,12 @@ class ClientManagerTest {
         client.add(new Claim(), 0);
         clients.identify(client, "ann");
         clients.identify(client, "bob");
-        assertThat(clients.usages().largest(10)).singleElement().satisfies(usage -> {
+        assertThat(clients.usages().largest(10, Map.of())).singleElement().satisfies(usage -> {
             assertThat(usage.principal()).isEqualTo("ann");
             assertThat(usage.registrations()).isEqualTo(1);
         });
         clients.close(client, CloseReason.GRACEFUL, "the test closes it");
-        assertThat(clients.usages().largest(10))
+        assertThat(clients.usages().largest(10, Map.of()))
                 .extracting(PrincipalUsage::clients)
                 .containsExactly(0L);
     }
@@ -69,7 +69,7 @@ class ClientManagerTest {
         IpPortBasedClient client = Objects.requireNonNull(clients.ipPort("10.0.0.1:80#true", ann, 0));
         client.add(new Claim(), 0);
         clients.assign(client, "bob");
-        assertThat(clients.usages().largest(10))
+        assertThat(clients.usages().largest(10, Map.of()))
                 .extracting(usage -> usage.principal() + ' ' + usage.clients() + ' ' + usage.registrations())
                 .containsExactlyInAnyOrder("ann 0 0", "bob 1 1");
     }
@@ -97,7 +97,7 @@ class ClientManagerTest {
         } finally {
             threads.shutdownNow();
         }
-        assertThat(clients.usages().largest(10))
+        assertThat(clients.usages().largest(10, Map.of()))
                 .extracting(PrincipalUsage::clients)
                 .containsExactly(0L);
     }
@@ -240,7 +240,7 @@ class ClientManagerTest {
             assertThat(streams).allMatch(stream -> stream.has);
             assertThat(streams.stream().filter(stream -> !stream.gaveWay)).hasSize(1);
             for (Stream stream : streams) {
-                assertThat(stream.alone.await(5, TimeUnit.SECONDS)).isTrue();
+                assertThat(stream.alone.await(1, TimeUnit.MINUTES)).isTrue();
             }
             assertThat(client.disconnectedAtMs()).isNull();
             loops.advance(10_000);
@@ -251,7 +251,11 @@ class ClientManagerTest {
     }
 
     /** A registration without content. */
-    private static final class Claim extends ClientRegistration {}
+    private static final class Claim extends ClientRegistration {
+        Claim() {
+            super(0);
+        }
+    }
 
     /** A stream that hands its client over at once. */
     private static final class Stream implements ClientStream {

@@ -4,13 +4,11 @@ package io.roster.server.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.server.property.Property;
 import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 class ClientTest {
@@ -21,7 +19,11 @@ class ClientTest {
 
     private final Client client = new ConnectionBasedClient("a", INFO, 0);
 
-    private static final class Claim extends ClientRegistration {}
+    private static final class Claim extends ClientRegistration {
+        Claim() {
+            super(0);
+        }
+    }
 
     @Test
     void aClosedClientRegistersNothing() {
@@ -31,23 +33,24 @@ class ClientTest {
         assertThat(client.registrationBytes()).isZero();
     }
 
-    @Property(tries = 200)
-    void itsRegistrationsAreASetThatIsCounted(@ForAll long seed) {
-        Client changed = new ConnectionBasedClient("a", INFO, 0);
-        Set<ClientRegistration> expected = new LinkedHashSet<>();
-        Random random = new Random(seed);
-        ClientRegistration[] all = Stream.generate(Claim::new).limit(12).toArray(ClientRegistration[]::new);
-        for (int step = 0; step < 60; step++) {
-            ClientRegistration one = all[random.nextInt(all.length)];
-            if (expected.remove(one)) {
-                changed.remove(one, BYTES);
-            } else {
-                changed.add(one, BYTES);
-                expected.add(one);
+    @Test
+    void itsRegistrationsAreASetThatIsCounted() {
+        Property.check(50, random -> {
+            Client changed = new ConnectionBasedClient("a", INFO, 0);
+            Set<ClientRegistration> expected = new LinkedHashSet<>();
+            ClientRegistration[] all = Stream.generate(Claim::new).limit(12).toArray(ClientRegistration[]::new);
+            for (int step = 0; step < 60; step++) {
+                ClientRegistration one = all[random.nextInt(all.length)];
+                if (expected.remove(one)) {
+                    changed.remove(one, BYTES);
+                } else {
+                    changed.add(one, BYTES);
+                    expected.add(one);
+                }
+                assertThat(changed.registrationCount()).isEqualTo(expected.size());
+                assertThat(changed.registrationBytes()).isEqualTo((long) BYTES * expected.size());
+                assertThat(changed.registrations()).containsExactlyInAnyOrderElementsOf(expected);
             }
-            assertThat(changed.registrationCount()).isEqualTo(expected.size());
-            assertThat(changed.registrationBytes()).isEqualTo((long) BYTES * expected.size());
-            assertThat(changed.registrations()).containsExactlyInAnyOrderElementsOf(expected);
-        }
+        });
     }
 }

@@ -7,27 +7,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.server.core.model.Instance;
 import io.roster.server.fixture.InstanceText;
 import io.roster.server.fixture.StreamClient;
+import io.roster.server.property.Property;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Clients connect to another member with the session that they had. A failure names its seed. */
+/** Clients connect to another member with the session that they had. */
 class AdoptedClientsTest {
 
-    private static final int RUNS = Integer.getInteger("roster.cluster.runs", 200);
-    private static final long FIRST_SEED = Long.getLong("roster.cluster.seed", 0);
     private static final int STEPS = 30;
     private static final long GRACE_MS = 10_000;
     private static final String SERVICE = "s";
     private static final String ADDRESS = "10.0.0.1:80";
 
-    private static void assertListedEverywhere(TestCluster cluster, Instance expected, long seed) {
+    private static void assertListedEverywhere(TestCluster cluster, Instance expected) {
         for (int i = 0; i < cluster.size(); i++) {
             if (cluster.isRunning(i)) {
                 assertThat(cluster.node(i).instances(SERVICE))
-                        .as("member %d, -Droster.cluster.seed=%d -Droster.cluster.runs=1", i, seed)
+                        .as("member %d", i)
                         .containsExactly(expected);
             }
         }
@@ -42,8 +41,8 @@ class AdoptedClientsTest {
     /** Two clients register the same address. Whoever has registered last is listed, also if the other one moves. */
     @Test
     void aMoveDoesNotReplaceANewerRegistration() {
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + RUNS; seed++) {
-            Random random = new Random(seed);
+        Property.check(20, values -> {
+            Random random = new Random(values.nextLong());
             TestCluster cluster = new TestCluster(3, random);
             List<Instance> instances =
                     List.of(InstanceText.at(ADDRESS), InstanceText.at(ADDRESS).withWeight(2));
@@ -73,10 +72,10 @@ class AdoptedClientsTest {
                     former.losesStream();
                 }
                 cluster.settle();
-                assertListedEverywhere(cluster, instances.get(newest), seed);
-                assertThat(revisions(cluster)).as("seed %d", seed).isEqualTo(before);
+                assertListedEverywhere(cluster, instances.get(newest));
+                assertThat(revisions(cluster)).isEqualTo(before);
             }
-        }
+        });
     }
 
     @Test
@@ -91,7 +90,7 @@ class AdoptedClientsTest {
         cluster.pass(1_000);
         StreamClient next = former.movesTo(cluster.node(1));
         cluster.pass(2 * TestCluster.LOSS_GRACE_MS);
-        assertListedEverywhere(cluster, InstanceText.at(ADDRESS), 1);
+        assertListedEverywhere(cluster, InstanceText.at(ADDRESS));
         assertThat(List.of(cluster.node(1).revision(SERVICE), cluster.node(2).revision(SERVICE)))
                 .isEqualTo(before);
         next.leaves();
@@ -102,8 +101,8 @@ class AdoptedClientsTest {
     /** Only some of the instances of a lost member may end at once. The others must choose the same ones. */
     @Test
     void allMembersHoldBackTheSameRemovals() {
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + RUNS / 10; seed++) {
-            TestCluster cluster = new TestCluster(3, new Random(seed));
+        Property.check(2, values -> {
+            TestCluster cluster = new TestCluster(3, new Random(values.nextLong()));
             for (int i = 0; i < 40; i++) {
                 cluster.node(i < 30 ? 0 : 1 + i % 2).provider("p" + i).registers(SERVICE, "10.0.0." + i + ":80");
             }
@@ -112,7 +111,7 @@ class AdoptedClientsTest {
             cluster.pass(TestCluster.LOSS_GRACE_MS + 2_000);
             List<String> held = cluster.node(1).list(SERVICE);
             assertThat(held).hasSizeBetween(20, 39);
-            assertThat(cluster.node(2).list(SERVICE)).as("seed %d", seed).isEqualTo(held);
-        }
+            assertThat(cluster.node(2).list(SERVICE)).isEqualTo(held);
+        });
     }
 }

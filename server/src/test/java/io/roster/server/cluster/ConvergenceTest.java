@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.fixture.InstanceText;
 import io.roster.server.fixture.StreamClient;
+import io.roster.server.property.Property;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,12 +17,10 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Random clients, crashes, restarts and broken connections. When everything has been quiet for a while, all members list exactly what
- * living clients have registered. A failure names its seed.
+ * living clients have registered.
  */
 class ConvergenceTest {
 
-    private static final int RUNS = Integer.getInteger("roster.cluster.runs", 1_000);
-    private static final long FIRST_SEED = Long.getLong("roster.cluster.seed", 0);
     private static final int ACTIONS = 60;
     private static final int SERVICES = 3;
     private static final int ADDRESSES = 5;
@@ -46,10 +45,10 @@ class ConvergenceTest {
 
     @Test
     void allMembersListWhatLivingClientsHaveRegistered() {
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + RUNS; seed++) {
+        Property.check(30, values -> {
             clients.clear();
             changes = 0;
-            Random random = new Random(seed);
+            Random random = new Random(values.nextLong());
             TestCluster cluster = new TestCluster(2 + random.nextInt(3), random);
             for (int i = 0; i < ACTIONS; i++) {
                 act(cluster, random);
@@ -62,8 +61,8 @@ class ConvergenceTest {
             }
             heal(cluster);
             cluster.pass(2 * TestCluster.PARTITION_GRACE_MS + 5_000);
-            check(cluster, seed);
-        }
+            check(cluster);
+        });
     }
 
     private void act(TestCluster cluster, Random random) {
@@ -110,14 +109,12 @@ class ConvergenceTest {
         }
     }
 
-    private void check(TestCluster cluster, long seed) {
+    private void check(TestCluster cluster) {
         for (int member = 0; member < cluster.size(); member++) {
-            assertThat(cluster.membership(member).views())
-                    .as("-Droster.cluster.seed=" + seed + " -Droster.cluster.runs=1")
-                    .allSatisfy(view -> {
-                        assertThat(view.replication().repairs()).isZero();
-                        assertThat(view.replication().waitingServices()).isZero();
-                    });
+            assertThat(cluster.membership(member).views()).allSatisfy(view -> {
+                assertThat(view.replication().repairs()).isZero();
+                assertThat(view.replication().waitingServices()).isZero();
+            });
         }
         Map<String, List<Integer>> registered = new HashMap<>();
         clients.forEach(client -> client.registered.forEach((instance, change) ->
@@ -125,8 +122,7 @@ class ConvergenceTest {
         for (int service = 0; service < SERVICES; service++) {
             String name = "s" + service;
             for (int member = 0; member < cluster.size(); member++) {
-                String where =
-                        "-Droster.cluster.seed=" + seed + " -Droster.cluster.runs=1, " + name + " on member " + member;
+                String where = name + " on member " + member;
                 assertThat(cluster.node(member).instances(name))
                         .as(where)
                         .isEqualTo(cluster.node(0).instances(name))

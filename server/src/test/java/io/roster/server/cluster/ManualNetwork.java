@@ -2,30 +2,42 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster;
 
+import com.google.common.collect.ImmutableList;
+import io.roster.proto.cluster.v1.Answer;
 import io.roster.proto.cluster.v1.FeedMessage;
 import io.roster.proto.cluster.v1.FollowerMessage;
+import io.roster.proto.cluster.v1.Question;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A network between members that a test controls. Messages of one call arrive in their order, when the test delivers them. A
- * connection can be cut: then its calls end on both sides, and new ones fail.
+ * A network between members that a test controls. Messages of one call arrive in their order, when the test delivers them.
  */
 final class ManualNetwork {
 
-    private final Map<String, FeedServer> servers = new HashMap<>();
-    private final Set<String> cut = new HashSet<>();
+    private final Map<String, Membership> servers = new HashMap<>();
+    private final Map<List<Member>, Fault> faults = new HashMap<>();
     private final List<Connection> connections = new ArrayList<>();
+    private boolean isDamaging;
 
-    void add(Member member, FeedServer server) {
+    /** What happens to the calls that one member makes to another one. */
+    enum Fault {
+        NONE,
+        /** They end on both sides, and new ones fail. */
+        CUT,
+        /** Nothing arrives until the fault ends, and neither side notices. */
+        SILENT
+    }
+
+    void add(Member member, Membership server) {
         servers.put(member.name(), server);
     }
 
@@ -37,20 +49,35 @@ final class ManualNetwork {
                 .forEach(Connection::end);
     }
 
-    /** Cuts or restores the connection between two members. */
-    void cut(Member one, Member other, boolean isCut) {
-        String pair = pair(one, other);
-        if (!isCut) {
-            cut.remove(pair);
-        } else if (cut.add(pair)) {
-            List.copyOf(connections).stream()
-                    .filter(each -> pair(each.from, each.to).equals(pair))
-                    .forEach(Connection::end);
+    void disturb(Member from, Member to, Fault fault) {
+        faults.put(List.of(from, to), fault);
+        for (Connection each : List.copyOf(connections)) {
+            if (each.from.equals(from) && each.to.equals(to)) {
+                each.isSilent = fault == Fault.SILENT;
+                if (fault == Fault.CUT) {
+                    each.end();
+                }
+            }
         }
     }
 
-    private static String pair(Member one, Member other) {
-        return one.port() < other.port() ? one + " " + other : other + " " + one;
+    Fault fault(Member from, Member to) {
+        return faults.getOrDefault(List.of(from, to), Fault.NONE);
+    }
+
+    /** The next registrations that a member receives refer to clients that are missing in the message. */
+    void damageNextChanges() {
+        isDamaging = true;
+    }
+
+    private FeedMessage received(FeedMessage message) {
+        if (!isDamaging || message.getChanges().getServicesCount() == 0) {
+            return message;
+        }
+        isDamaging = false;
+        FeedMessage.Builder damaged = message.toBuilder();
+        damaged.getChangesBuilder().getServicesBuilder(0).clearClients();
+        return damaged.build();
     }
 
     MemberTransport from(Member from, Member to) {
@@ -58,18 +85,27 @@ final class ManualNetwork {
             @Override
             public MemberTransport.Call open(MemberTransport.Receiver receiver) {
                 Connection connection = new Connection(from, to, receiver);
-                FeedServer server = servers.get(to.name());
-                if (server == null || cut.contains(pair(from, to))) {
+                Membership server = servers.get(to.name());
+                connection.isSilent = fault(from, to) == Fault.SILENT;
+                if (server == null || fault(from, to) == Fault.CUT) {
                     receiver.onEnd(
                             "no connection",
-                            cut.contains(pair(from, to))
+                            fault(from, to) != Fault.NONE
                                     ? MemberTransport.Ending.UNKNOWN
                                     : MemberTransport.Ending.ENDED);
                 } else {
                     connections.add(connection);
-                    connection.call = server.open(connection, from.name());
+                    connection.call = server.server().open(connection, from.name());
                 }
                 return connection;
+            }
+
+            @Override
+            public CompletableFuture<List<Answer>> ask(Question question, long timeoutMs) {
+                Membership server = servers.get(to.name());
+                return server == null || fault(from, to) != Fault.NONE
+                        ? CompletableFuture.failedFuture(new IOException("no connection"))
+                        : server.answers().answer(question, Runnable::run).thenApply(ImmutableList::copyOf);
             }
 
             @Override
@@ -84,9 +120,7 @@ final class ManualNetwork {
 
     /** Delivers one message of a randomly chosen call; false if there is none. */
     boolean deliver(Random random) {
-        List<Connection> busy = connections.stream()
-                .filter(each -> !each.requests.isEmpty() || (!each.responses.isEmpty() && each.window > 0))
-                .toList();
+        List<Connection> busy = connections.stream().filter(Connection::isBusy).toList();
         if (busy.isEmpty()) {
             return false;
         }
@@ -105,6 +139,7 @@ final class ManualNetwork {
         private final MemberTransport.Receiver receiver;
         private final Deque<FollowerMessage> requests = new ArrayDeque<>();
         private final Deque<FeedMessage> responses = new ArrayDeque<>();
+        private boolean isSilent;
         private int window = WINDOW;
         private FeedServer.@Nullable Call call;
 
@@ -112,6 +147,10 @@ final class ManualNetwork {
             this.from = from;
             this.to = to;
             this.receiver = receiver;
+        }
+
+        boolean isBusy() {
+            return !isSilent && (!requests.isEmpty() || (!responses.isEmpty() && window > 0));
         }
 
         void deliver(Random random) {
@@ -122,7 +161,7 @@ final class ManualNetwork {
             } else {
                 window--;
                 boolean wasFull = !isReady();
-                receiver.onMessage(responses.remove());
+                receiver.onMessage(received(responses.remove()));
                 if (wasFull && isReady() && call != null) {
                     call.onReady();
                 }
@@ -131,8 +170,12 @@ final class ManualNetwork {
 
         /** The connection breaks: both sides notice. */
         void end() {
+            end("the connection broke", MemberTransport.Ending.UNKNOWN);
+        }
+
+        private void end(String reason, MemberTransport.Ending ending) {
             if (connections.remove(this)) {
-                receiver.onEnd("the connection broke", MemberTransport.Ending.UNKNOWN);
+                receiver.onEnd(reason, ending);
                 if (call != null) {
                     call.onEnd();
                 }
@@ -168,7 +211,7 @@ final class ManualNetwork {
 
         @Override
         public void end(String reason) {
-            end();
+            end(reason, MemberTransport.Ending.REJECTED);
         }
     }
 }

@@ -3,6 +3,7 @@
 package io.roster.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.roster.proto.cluster.v1.FeedMessage;
 import io.roster.proto.cluster.v1.FollowRequest;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class MembershipTest {
@@ -50,6 +52,14 @@ class MembershipTest {
         client.leaves();
         cluster.settle();
         assertListed("s");
+    }
+
+    @Test
+    void aMemberCopiesEverythingAgainAfterAMalformedMessage() {
+        cluster.network().damageNextChanges();
+        cluster.node(0).provider("a").registers("s", "10.0.0.1:80");
+        cluster.pass(5_000);
+        assertListed("s", "10.0.0.1:80");
     }
 
     @Test
@@ -202,7 +212,7 @@ class MembershipTest {
         assertThat(answerTo(request.setOldestVersion(ProtocolVersion.NEWEST + 1)
                         .setSoftwareVersion("9.0")
                         .build()))
-                .isEqualTo("software version 9.0 with protocol versions 2 to 3 (expected: 1 to 1)");
+                .isEqualTo("software version 9.0 with protocol versions 3 to 4 (expected: 1 to 2)");
     }
 
     @Test
@@ -279,6 +289,7 @@ class MembershipTest {
         client.registers("t", "10.0.0.1:80");
         cluster.settle();
         cluster.cut(0, 1, true);
+        cluster.cut(2, 1, true);
         client.deregisters("s", "10.0.0.1:80");
         client.deregisters("t", "10.0.0.1:80");
         cluster.pass(3_000);
@@ -409,5 +420,19 @@ class MembershipTest {
         cluster.node(2).beater("h").deregisters("s", "10.0.0.1:80");
         cluster.settle();
         assertListed("s");
+    }
+
+    /** The time of a change decides which versions of all configurations are too old. */
+    @Test
+    void aMemberWhoseClockIsMonthsOffUsesTheTimeOfTheOthers() {
+        for (long days : new long[] {60, -120}) {
+            cluster.node(0).loops().setWallClock(TimeUnit.DAYS.toMillis(days));
+            cluster.pass(3_000);
+            long trueMs = cluster.node(1).loops().get(0).wallClockMs();
+            for (int member = 0; member < 3; member++) {
+                assertThat(cluster.membership(member).wallClockMs())
+                        .isCloseTo(trueMs, within(TimeUnit.DAYS.toMillis(1)));
+            }
+        }
     }
 }

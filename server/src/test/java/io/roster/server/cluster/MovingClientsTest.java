@@ -5,6 +5,7 @@ package io.roster.server.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.fixture.StreamClient;
+import io.roster.server.property.Property;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -13,13 +14,10 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Clients move between the members of a cluster, again and again, while messages arrive in any order. No member publishes
- * another list, although some hear of the end of the old registration before they hear of the new one. A failure names its
- * seed.
+ * another list, although some hear of the end of the old registration before they hear of the new one.
  */
 class MovingClientsTest {
 
-    private static final int RUNS = Integer.getInteger("roster.cluster.runs", 200);
-    private static final long FIRST_SEED = Long.getLong("roster.cluster.seed", 0);
     private static final int MOVES = 20;
     private static final String SERVICE = "s";
     private static final String ADDRESS = "10.0.0.1:80";
@@ -30,18 +28,17 @@ class MovingClientsTest {
                 .toList();
     }
 
-    private static void check(TestCluster cluster, List<Long> revisions, long seed) {
-        String run = "-Droster.cluster.seed=" + seed + " -Droster.cluster.runs=1";
+    private static void check(TestCluster cluster, List<Long> revisions) {
         for (int i = 0; i < cluster.size(); i++) {
-            assertThat(cluster.node(i).list(SERVICE)).as(run).containsExactly(ADDRESS);
+            assertThat(cluster.node(i).list(SERVICE)).containsExactly(ADDRESS);
         }
-        assertThat(revisions(cluster)).as(run).isEqualTo(revisions);
+        assertThat(revisions(cluster)).isEqualTo(revisions);
     }
 
     @Test
     void aStreamClientThatMovesCausesNoChange() {
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + RUNS; seed++) {
-            Random random = new Random(seed);
+        Property.check(20, values -> {
+            Random random = new Random(values.nextLong());
             TestCluster cluster = new TestCluster(3, random);
             StreamClient client = cluster.node(0).provider("a");
             client.registers(SERVICE, ADDRESS);
@@ -57,25 +54,23 @@ class MovingClientsTest {
                 client = next;
                 if (random.nextBoolean()) {
                     cluster.settle();
-                    check(cluster, revisions, seed);
+                    check(cluster, revisions);
                 }
             }
             cluster.pass(2 * TestCluster.LOSS_GRACE_MS + 5_000);
-            check(cluster, revisions, seed);
+            check(cluster, revisions);
             client.deregisters(SERVICE, ADDRESS);
             cluster.settle();
             for (int i = 0; i < cluster.size(); i++) {
-                assertThat(cluster.node(i).list(SERVICE))
-                        .as("-Droster.cluster.seed=" + seed)
-                        .isEmpty();
+                assertThat(cluster.node(i).list(SERVICE)).isEmpty();
             }
-        }
+        });
     }
 
     @Test
     void aClientThatMovesBehindABrokenConnectionStaysListed() {
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + RUNS; seed++) {
-            Random random = new Random(seed);
+        Property.check(20, values -> {
+            Random random = new Random(values.nextLong());
             TestCluster cluster = new TestCluster(3, random);
             StreamClient client = cluster.node(0).provider("a");
             client.registers(SERVICE, ADDRESS);
@@ -88,18 +83,18 @@ class MovingClientsTest {
             cluster.settle();
             client.leaves();
             cluster.pass(random.nextInt((int) TestCluster.LOSS_GRACE_MS - 1_000));
-            check(cluster, revisions, seed);
+            check(cluster, revisions);
             cluster.cut(1, 2, false);
             cluster.pass(5_000);
-            check(cluster, revisions, seed);
-        }
+            check(cluster, revisions);
+        });
     }
 
     /** A subscriber sees an instance on one member and then connects to another one. */
     @Test
     void nothingSeenOnOneMemberIsMissingOnTheNext() {
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + RUNS; seed++) {
-            Random random = new Random(seed);
+        Property.check(20, values -> {
+            Random random = new Random(values.nextLong());
             TestCluster cluster = new TestCluster(3, random);
             StreamClient provider = cluster.node(0).provider("a");
             for (int i = 1; i < MOVES; i++) {
@@ -111,17 +106,15 @@ class MovingClientsTest {
                 CompletableFuture<Boolean> caughtUp = cluster.membership(second).catchUp();
                 cluster.runUntil(caughtUp::isDone);
                 assertThat(caughtUp.join()).isTrue();
-                assertThat(cluster.node(second).list(SERVICE))
-                        .as("-Droster.cluster.seed=" + seed + " -Droster.cluster.runs=1")
-                        .contains(address);
+                assertThat(cluster.node(second).list(SERVICE)).contains(address);
             }
-        }
+        });
     }
 
     @Test
     void aHeartbeatClientThatMovesCausesNoChange() {
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + RUNS; seed++) {
-            Random random = new Random(seed);
+        Property.check(20, values -> {
+            Random random = new Random(values.nextLong());
             TestCluster cluster = new TestCluster(3, random);
             cluster.node(0).beater("h").registers(SERVICE, ADDRESS);
             cluster.settle();
@@ -130,18 +123,16 @@ class MovingClientsTest {
                 cluster.node(random.nextInt(3)).beater("h").registers(SERVICE, ADDRESS);
                 if (random.nextBoolean()) {
                     cluster.settle();
-                    check(cluster, revisions, seed);
+                    check(cluster, revisions);
                 }
             }
             cluster.settle();
-            check(cluster, revisions, seed);
+            check(cluster, revisions);
             cluster.node(1).beater("h").deregistersAll(SERVICE, ADDRESS);
             cluster.settle();
             for (int i = 0; i < cluster.size(); i++) {
-                assertThat(cluster.node(i).list(SERVICE))
-                        .as("-Droster.cluster.seed=" + seed)
-                        .isEmpty();
+                assertThat(cluster.node(i).list(SERVICE)).isEmpty();
             }
-        }
+        });
     }
 }

@@ -4,16 +4,24 @@ package io.roster.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableList;
+import io.roster.proto.cluster.v1.FormerClaims;
+import io.roster.proto.storage.v1.Record;
+import io.roster.server.cluster.ManualNetwork.Fault;
 import io.roster.server.core.model.Limits;
 import io.roster.server.fixture.TestNode;
 import io.roster.server.security.AccessControl;
+import io.roster.server.snapshot.RestoredNode;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +34,7 @@ final class TestCluster {
     /** The clocks of the members differ by hours. */
     private static final long CLOCK_ERROR_MS = 12 * 3_600_000;
 
+    private static final long STARTUP_GRACE_MS = 10_000;
     private static final long STEP_MS = 100;
     private static final int MAX_WAIT_MS = 100;
 
@@ -33,6 +42,7 @@ final class TestCluster {
     private final List<Member> members;
     private final List<@Nullable TestNode> nodes = new ArrayList<>();
     private final List<@Nullable Membership> memberships = new ArrayList<>();
+    private final Set<TestNode> paused = new HashSet<>();
     private final Random random;
     private long epoch = 100;
 
@@ -57,6 +67,10 @@ final class TestCluster {
 
     Random random() {
         return random;
+    }
+
+    ManualNetwork network() {
+        return network;
     }
 
     /** The node of a member that runs. */
@@ -86,14 +100,40 @@ final class TestCluster {
 
     /** Starts a member that restores the state of its earlier run. */
     void startRestoring(int i, Consumer<TestNode> restore) {
+        start(i, 0, restore, Map.of());
+    }
+
+    /** What a member has on its disk. */
+    record Disk(List<Record> own, Map<String, List<FormerClaims>> others) {
+
+        static final Disk EMPTY = new Disk(List.of(), Map.of());
+    }
+
+    /** Lets a member save its state now. */
+    Disk save(int i) {
+        var own = node(i).registry().records();
+        node(i).settle();
+        return new Disk(
+                RestoredNode.save(own.join()),
+                membership(i).copies().stream()
+                        .collect(Collectors.toMap(
+                                copy -> copy.head().getMember(), copy -> ImmutableList.copyOf(copy.messages()))));
+    }
+
+    /** Starts a member with what it has saved, and with a startup grace. */
+    void start(int i, Disk disk) {
+        start(i, STARTUP_GRACE_MS, node -> RestoredNode.restore(disk.own(), node), disk.others());
+    }
+
+    private void start(int i, long startupGraceMs, Consumer<TestNode> restore, Map<String, List<FormerClaims>> others) {
         Member self = members.get(i);
-        TestNode node = new TestNode(1 + random.nextInt(3), Limits.DEFAULT, 0, epoch++, restore);
+        TestNode node = new TestNode(1 + random.nextInt(3), Limits.DEFAULT, startupGraceMs, epoch++, restore);
         node.loops().setWallClock(random.nextLong(-CLOCK_ERROR_MS, CLOCK_ERROR_MS));
         Membership membership = newMembership(self, node);
         nodes.set(i, node);
         memberships.set(i, membership);
-        network.add(self, membership.server());
-        membership.start();
+        network.add(self, membership);
+        membership.start(others);
     }
 
     private Membership newMembership(Member self, TestNode node) {
@@ -124,7 +164,7 @@ final class TestCluster {
         TestNode node = new TestNode(1, Limits.DEFAULT, 0, epoch++, unused -> {});
         Membership twin = newMembership(self, node);
         nodes.add(node);
-        twin.start();
+        twin.start(Map.of());
         return twin;
     }
 
@@ -144,7 +184,32 @@ final class TestCluster {
     }
 
     void cut(int one, int other, boolean isCut) {
-        network.cut(members.get(one), members.get(other), isCut);
+        disturb(one, other, isCut ? Fault.CUT : Fault.NONE);
+        disturb(other, one, isCut ? Fault.CUT : Fault.NONE);
+    }
+
+    /** Disturbs the calls that one member makes to another one. */
+    void disturb(int from, int to, Fault fault) {
+        network.disturb(members.get(from), members.get(to), fault);
+    }
+
+    /** Whether both members work, and the first one can call the second one. */
+    boolean canCall(int from, int to) {
+        return works(from) && works(to) && network.fault(members.get(from), members.get(to)) == Fault.NONE;
+    }
+
+    /** The process of a member stands still, or goes on. What is sent to it meanwhile arrives late. */
+    void pause(int i, boolean isPaused) {
+        if (isPaused) {
+            paused.add(node(i));
+        } else {
+            paused.remove(node(i));
+        }
+    }
+
+    /** Whether a member runs and is not paused. */
+    boolean works(int i) {
+        return isRunning(i) && !paused.contains(node(i));
     }
 
     /** Runs one thing after the other in random order until a condition is true. Time passes when nothing else can run. */
@@ -167,7 +232,9 @@ final class TestCluster {
 
     private void advance(long ms) {
         for (TestNode node : nodes) {
-            if (node != null) {
+            if (node != null && paused.contains(node)) {
+                node.loops().skip(ms);
+            } else if (node != null) {
                 node.advance(ms);
             }
         }
@@ -187,7 +254,7 @@ final class TestCluster {
         while (more) {
             more = network.deliver(random);
             for (TestNode node : nodes) {
-                if (node != null) {
+                if (node != null && !paused.contains(node)) {
                     more |= node.loops().step(random);
                 }
             }

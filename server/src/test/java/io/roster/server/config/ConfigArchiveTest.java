@@ -5,11 +5,12 @@ package io.roster.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.zip.ZipEntry;
@@ -78,6 +79,65 @@ class ConfigArchiveTest {
         byte[] bomb = zip("g/a", "x".repeat(20 << 20));
         assertThat(bomb.length).isLessThan(100_000);
         assertThatThrownBy(() -> ConfigArchive.read(bomb)).hasMessageContaining("after decompression");
+    }
+
+    private static List<ConfigArchive.Item> readWith(String metadata) throws IOException {
+        return ConfigArchive.read(zip("g/a", "x", ".metadata.yml", metadata));
+    }
+
+    /** As a text, the last of these lists would have 14 GB. */
+    @Test
+    void anAliasIsNoValue() {
+        StringBuilder lists = new StringBuilder("a0: &a0 [xxxxxxxx, xxxxxxxx]\n");
+        for (int i = 1; i < 16; i++) {
+            String former = "*a" + (i - 1);
+            lists.append("a%d: &a%d [%s]\n".formatted(i, i, String.join(", ", Collections.nCopies(4, former))));
+        }
+        assertThatThrownBy(() -> readWith(lists + "metadata:\n- {group: g, dataId: a, desc: *a15}"))
+                .isInstanceOf(RegistryException.class)
+                .hasMessageContaining("line 18, column 31: a list, a map or an alias")
+                .hasMessageContaining("expected: a text");
+    }
+
+    @Test
+    void valuesAreTextsEvenIfTheyLookLikeNumbers() throws IOException {
+        ConfigAttributes.Patch attributes = readWith("""
+            version: {of: [Nacos]}
+            metadata:
+            - {group: g, dataId: a, appName: 007, desc: 1.10, type: null}
+            """).get(0).attributes();
+        assertThat(attributes.app()).isEqualTo("007");
+        assertThat(attributes.description()).isEqualTo("1.10");
+        assertThat(attributes.type()).isNull();
+        for (String wrong : List.of("desc: [x]", "desc: {x: y}", "[x]: y")) {
+            assertThatThrownBy(() -> readWith("metadata: [{group: g, dataId: a, " + wrong + "}]"))
+                    .hasMessageContaining("expected: a text");
+        }
+    }
+
+    @Test
+    void attributesOfMissingFilesAreLeftOutAsLongAsTheyAreFew() throws IOException {
+        String missing = "metadata:\n" + "- {group: g, dataId: b}\n".repeat(9_999);
+        assertThat(readWith(missing + "- {group: g, dataId: a, desc: x}"))
+                .singleElement()
+                .extracting(item -> item.attributes().description())
+                .isEqualTo("x");
+        assertThatThrownBy(() -> readWith(missing + "- {}\n- {}")).hasMessageContaining("too many entries");
+    }
+
+    /** Earlier versions have accepted such names. */
+    @Test
+    void anApplicationCannotAddLinesForOthers() {
+        ConfigArchive.Item forged = new ConfigArchive.Item(
+                "g",
+                "a",
+                new byte[] {'x'},
+                new ConfigAttributes.Patch(
+                        null, "shop\r\nshop.orders~yaml.app=forged", null, null, null, null, null, ""));
+        List<ConfigArchive.Item> read = ConfigArchive.read(ConfigArchive.write(List.of(forged, ORDERS), true, 1 << 20));
+        assertThat(read)
+                .extracting(item -> item.attributes().app())
+                .containsExactly("shopshop.orders~yaml.app=forged", "orders");
     }
 
     @Test

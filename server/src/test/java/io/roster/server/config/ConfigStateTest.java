@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,6 +129,18 @@ class ConfigStateTest {
         assertThat(textFor("10.0.0.3", Map.of("zone", "b"))).isEqualTo("all");
     }
 
+    /** The texts Aa and BB have the same hash code. */
+    @Test
+    void aRuleNamesWholeAddressesOnly() throws Exception {
+        publish(LIMITS, "all");
+        publishGray(GrayRule.BETA, GrayRule.addresses("10.0.0.1,Aa,10.0.0.20"), "some");
+
+        assertThat(textFor("10.0.0.20", Map.of())).isEqualTo("some");
+        for (String other : List.of("10.0.0.2", "0.0.0.1", "BB", "10.0.0.1,Aa", "")) {
+            assertThat(textFor(other, Map.of())).as(other).isEqualTo("all");
+        }
+    }
+
     @Test
     void aQuotaCountsWhatABatchAddsAndRemovesTogether() {
         publish(LIMITS, "first");
@@ -143,6 +155,30 @@ class ConfigStateTest {
         assertThatThrownBy(() -> publish(LIMITS, "second"))
                 .hasMessage("group: public/shop has 1 configurations (expected: at most 1, its quota)");
         assertThat(configs.count("public", "")).isEqualTo(1);
+    }
+
+    @Test
+    void aQuotaLimitsLengthsUntilItIsRemoved() throws IOException {
+        publish(LIMITS, "1");
+        configs.apply(new ConfigCommand.SetQuota(new ConfigQuota("public", "", 1, 3)), HistoryLimits.DEFAULT);
+
+        publish(LIMITS, "123");
+        assertThatThrownBy(() -> publish(LIMITS, "1234")).hasMessageContaining("quota");
+        assertThatThrownBy(() -> publish(PRICES, "1")).hasMessageContaining("quota");
+
+        configs.apply(new ConfigCommand.SetQuota(new ConfigQuota("public", "", 0, 0)), HistoryLimits.DEFAULT);
+        publish(PRICES, "1234");
+        assertThat(texts(PRICES)).containsExactly("1234");
+    }
+
+    @Test
+    void aGrayVersionGetsAnotherRuleWhenItIsPublishedAgain() throws IOException {
+        publish(LIMITS, "all");
+        publishGray("share", new GrayRule(GrayRule.Kind.PERCENT, "100", 1), "some");
+        assertThat(textFor("10.0.0.1", Map.of())).isEqualTo("some");
+
+        publishGray("share", new GrayRule(GrayRule.Kind.PERCENT, "0", 1), "some");
+        assertThat(textFor("10.0.0.1", Map.of())).isEqualTo("all");
     }
 
     private void publish(ConfigKey key, String content) {

@@ -24,7 +24,7 @@ class ConfigSyntaxTest {
                 "yaml; a: 1|b:|  - c|---|second: document",
                 "toml; [orders]|limit = 5",
                 "xml; <?xml version='1.0'?><a b='c'>d</a>",
-                "properties; a=1|b = \\u00e9 \\|  c|# \\a comment",
+                "properties; a=1|b = \\u00e9 \\|  c|# \\u comment|d=C:\\\\users",
                 "text; {",
                 "html; <br>"
             })
@@ -44,6 +44,7 @@ class ConfigSyntaxTest {
                 "toml; a = 1|a = 2; line 2, column ",
                 "xml; <a>|<b></a>; line 2, column ",
                 "xml; <!DOCTYPE a SYSTEM 'file:///etc/passwd'><a/>; line 1, column ",
+                "properties; a=\\\\\\u12x4; line 1, column 1: ",
                 "properties; a=1|b=\\u12; line 2, column 1: \\u is not followed by four hexadecimal digits"
             })
     void saysWhereTheFirstMistakeIs(String type, String content, String problem) {
@@ -65,5 +66,12 @@ class ConfigSyntaxTest {
     @Test
     void anEmptyJsonHasNoValue() {
         assertThat(problem("json", " ")).contains("there is no value");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"toml", "xml"})
+    void aContentThatCouldNeedTooMuchMemoryIsNotChecked(String type) {
+        assertThat(ConfigSyntax.problem(type, "a = 1", 4)).isEqualTo("more than 4 characters are not checked");
+        assertThat(ConfigSyntax.problem("yaml", "a = 1", 4)).isNull();
     }
 }

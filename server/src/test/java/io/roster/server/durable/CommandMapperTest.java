@@ -5,8 +5,16 @@ package io.roster.server.durable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
+import io.roster.proto.storage.v1.Record;
 import io.roster.proto.storage.v1.StoredCommand;
+import io.roster.proto.storage.v1.StoredConfigBatch;
+import io.roster.proto.storage.v1.StoredConfigCommand;
+import io.roster.server.config.ConfigCommand;
+import io.roster.server.config.ConfigQuota;
 import io.roster.server.config.ContentStore;
+import io.roster.server.config.HistoryLimits;
 import io.roster.server.core.command.ConfigureCluster;
 import io.roster.server.core.command.ConfigureService;
 import io.roster.server.core.command.DeclareService;
@@ -33,6 +41,7 @@ import io.roster.server.security.Grant;
 import io.roster.server.security.PrincipalView;
 import io.roster.server.security.Role;
 import io.roster.server.security.UserRole;
+import io.roster.server.storage.NewerVersionException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -131,13 +140,68 @@ class CommandMapperTest {
     }
 
     @Test
-    void commandsOfANewerServerAreRefused() {
-        byte[] newer = CommandMapper.stored(new RemoveService(SERVICE))
-                .setVersion(2)
-                .build()
-                .toByteArray();
-        assertThatThrownBy(() -> CommandMapper.parse(newer))
+    void onlyCommandsThatCanBeAppliedAreWritten() throws IOException {
+        for (DurableCommand<?> command : COMMANDS) {
+            byte[] entry = CommandMapper.entry(CommandMapper.stored(command).setOrigin(1));
+            CommandMapper.check(entry);
+            assertThat(CommandMapper.version(entry)).isEqualTo(1);
+        }
+        assertIsRefused(new byte[] {1, 2, 3}, "cannot be read");
+        assertIsRefused(new byte[0], "without a kind");
+        assertIsRefused(
+                StoredCommand.newBuilder()
+                        .setConfig(StoredConfigCommand.getDefaultInstance())
+                        .build()
+                        .toByteArray(),
+                "without a kind");
+        assertIsRefused(
+                StoredCommand.newBuilder()
+                        .setRestore(Record.getDefaultInstance())
+                        .build()
+                        .toByteArray(),
+                "a record of a backup");
+    }
+
+    private static void assertIsRefused(byte[] command, String problem) {
+        assertThatThrownBy(() -> CommandMapper.check(command))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("version 2 (expected: at most 1)");
+                .hasMessageContaining(problem);
+    }
+
+    private static void assertIsOfANewerServer(StoredCommand.Builder command) {
+        assertThatThrownBy(() -> CommandMapper.parse(command.build().toByteArray()))
+                .isInstanceOf(NewerVersionException.class)
+                .hasMessageContaining("version 3 (expected: at most 2): a newer server has written it");
+    }
+
+    @Test
+    void aCommandOfANewerServerIsNeverSkipped() {
+        UnknownFieldSet unknown = UnknownFieldSet.newBuilder()
+                .addField(
+                        99,
+                        UnknownFieldSet.Field.newBuilder()
+                                .addLengthDelimited(ByteString.EMPTY)
+                                .build())
+                .build();
+        assertIsOfANewerServer(CommandMapper.stored(new RemoveService(SERVICE)).setVersion(3));
+        assertIsOfANewerServer(StoredCommand.newBuilder().setUnknownFields(unknown));
+        StoredConfigCommand kind =
+                StoredConfigCommand.newBuilder().setUnknownFields(unknown).build();
+        assertIsOfANewerServer(StoredCommand.newBuilder().setConfig(kind));
+        assertIsOfANewerServer(StoredCommand.newBuilder()
+                .setConfig(StoredConfigCommand.newBuilder()
+                        .setBatch(StoredConfigBatch.newBuilder().addCommands(kind))));
+    }
+
+    @Test
+    void theFirstReleasedServerAppliesEveryCommandOfToday() throws IOException {
+        for (DurableCommand<?> command : COMMANDS) {
+            assertThat(CommandMapper.parse(CommandMapper.entry(CommandMapper.stored(command)))
+                            .getVersion())
+                    .isEqualTo(1);
+        }
+        StoredCommand quota = CommandMapper.parse(CommandMapper.entry(CommandMapper.stored(
+                new ConfigCommand.SetQuota(new ConfigQuota("dev", "", 1, 0)), HistoryLimits.DEFAULT)));
+        assertThat(quota.getVersion()).isEqualTo(1);
     }
 }

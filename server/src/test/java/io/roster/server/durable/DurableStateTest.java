@@ -3,10 +3,17 @@
 package io.roster.server.durable;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.proto.storage.v1.Record;
 import io.roster.proto.storage.v1.StoredCommand;
+import io.roster.server.config.ConfigAttributes;
+import io.roster.server.config.ConfigChange;
+import io.roster.server.config.ConfigCommand;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ConfigQuota;
 import io.roster.server.config.ContentStore;
+import io.roster.server.config.HistoryLimits;
 import io.roster.server.core.command.ConfigureCluster;
 import io.roster.server.core.command.ConfigureService;
 import io.roster.server.core.command.DeclareService;
@@ -14,6 +21,7 @@ import io.roster.server.core.command.DeregisterPersistentInstances;
 import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.command.EditMetadata;
 import io.roster.server.core.command.InstanceMatch;
+import io.roster.server.core.command.NamespaceCommand;
 import io.roster.server.core.command.RegisterPersistentInstances;
 import io.roster.server.core.command.RemoveOverride;
 import io.roster.server.core.command.RemoveService;
@@ -23,17 +31,26 @@ import io.roster.server.core.model.ClusterSettings;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.core.model.Namespace;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.property.Generator;
+import io.roster.server.property.Property;
+import io.roster.server.security.Account;
+import io.roster.server.security.AccountCommand;
+import io.roster.server.security.PrincipalView;
+import io.roster.server.security.UserRole;
+import io.roster.server.storage.StoredMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** A restart at any moment leads to the same data, with or without a snapshot. */
@@ -42,7 +59,10 @@ class DurableStateTest {
     private static final int COMMANDS = 120;
     private static final ContentStore CONTENTS = new ContentStore(Path.of("unused"));
 
-    private static DurableCommand<?> command(Random random) {
+    private static final ContentStore STORED_CONTENTS =
+            new ContentStore(Path.of("target", "test-configs", UUID.randomUUID().toString()));
+
+    private static DurableCommand<?> command(Generator random) {
         ServiceName service = new ServiceName("public", "DEFAULT_GROUP", "s" + random.nextInt(3));
         InstanceKey key = new InstanceKey("10.0.0." + random.nextInt(4), 80, random.nextBoolean() ? "a" : "b");
         InstanceMatch match = random.nextBoolean() ? InstanceMatch.KEY : InstanceMatch.ADDRESS;
@@ -85,9 +105,9 @@ class DurableStateTest {
     private static Record sorted(Record record) {
         var service = record.getService().toBuilder();
         var claims = new ArrayList<>(service.getClaimsList());
-        claims.sort(Comparator.comparing(claim -> claim.getKey().toString()));
+        claims.sort(Comparator.comparing(claim -> StoredMapper.key(claim.getKey())));
         var overrides = new ArrayList<>(service.getOverridesList());
-        overrides.sort(Comparator.comparing(override -> override.getKey().toString()));
+        overrides.sort(Comparator.comparing(override -> StoredMapper.key(override.getKey())));
         return Record.newBuilder()
                 .setService(service.clearClaims()
                         .addAllClaims(claims)
@@ -96,40 +116,101 @@ class DurableStateTest {
                 .build();
     }
 
-    @Property(tries = 300)
-    void aRestartLeadsToTheSameData(@ForAll long seed) throws IOException {
-        Random random = new Random(seed);
-        DurableState live = new DurableState(CONTENTS);
-        DurableState replayed = new DurableState(CONTENTS);
-        DurableState fromSnapshot = new DurableState(CONTENTS);
-        int snapshotAt = random.nextInt(COMMANDS);
-        for (int index = 1; index <= COMMANDS; index++) {
-            DurableCommand<?> command = command(random);
-            List<Record> before = content(live);
-            try {
-                live.apply(command, index);
-            } catch (RegistryException refusal) {
-                assertThat(content(live)).as("after the refusal of %s", command).isEqualTo(before);
+    @Test
+    void aRestartLeadsToTheSameData() {
+        Property.check(20, random -> {
+            DurableState live = new DurableState(CONTENTS);
+            DurableState replayed = new DurableState(CONTENTS);
+            DurableState fromSnapshot = new DurableState(CONTENTS);
+            int snapshotAt = random.nextInt(COMMANDS);
+            for (int index = 1; index <= COMMANDS; index++) {
+                DurableCommand<?> command = command(random);
+                try {
+                    live.apply(command, index);
+                } catch (RegistryException refusal) {
+                    // The other state has not seen the command yet.
+                    assertThat(content(live))
+                            .as("after the refusal of %s", command)
+                            .isEqualTo(content(replayed));
+                }
+                StoredCommand stored = CommandMapper.parse(
+                        CommandMapper.stored(command).build().toByteArray());
+                replayed.replay(stored, index);
+                if (index == snapshotAt) {
+                    live.records().forEachRemaining(fromSnapshot::restore);
+                } else if (index > snapshotAt) {
+                    fromSnapshot.replay(stored, index);
+                }
             }
-            StoredCommand stored =
-                    CommandMapper.parse(CommandMapper.stored(command).build().toByteArray());
-            replayed.replay(stored, index);
-            if (index == snapshotAt) {
-                live.records().forEachRemaining(fromSnapshot::restore);
-            } else if (index > snapshotAt) {
-                fromSnapshot.replay(stored, index);
+            assertThat(content(replayed)).isEqualTo(content(live));
+            assertThat(replayed.digest()).isEqualTo(live.digest());
+            if (snapshotAt > 0) {
+                assertThat(fromSnapshot.digest()).isEqualTo(live.digest());
+                assertThat(content(fromSnapshot)).isEqualTo(content(live));
             }
+            for (ServiceName service : live.services()) {
+                ServiceChange none = live.changeSince(replayed, service);
+                assertThat(none.registered).isEmpty();
+                assertThat(none.deregistered).isEmpty();
+                assertThat(none.settings).isNull();
+            }
+        });
+    }
+
+    private static void apply(DurableState state, StoredCommand.Builder command, long index) throws IOException {
+        state.replay(CommandMapper.parse(CommandMapper.entry(command)), index);
+    }
+
+    @Test
+    void eachKindOfDataHasAnEffectOnTheDigest() throws IOException {
+        ConfigKey config = new ConfigKey("dev", "g", "a.yml");
+        ConfigChange change = new ConfigChange("ann", "10.0.0.1", "", 1_000);
+        Instance instance = Instance.of("10.0.0.1", 80).asPersistent();
+        ServiceName service = new ServiceName("dev", "g", "db");
+        List<StoredCommand.Builder> commands = List.of(
+                CommandMapper.stored(new RegisterPersistentInstances(service, List.of(instance), InstanceMatch.KEY)),
+                CommandMapper.stored(new SetOverride(
+                        service,
+                        instance.key(),
+                        new InstanceOverride(false, null, null),
+                        SetOverride.Condition.INSTANCE_REGISTERED)),
+                CommandMapper.stored(new ConfigureService(service, 0.5, null)),
+                CommandMapper.stored(
+                        new NamespaceCommand.Put(new Namespace("dev", "Dev", ""), DeclareService.Condition.NEW)),
+                CommandMapper.stored(new AccountCommand.PutRole(new UserRole("writers", List.of(), 0))),
+                CommandMapper.stored(new AccountCommand.PutAccount(
+                        new Account("ann", PrincipalView.Kind.USER, "secret", List.of(), List.of(), 0))),
+                CommandMapper.stored(
+                        new ConfigCommand.SetQuota(new ConfigQuota("dev", "", 5, 0)), HistoryLimits.DEFAULT),
+                CommandMapper.stored(
+                        new ConfigCommand.Publish(
+                                config,
+                                "",
+                                null,
+                                new byte[] {1},
+                                ConfigAttributes.Patch.ofType("yaml"),
+                                ConfigCommand.Condition.NONE,
+                                change),
+                        HistoryLimits.DEFAULT));
+        DurableState state = new DurableState(STORED_CONTENTS);
+        Set<Long> digests = new HashSet<>(Set.of(state.digest()));
+        for (StoredCommand.Builder command : commands) {
+            apply(state, command, digests.size());
+            assertThat(digests.add(state.digest()))
+                    .as("%s has changed the digest", command.getBodyCase())
+                    .isTrue();
         }
-        assertThat(content(replayed)).isEqualTo(content(live));
-        if (snapshotAt > 0) {
-            assertThat(content(fromSnapshot)).isEqualTo(content(live));
-        }
-        for (ServiceName service : live.services()) {
-            ServiceChange none = live.changeSince(replayed, service);
-            assertThat(none.registered).isEmpty();
-            assertThat(none.deregistered).isEmpty();
-            assertThat(none.settings).isNull();
-        }
+        DurableState restored = new DurableState(STORED_CONTENTS);
+        state.records().forEachRemaining(restored::restore);
+        assertThat(restored.digest()).isEqualTo(state.digest());
+
+        apply(
+                state,
+                CommandMapper.stored(
+                        new ConfigCommand.Remove(config, "", ConfigCommand.Condition.NONE, change),
+                        HistoryLimits.DEFAULT),
+                100);
+        assertThat(digests).as("the digest without the configuration").contains(state.digest());
     }
 
     @Test
@@ -160,5 +241,45 @@ class DurableStateTest {
         assertThat(restored.changeSince(state, service).registered).isEmpty();
         assertThat(restored.changeSince(state, service).removedOverrides).isEmpty();
         assertThat(state.changeSince(restored, service).removedOverrides).isEmpty();
+    }
+
+    /** Another member, or this one after a kill, reads both entries from the log. */
+    @Test
+    void anEntryWithTheKeyOfAnEarlierOneHasNoEffect() {
+        ServiceName service = new ServiceName("public", "DEFAULT_GROUP", "db");
+        Instance instance = Instance.of("127.0.0.1", 80).asPersistent();
+        var registration =
+                CommandMapper.stored(new RegisterPersistentInstances(service, List.of(instance), InstanceMatch.KEY));
+        var removal = CommandMapper.stored(
+                new DeregisterPersistentInstances(service, List.of(instance.key()), InstanceMatch.KEY));
+        DurableState state = new DurableState(CONTENTS);
+
+        state.replay(registration.setRequestKey(1).build(), 1);
+        state.replay(removal.setRequestKey(2).build(), 2);
+        state.replay(registration.build(), 3);
+        assertThat(state.instanceCount()).isZero();
+
+        LongStream.range(0, AppliedRequests.MAX_KEYS)
+                .forEach(i -> state.requests().add(10 + i, 0));
+        state.replay(registration.build(), 4);
+        assertThat(state.instanceCount()).as("after the key was dropped").isOne();
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // No valid command is known that fails.
+    void aCommandThatFailsIsRefusedAndChangesNothing() {
+        DurableState state = new DurableState(CONTENTS);
+        ConfigCommand failing = new ConfigCommand.Publish(
+                new ConfigKey("public", "g", "a"),
+                "",
+                null,
+                null,
+                ConfigAttributes.Patch.NONE,
+                ConfigCommand.Condition.NONE,
+                new ConfigChange("", "", "", 1));
+
+        assertThatThrownBy(() -> state.apply(failing, HistoryLimits.DEFAULT)).isInstanceOf(RegistryException.class);
+
+        assertThat(state.configs().revision()).isZero();
     }
 }

@@ -72,7 +72,11 @@ public final class ManualEventLoop implements EventLoop {
 
     /** The time of the next timer, or {@code Long.MAX_VALUE}. */
     long nextDueMs() {
-        return timers.stream().mapToLong(due -> due.atMs).min().orElse(Long.MAX_VALUE);
+        long next = Long.MAX_VALUE;
+        for (Due due : timers) {
+            next = Math.min(next, due.atMs);
+        }
+        return next;
     }
 
     /** Posts the timers that are due now. */

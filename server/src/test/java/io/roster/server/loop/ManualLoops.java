@@ -46,11 +46,12 @@ public final class ManualLoops {
 
     /** Runs one command of a randomly chosen loop; false if no command waits. */
     public boolean step(Random random) {
-        List<ManualEventLoop> busy =
-                all.stream().filter(loop -> loop.waiting() > 0).toList();
-        if (busy.isEmpty()) {
+        if (isIdle()) {
             return false;
         }
+        List<ManualEventLoop> busy =
+                all.stream().filter(loop -> loop.waiting() > 0).toList();
+
         busy.get(random.nextInt(busy.size())).step();
         afterEachStep.run();
         return true;
@@ -66,7 +67,9 @@ public final class ManualLoops {
 
     /** Runs all waiting commands and those that follow from them. */
     public void settle() {
-        settle(new Random(0));
+        if (!isIdle()) {
+            settle(new Random(0));
+        }
     }
 
     /** Advances the clock and runs each timer at its time. */
@@ -79,6 +82,11 @@ public final class ManualLoops {
             settle();
         }
         nowMs = until;
+    }
+
+    /** Advances the clock and runs nothing. */
+    public void skip(long ms) {
+        nowMs += ms;
     }
 
     /** Advances the clock while no loop runs, as in a process pause. Then runs all overdue timers. */
@@ -99,6 +107,19 @@ public final class ManualLoops {
     }
 
     private long nextDueMs() {
-        return all.stream().mapToLong(ManualEventLoop::nextDueMs).min().orElse(Long.MAX_VALUE);
+        long next = Long.MAX_VALUE;
+        for (ManualEventLoop loop : all) {
+            next = Math.min(next, loop.nextDueMs());
+        }
+        return next;
+    }
+
+    private boolean isIdle() {
+        for (ManualEventLoop loop : all) {
+            if (loop.waiting() > 0) {
+                return false;
+            }
+        }
+        return true;
     }
 }

@@ -5,18 +5,17 @@ package io.roster.server.property;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.View;
 import io.roster.server.fixture.InstanceText;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
-import net.jqwik.api.Tuple;
 
 /** The random actions of {@link InterleavingTest}, each with a description for the report of a failure. */
 final class Actions {
 
-    private Actions() {}
+    private final Generator values;
+
+    Actions(Generator values) {
+        this.values = values;
+    }
 
     /** One action. */
     record Action(String description, Consumer<ModelComparison> act) {
@@ -31,112 +30,111 @@ final class Actions {
         }
     }
 
-    static Arbitrary<List<Action>> lists() {
-        return Arbitraries.frequencyOf(
-                        Tuple.of(6, register()),
-                        Tuple.of(3, deregister()),
-                        Tuple.of(2, reconnect()),
-                        Tuple.of(4, heartbeat()),
-                        Tuple.of(2, override()),
-                        Tuple.of(3, subscription()),
-                        Tuple.of(3, read()),
-                        Tuple.of(6, steps()),
-                        Tuple.of(2, passedTime()))
-                .list()
-                .ofMinSize(1)
-                .ofMaxSize(80);
+    Action next() {
+        return switch (values.weighted(6, 3, 2, 4, 2, 3, 3, 6, 2)) {
+            case 0 -> register();
+            case 1 -> deregister();
+            case 2 -> reconnect();
+            case 3 -> heartbeat();
+            case 4 -> override();
+            case 5 -> subscription();
+            case 6 -> read();
+            case 7 -> steps();
+            default -> passedTime();
+        };
     }
 
-    private static Arbitrary<String> services() {
-        return Arbitraries.of(ModelComparison.SERVICES);
+    private String service() {
+        return values.pick(ModelComparison.SERVICES);
     }
 
-    private static Arbitrary<String> addresses() {
-        return Arbitraries.of(ModelComparison.ADDRESSES);
-    }
-
-    private static Arbitrary<Integer> anyOf(int count) {
-        return Arbitraries.integers().between(0, count - 1);
+    private String address() {
+        return values.pick(ModelComparison.ADDRESSES);
     }
 
     /** Some instances have other metadata, some are unhealthy or disabled. */
-    private static Arbitrary<Instance> instances() {
-        return Combinators.combine(addresses(), anyOf(5)).as((address, kind) -> switch (kind) {
+    private Instance instance() {
+        String address = address();
+        return switch (values.nextInt(5)) {
             case 0 -> InstanceText.at(address).withHealthy(false);
             case 1 -> InstanceText.at(address).withEnabled(false);
             case 2 -> InstanceText.at(address, Map.of("version", "2"));
             default -> InstanceText.at(address);
-        });
+        };
     }
 
-    private static Arbitrary<Action> register() {
-        return Combinators.combine(anyOf(3), services(), instances())
-                .as((client, service, instance) -> new Action(
-                        "p" + client + " registers " + service + ' ' + instance,
-                        comparison -> comparison.register(client, service, instance)));
+    private Action register() {
+        int client = values.nextInt(3);
+        String service = service();
+        Instance instance = instance();
+        return new Action(
+                "p" + client + " registers " + service + ' ' + instance,
+                comparison -> comparison.register(client, service, instance));
     }
 
-    private static Arbitrary<Action> deregister() {
-        return Combinators.combine(anyOf(3), services(), addresses())
-                .as((client, service, address) -> new Action(
-                        "p" + client + " deregisters " + service + ' ' + address,
-                        comparison -> comparison.deregister(client, service, address)));
+    private Action deregister() {
+        int client = values.nextInt(3);
+        String service = service();
+        String address = address();
+        return new Action(
+                "p" + client + " deregisters " + service + ' ' + address,
+                comparison -> comparison.deregister(client, service, address));
     }
 
-    private static Arbitrary<Action> reconnect() {
-        return anyOf(3).map(
-                        client -> new Action("p" + client + " reconnects", comparison -> comparison.reconnect(client)));
+    private Action reconnect() {
+        int client = values.nextInt(3);
+        return new Action("p" + client + " reconnects", comparison -> comparison.reconnect(client));
     }
 
-    private static Arbitrary<Action> heartbeat() {
-        return Combinators.combine(anyOf(4), services(), instances()).as((kind, service, instance) -> {
-            String address = InstanceText.text(instance.key());
-            return switch (kind) {
-                case 0 ->
-                    new Action(
-                            "b sends a heartbeat for " + service + ' ' + address,
-                            comparison -> comparison.sendHeartbeat(service, address));
-                case 1 ->
-                    new Action(
-                            "b deregisters " + service + ' ' + address,
-                            comparison -> comparison.deregisterWithHeartbeats(service, address));
-                default ->
-                    new Action(
-                            "b registers " + service + ' ' + instance,
-                            comparison -> comparison.registerWithHeartbeats(service, instance));
-            };
-        });
+    private Action heartbeat() {
+        String service = service();
+        Instance instance = instance();
+        String address = InstanceText.text(instance.key());
+        return switch (values.nextInt(4)) {
+            case 0 ->
+                new Action(
+                        "b sends a heartbeat for " + service + ' ' + address,
+                        comparison -> comparison.sendHeartbeat(service, address));
+            case 1 ->
+                new Action(
+                        "b deregisters " + service + ' ' + address,
+                        comparison -> comparison.deregisterWithHeartbeats(service, address));
+            default ->
+                new Action(
+                        "b registers " + service + ' ' + instance,
+                        comparison -> comparison.registerWithHeartbeats(service, instance));
+        };
     }
 
-    private static Arbitrary<Action> override() {
-        return Combinators.combine(anyOf(3), services(), addresses())
-                .as((kind, service, address) -> kind == 0
-                        ? new Action(
-                                "operator removes override of " + service + ' ' + address,
-                                comparison -> comparison.removeOverride(service, address))
-                        : new Action(
-                                "operator overrides " + service + ' ' + address + ' ' + (kind == 1),
-                                comparison -> comparison.override(service, address, kind == 1)));
+    private Action override() {
+        int kind = values.nextInt(3);
+        String service = service();
+        String address = address();
+        return kind == 0
+                ? new Action(
+                        "operator removes override of " + service + ' ' + address,
+                        comparison -> comparison.removeOverride(service, address))
+                : new Action(
+                        "operator overrides " + service + ' ' + address + ' ' + (kind == 1),
+                        comparison -> comparison.override(service, address, kind == 1));
     }
 
-    private static Arbitrary<Action> subscription() {
-        return Combinators.combine(anyOf(Subscribers.SIZE), services(), anyOf(4), anyOf(4))
-                .as((client, service, number, kind) -> {
-                    View view = ModelComparison.view(number);
-                    String description =
-                            "r" + client + (kind == 0 ? " unsubscribes " : " subscribes ") + service + ' ' + view;
-                    return kind == 0
-                            ? new Action(
-                                    description,
-                                    comparison -> comparison.subscribers().unsubscribe(client, service, view))
-                            : new Action(
-                                    description,
-                                    comparison -> comparison.subscribers().subscribe(client, service, view));
-                });
+    private Action subscription() {
+        int client = values.nextInt(Subscribers.SIZE);
+        String service = service();
+        View view = ModelComparison.view(values.nextInt(4));
+        return values.nextInt(4) == 0
+                ? new Action(
+                        "r" + client + " unsubscribes " + service + ' ' + view,
+                        comparison -> comparison.subscribers().unsubscribe(client, service, view))
+                : new Action(
+                        "r" + client + " subscribes " + service + ' ' + view,
+                        comparison -> comparison.subscribers().subscribe(client, service, view));
     }
 
-    private static Arbitrary<Action> read() {
-        return Combinators.combine(anyOf(Subscribers.SIZE), anyOf(4)).as((client, kind) -> switch (kind) {
+    private Action read() {
+        int client = values.nextInt(Subscribers.SIZE);
+        return switch (values.nextInt(4)) {
             case 0 ->
                 new Action(
                         "r" + client + " stalls",
@@ -153,18 +151,18 @@ final class Actions {
                 new Action(
                         "r" + client + " reads",
                         comparison -> comparison.subscribers().read(client));
-        });
+        };
     }
 
-    private static Arbitrary<Action> steps() {
-        return anyOf(6).map(times -> times == 0
+    private Action steps() {
+        int times = values.nextInt(6);
+        return times == 0
                 ? new Action("all commands run", ModelComparison::settle)
-                : new Action(times + " steps", comparison -> comparison.step(times)));
+                : new Action(times + " steps", comparison -> comparison.step(times));
     }
 
-    private static Arbitrary<Action> passedTime() {
-        return Arbitraries.longs()
-                .between(1, 20)
-                .map(seconds -> new Action(seconds + " s pass", comparison -> comparison.advance(seconds * 1_000)));
+    private Action passedTime() {
+        int seconds = values.nextInt(1, 21);
+        return new Action(seconds + " s pass", comparison -> comparison.advance(seconds * 1_000L));
     }
 }

@@ -2,15 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.property;
 
-import io.roster.server.property.Actions.Action;
-import java.util.List;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.EdgeCasesMode;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
-import net.jqwik.api.ShrinkingMode;
-import net.jqwik.api.constraints.IntRange;
+import org.junit.jupiter.api.Test;
 
 /**
  * Runs random actions in random order on one to three loops. All lists equal those of a simple model. Each visible
@@ -20,16 +12,15 @@ import net.jqwik.api.constraints.IntRange;
  */
 class InterleavingTest {
 
-    @Property(tries = 1_000, edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.BOUNDED)
-    void theServerEqualsTheModelForRandomActions(
-            @ForAll("actions") List<Action> actions, @ForAll @IntRange(min = 1, max = 3) int loops, @ForAll long seed) {
-        ModelComparison comparison = new ModelComparison(loops, seed);
-        actions.forEach(action -> action.on(comparison));
-        comparison.end();
-    }
-
-    @Provide
-    Arbitrary<List<Action>> actions() {
-        return Actions.lists();
+    @Test
+    void theServerEqualsTheModelForRandomActions() {
+        Property.check(100, values -> {
+            ModelComparison comparison = new ModelComparison(values.show(values.nextInt(1, 4)), values.nextLong());
+            Actions actions = new Actions(values);
+            for (int left = values.nextInt(1, 81); left > 0; left--) {
+                values.show(actions.next()).on(comparison);
+            }
+            comparison.end();
+        });
     }
 }

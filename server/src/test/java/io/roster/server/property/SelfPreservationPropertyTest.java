@@ -2,19 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.property;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.util.List;
-import java.util.function.Consumer;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
-import net.jqwik.api.EdgeCasesMode;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
-import net.jqwik.api.ShrinkingMode;
-import net.jqwik.api.Tuple;
+import org.junit.jupiter.api.Test;
 
 /**
  * Instances connect, disconnect, deregister and miss heartbeats at random. Instances with a live client are listed.
@@ -23,67 +12,41 @@ import net.jqwik.api.Tuple;
  */
 class SelfPreservationPropertyTest {
 
-    /** One action, with a description for the report of a failure. */
-    private record Action(String description, Consumer<SelfPreservationScenario> action) {
-        @Override
-        public String toString() {
-            return description;
+    private static final List<String> ACTIONS = List.of(
+            "connect",
+            "disconnect",
+            "close",
+            "register with heartbeats",
+            "send heartbeats",
+            "seconds pass",
+            "an operator keeps held instances",
+            "an operator removes held instances");
+
+    @Test
+    void removalsAreHeldAndNoStateIsLeft() {
+        Property.check(50, values -> {
+            SelfPreservationScenario scenario = new SelfPreservationScenario();
+            for (int left = values.nextInt(1, 41); left > 0; left--) {
+                act(scenario, values);
+                scenario.check();
+            }
+            scenario.end();
+        });
+    }
+
+    private static void act(SelfPreservationScenario scenario, Generator values) {
+        int action = values.weighted(10, 10, 4, 4, 4, 8, 1, 1);
+        int count = values.nextInt(1, SelfPreservationScenario.SIZE + 1);
+        long seed = values.nextLong();
+        values.show(ACTIONS.get(action) + ": " + count);
+        switch (action) {
+            case 0 -> scenario.connect(count, seed);
+            case 1 -> scenario.disconnect(count, seed);
+            case 2 -> scenario.close(count, seed);
+            case 3 -> scenario.registerWithHeartbeats(count, seed);
+            case 4 -> scenario.sendHeartbeats(count, seed);
+            case 5 -> scenario.advance(count * 1_000L);
+            default -> scenario.resolve(action == 6);
         }
-    }
-
-    @Property(tries = 300, edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.BOUNDED)
-    void removalsAreHeldAndNoStateIsLeft(@ForAll("actions") List<Action> actions) {
-        SelfPreservationScenario scenario = new SelfPreservationScenario();
-        for (Action action : actions) {
-            action.action.accept(scenario);
-            scenario.check();
-        }
-        scenario.end();
-        assertThat(actions).isNotEmpty();
-    }
-
-    @Provide
-    Arbitrary<List<Action>> actions() {
-        Arbitrary<Integer> counts = Arbitraries.integers().between(1, SelfPreservationScenario.SIZE);
-        Arbitrary<Long> seeds = Arbitraries.longs();
-        return Arbitraries.frequencyOf(
-                        Tuple.of(5, action(counts, seeds, "connect", SelfPreservationScenario::connect)),
-                        Tuple.of(5, action(counts, seeds, "disconnect", SelfPreservationScenario::disconnect)),
-                        Tuple.of(2, action(counts, seeds, "close", SelfPreservationScenario::close)),
-                        Tuple.of(
-                                2,
-                                action(
-                                        counts,
-                                        seeds,
-                                        "register with heartbeats",
-                                        SelfPreservationScenario::registerWithHeartbeats)),
-                        Tuple.of(2, action(counts, seeds, "send heartbeats", SelfPreservationScenario::sendHeartbeats)),
-                        Tuple.of(
-                                4,
-                                counts.map(n -> new Action(n + " s pass", scenario -> scenario.advance(n * 1_000L)))),
-                        Tuple.of(
-                                1,
-                                Arbitraries.of(true, false)
-                                        .map(keep -> new Action(
-                                                keep
-                                                        ? "operator keeps held instances"
-                                                        : "operator removes held instances",
-                                                scenario -> scenario.resolve(keep)))))
-                .list()
-                .ofMinSize(1)
-                .ofMaxSize(40);
-    }
-
-    /** An action on several instances. */
-    @FunctionalInterface
-    private interface GroupAction {
-        void run(SelfPreservationScenario scenario, int count, long seed);
-    }
-
-    private static Arbitrary<Action> action(
-            Arbitrary<Integer> counts, Arbitrary<Long> seeds, String description, GroupAction group) {
-        return Combinators.combine(counts, seeds)
-                .as((count, seed) ->
-                        new Action(count + " " + description, scenario -> group.run(scenario, count, seed)));
     }
 }

@@ -39,7 +39,7 @@ class SubscriptionTest {
                     MemoryLimits.NONE,
                     SelfPreservationLimits.DEFAULT,
                     HeartbeatLimits.DEFAULT,
-                    CheckedNetworks.DEFAULT));
+                    CheckedNetworks.REMOTE));
     private final StreamClient a = node.provider("a");
     private final SubscriberClient reader = node.reader("r");
 
@@ -54,9 +54,9 @@ class SubscriptionTest {
         node.reader("last").subscribes("orders", View.of(List.of("c"), false));
         node.settle();
         node.transcript().hasLines("""
-                last > subscribe orders
-                last < RESOURCE_EXHAUSTED views of public/DEFAULT_GROUP/orders from 127.0.0.1: 64 reached (subscribe to all clusters)
-                """);
+            last > subscribe orders
+            last < RESOURCE_EXHAUSTED views of public/DEFAULT_GROUP/orders from 127.0.0.1: 64 reached (subscribe to all clusters)
+            """);
     }
 
     @Test
@@ -103,9 +103,9 @@ class SubscriptionTest {
         reader.unsubscribes("orders");
         node.settle();
         node.transcript().hasLines("""
-                r > unsubscribe orders
-                r < no such subscription
-                """);
+            r > unsubscribe orders
+            r < no such subscription
+            """);
     }
 
     @Test

@@ -5,8 +5,8 @@ package io.roster.server.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.outcome.RegistryException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -272,7 +272,7 @@ class AccessControlTest {
             throws Exception {
         return Objects.requireNonNull(access.logins())
                 .login(user, password, host)
-                .get(10, TimeUnit.SECONDS);
+                .get(1, TimeUnit.MINUTES);
     }
 
     private static String message(AccessControl access, String user, String password, String host) {

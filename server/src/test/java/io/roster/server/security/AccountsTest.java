@@ -5,7 +5,7 @@ package io.roster.server.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

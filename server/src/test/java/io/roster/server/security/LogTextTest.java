@@ -4,8 +4,7 @@ package io.roster.server.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
+import io.roster.server.property.Property;
 import org.junit.jupiter.api.Test;
 
 class LogTextTest {
@@ -31,11 +30,14 @@ class LogTextTest {
         assertThat(LogText.of("xxx", 3)).isEqualTo("xxx");
     }
 
-    @Property(tries = 500)
-    void everyTextFitsOneLineOfLimitedLength(@ForAll String text) {
-        String safe = LogText.of(text, 100);
-        assertThat(safe.length()).isLessThan(700);
-        assertThat(safe.codePoints()).noneMatch(Character::isISOControl);
-        assertThat(LogText.of(safe, 700)).as("escaped again").isEqualTo(safe);
+    @Test
+    void everyTextFitsOneLineOfLimitedLength() {
+        Property.check(500, values -> {
+            String text = values.text(300);
+            String safe = LogText.of(text, 100);
+            assertThat(safe.length()).isLessThan(700);
+            assertThat(safe.codePoints()).noneMatch(Character::isISOControl);
+            assertThat(LogText.of(safe, 700)).as("escaped again").isEqualTo(safe);
+        });
     }
 }

@@ -5,7 +5,7 @@ package io.roster.server.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.VerifiedTokenCache.Claims;
 import java.util.List;
 import java.util.Objects;
@@ -48,6 +48,31 @@ class LoginTokensTest {
     }
 
     @Test
+    void aLogoutEndsTheTokenAndThoseThatHaveReplacedIt() {
+        String first = tokens.issue(alice);
+        String second = Objects.requireNonNull(tokens.renew(first, with(alice)));
+        String ofAnotherLogin = tokens.issue(alice);
+        tokens.end(first);
+        tokens.end("nonsense");
+        refused(first, with(alice), "not valid");
+        refused(second, with(alice), "not valid");
+        assertThatExceptionOfType(RegistryException.class).isThrownBy(() -> tokens.renew(second, with(alice)));
+        assertThat(tokens.verify(ofAnotherLogin, with(alice)).name()).isEqualTo("alice");
+    }
+
+    @Test
+    void theNumberOfEndedLoginsIsLimited() {
+        EndedLogins ended = new EndedLogins();
+        for (int i = 0; i <= EndedLogins.MAX; i++) {
+            ended.add("login " + i);
+            ended.add("login " + i);
+        }
+        assertThat(ended.contains("login 0")).isFalse();
+        assertThat(ended.contains("login 1")).isTrue();
+        assertThat(ended.contains("login " + EndedLogins.MAX)).isTrue();
+    }
+
+    @Test
     void aVerifiedTokenIsInvalidAfterItsUserOrPasswordHasChanged() {
         String token = tokens.issue(alice);
         assertThat(tokens.verify(token, with(alice)).name()).isEqualTo("alice");
@@ -67,6 +92,17 @@ class LoginTokensTest {
         assertThat(tokens.verify(token, with(alice)).name()).isEqualTo("alice");
         wallMs += 2_000;
         refused(token, with(alice), "expired");
+    }
+
+    @Test
+    void theTokenOfAServerThatHasLeftIsRefusedAlthoughItWasValidBefore() {
+        byte[] key = new byte[32];
+        key[0] = 1;
+        String token = new LoginTokens(key, 2_000, () -> wallMs).issue(alice);
+        tokens.accept("another", key);
+        assertThat(tokens.verify(token, with(alice)).name()).isEqualTo("alice");
+        tokens.refuse("another");
+        refused(token, with(alice), "not valid");
     }
 
     @Test
@@ -104,7 +140,7 @@ class LoginTokensTest {
     @Test
     void theCacheOfVerifiedTokensIsLimited() {
         VerifiedTokenCache checked = new VerifiedTokenCache(3);
-        Claims claims = new Claims("alice", "", 0);
+        Claims claims = new Claims("alice", "", "", 0);
         for (int i = 0; i < 100; i++) {
             checked.add("digest " + i, claims);
             assertThat(checked.find("digest " + i)).isEqualTo(claims);

@@ -21,34 +21,36 @@ class ConfigurationDocTest {
     private static final Path FILE = Path.of("docs", "configuration.md");
     private static final String WRITE = "roster.docs.write";
     private static final String COMMAND = """
-            ./mvnw -q test -pl server -am -Dtest=ConfigurationDocTest \\
-              -Dsurefire.failIfNoSpecifiedTests=false -Droster.docs.write=true""";
+        ./mvnw -q test -pl server -am -Dtest=ConfigurationDocTest \\
+          -Dsurefire.failIfNoSpecifiedTests=false -Droster.docs.write=true\
+        """;
 
     private static final String INTRODUCTION = """
-            # Configuration
+        # Configuration
 
-            This file is generated from `Setting.java`. To write it again after a change, run
+        This file is generated from `Setting.java`. To write it again after a change, run
 
-            ```sh
-            %s
-            ```
+        ```sh
+        %s
+        ```
 
-            Each setting can be given in three ways. If it is given more than once, the first of these applies:
+        Each setting can be given in three ways. If it is given more than once, the first of these applies:
 
-            1. an option: `--grpc-port 9848`
-            2. an environment variable: `ROSTER_GRPC_PORT=9848`
-            3. a line of the configuration file: `grpc-port=9848`. The option `--config FILE` or the variable `ROSTER_CONFIG`
-               names this file.
+        1. an option: `--grpc-port 9848`
+        2. an environment variable: `ROSTER_GRPC_PORT=9848`
+        3. a line of the configuration file: `grpc-port=9848`. The option `--config FILE` or the variable `ROSTER_CONFIG`
+           names this file.
 
-            The server checks all values when it starts. If a value is invalid, it prints one line with the setting, the value
-            and the expected values, and exits with code 2. A boolean option without a value means `true`: `--insecure`.
+        The server checks all values when it starts. If a value is invalid, it prints one line with the setting, the value
+        and the expected values, and exits with code 2. A boolean option without a value means `true`: `--insecure`.
 
-            In Kubernetes, a Service with the name `roster` sets the variable `ROSTER_PORT` to a URL. Set
-            `enableServiceLinks: false` in the pod to prevent this.
+        Names of settings from earlier versions still work. The server then logs a warning with the present name, and also
+        warns of variables that begin with `ROSTER_` and belong to no setting. It ignores the ones that Kubernetes sets for
+        a Service with the name `roster`, such as `ROSTER_PORT=tcp://10.0.0.1:8848`.
 
-            If a request exceeds a limit, the server refuses this request with the name and the value of the limit. The
-            `GetServer` call of `roster.v1.Operator` shows the limits in force and the number of refused requests.
-            """.formatted(COMMAND);
+        If a request exceeds a limit, the server refuses this request with the name and the value of the limit. The
+        `GetServer` call of `roster.v1.Operator` shows the limits in force and the number of refused requests.
+        """.formatted(COMMAND);
 
     @Test
     void theCommittedFileMatchesTheSettings() throws IOException {
@@ -105,8 +107,12 @@ class ConfigurationDocTest {
                         "time after which a new gRPC connection without a call is closed",
                         constant(grpc, "MAX_IDLE_S") + " s"),
                 row(
-                        "length of a gRPC request without credentials, if authentication is on",
-                        constant(grpc, "MAX_PUBLIC_REQUEST_BYTES") + " bytes"),
+                        "length of a request without credentials, if authentication is on",
+                        number(PartialMessageBudget.PUBLIC_BYTES) + " bytes"),
+                row(
+                        "memory of a port for requests that contain their credentials in a form or a Nacos message,"
+                                + " until these are checked",
+                        number(PartialMessageBudget.UNKNOWN_BYTES) + " bytes"),
                 row("elements of a gRPC message", constant("transport.grpc.ElementLimit", "MAX_ELEMENTS")),
                 row(
                         "different views (clusters, only healthy ones) of one service",

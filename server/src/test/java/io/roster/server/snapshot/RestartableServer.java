@@ -58,7 +58,7 @@ final class RestartableServer {
     }
 
     RestartableServer(Limits limits, Iterator<Record> records) {
-        this(limits, records, 0);
+        this(limits, records, 0, 10_000);
     }
 
     /**
@@ -66,10 +66,10 @@ final class RestartableServer {
      *
      * @param minReturnMs how long their clients have to return at least
      */
-    RestartableServer(Limits limits, Iterator<Record> records, long minReturnMs) {
+    RestartableServer(Limits limits, Iterator<Record> records, long minReturnMs, int maxClients) {
         NodeSettings settings = new NodeSettings(
                 limits,
-                10_000,
+                maxClients,
                 PrincipalQuota.NONE,
                 RETURN_MS,
                 600_000,
@@ -118,6 +118,10 @@ final class RestartableServer {
                 new ConnectionBasedClient(id, info(id), loop.nowMs(), session(id), then -> then.run(), 3_000);
         assertThat(clients.open(client)).isTrue();
         return client;
+    }
+
+    ConnectionBasedClient client(String id) {
+        return (ConnectionBasedClient) Objects.requireNonNull(clients.find(id));
     }
 
     @Nullable

@@ -2,10 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.snapshot;
 
+import com.google.common.collect.ImmutableList;
 import io.roster.proto.storage.v1.Record;
 import io.roster.server.core.model.Limits;
+import io.roster.server.core.state.ServiceRecord;
 import io.roster.server.fixture.TestNode;
-import java.util.Iterator;
+import java.util.List;
 
 /** Starts a {@link TestNode} with the state of another, as a restarted server does with its snapshot. */
 public final class RestoredNode {
@@ -20,19 +22,24 @@ public final class RestoredNode {
     public static TestNode restore(TestNode former, Limits limits, long startupGraceMs, long epoch) {
         var state = former.registry().records();
         former.settle();
-        Iterator<Record> records = RecordWriter.records(state.join());
-        return new TestNode(2, limits, startupGraceMs, epoch, node -> {
-            WarmStart start = new WarmStart(
-                    node.registry(),
-                    node.registry(),
-                    node.clients(),
-                    node.loops().get(0));
-            while (records.hasNext()) {
-                start.restore(records.next());
-                // WarmStart waits for its commands, and only this thread can run them.
-                node.settle();
-            }
-            start.finish();
-        });
+        List<Record> saved = save(state.join());
+        return new TestNode(2, limits, startupGraceMs, epoch, node -> restore(saved, node));
+    }
+
+    /** What a server writes to its file. */
+    public static List<Record> save(List<ServiceRecord> state) {
+        return ImmutableList.copyOf(RecordWriter.records(state));
+    }
+
+    /** Fills a node that has not started yet. */
+    public static void restore(List<Record> saved, TestNode node) {
+        WarmStart start = new WarmStart(
+                node.registry(), node.registry(), node.clients(), node.loops().get(0));
+        for (Record record : saved) {
+            start.restore(record);
+            // WarmStart waits for its commands, and only this thread can run them.
+            node.settle();
+        }
+        start.finish();
     }
 }

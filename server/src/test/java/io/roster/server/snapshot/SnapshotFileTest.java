@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.proto.storage.v1.Record;
 import io.roster.server.core.model.Instance;
+import io.roster.server.storage.NewerVersionException;
 import io.roster.server.storage.UnusableRecordsException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -124,14 +125,17 @@ class SnapshotFileTest {
     @Test
     void aNewerVersionIsRefused() throws Exception {
         byte[] newer = Files.readAllBytes(file.path());
-        newer[11] = 2;
+        newer[11] = 3;
         CRC32C crc = new CRC32C();
         crc.update(newer, 24, newer.length - 24);
         crc.update(newer, 0, 20);
         for (int i = 0; i < 4; i++) {
             newer[20 + i] = (byte) (crc.getValue() >>> (24 - 8 * i));
         }
-        refused(newer, "version 2 (expected: 1)");
+        Files.write(file.path(), newer);
+        assertThatThrownBy(this::read)
+                .isInstanceOf(NewerVersionException.class)
+                .hasMessageContaining("registry.snapshot has version 3 (expected: at most 2): a newer server");
     }
 
     @Test

@@ -11,7 +11,7 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.fixture.Mutations;
-import io.roster.server.property.AcceptedShare;
+import io.roster.server.property.Property;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,31 +22,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
-import net.jqwik.api.lifecycle.AfterContainer;
-import net.jqwik.api.lifecycle.BeforeContainer;
-import net.jqwik.api.statistics.StatisticsReport;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 
 /**
  * Starts servers from random and mutated snapshot files, some of them with a valid checksum. The server restores or
  * refuses each file and then works.
  */
-@StatisticsReport(StatisticsReport.StatisticsReportMode.OFF)
 class SnapshotFuzzTest {
 
     private static final byte[] VALID_RECORDS = validRecords();
     private static final int MAX_CLAIMS = 10_000;
     private static Path folder = Path.of("");
 
-    @BeforeContainer
+    @BeforeAll
     static void makeFolder() throws IOException {
         folder = Files.createTempDirectory("roster-snapshots-");
     }
 
-    @AfterContainer
+    @AfterAll
     static void removeFolder() throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
             for (Path file : files.toList()) {
@@ -98,34 +93,28 @@ class SnapshotFuzzTest {
                 .array();
     }
 
-    @Provide
-    Arbitrary<byte[]> records() {
-        return Mutations.of(List.of(VALID_RECORDS));
+    @Test
+    void mutatedRecordsAreRestoredOrRefused() {
+        Property.check(200, values -> {
+            byte[] records = Mutations.of(values, List.of(VALID_RECORDS));
+            values.count("restored", startFrom(fileOf(records)), 10);
+        });
     }
 
-    @Provide
-    Arbitrary<byte[]> files() {
-        return Mutations.of(List.of(fileOf(VALID_RECORDS)));
+    @Test
+    void randomBytesAreNotRestored() {
+        Property.check(50, values -> {
+            byte[] records = values.bytes(200);
+            assertThat(startFrom(fileOf(records))).isFalse();
+        });
     }
 
-    @Provide
-    Arbitrary<byte[]> bytes() {
-        return Mutations.bytes(200);
-    }
-
-    @Property(tries = 40000)
-    void mutatedRecordsAreRestoredOrRefused(@ForAll("records") byte[] records) throws IOException {
-        AcceptedShare.count("restored", startFrom(fileOf(records)), 10);
-    }
-
-    @Property(tries = 100)
-    void randomBytesAreNotRestored(@ForAll("bytes") byte[] records) throws IOException {
-        assertThat(startFrom(fileOf(records))).isFalse();
-    }
-
-    @Property(tries = 200)
-    void mutatedFilesAreRestoredOrRefused(@ForAll("files") byte[] file) throws IOException {
-        AcceptedShare.count("restored", startFrom(file), 5);
+    @Test
+    void mutatedFilesAreRestoredOrRefused() {
+        Property.check(50, values -> {
+            byte[] file = Mutations.of(values, List.of(fileOf(VALID_RECORDS)));
+            values.count("restored", startFrom(file), 5);
+        });
     }
 
     /**

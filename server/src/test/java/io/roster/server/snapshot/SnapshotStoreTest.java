@@ -5,6 +5,8 @@ package io.roster.server.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.roster.server.client.CloseReason;
+import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.EarlierState;
 import io.roster.server.core.model.Instance;
 import java.io.IOException;
@@ -38,9 +40,13 @@ class SnapshotStoreTest {
         Files.writeString(folder.resolve(SnapshotFile.NAME), "nonsense, but longer than any header is");
         restore();
         assertThat(second.services()).isEmpty();
-        assertThat(folder.toFile().list()).singleElement().asString().startsWith("registry.snapshot.bad-");
+        assertThat(folder.toFile().list((parent, name) -> name.startsWith(SnapshotFile.NAME)))
+                .singleElement()
+                .asString()
+                .startsWith("registry.snapshot.bad-");
         restore();
-        assertThat(folder.toFile().list()).hasSize(1);
+        assertThat(folder.toFile().list((parent, name) -> name.startsWith(SnapshotFile.NAME)))
+                .hasSize(1);
     }
 
     @Test
@@ -87,6 +93,31 @@ class SnapshotStoreTest {
                 .isEqualTo(EarlierState.OUTDATED);
         Files.delete(folder.resolve(SnapshotFile.NAME));
         assertThat(restore()).as("without a file").isEqualTo(EarlierState.UNKNOWN);
+    }
+
+    @Test
+    void whatWasRemovedOrReplacedAfterTheLastSaveDoesNotReturn() throws Exception {
+        SnapshotStore store = new SnapshotStore(folder, first.registry, () -> false, null);
+        ConnectionBasedClient client = first.stream("p/1");
+        first.registers(client, "orders", Instance.of("10.0.0.1", 80));
+        first.registers("orders", Instance.of("10.0.0.2", 80));
+        first.registers("orders", Instance.of("10.0.0.3", 80));
+        store.start();
+        // No state is saved after this one, as if the server were killed before the next.
+        store.close();
+
+        first.clients.close(client, CloseReason.GRACEFUL, "it has ended");
+        first.registers("orders", Instance.of("10.0.0.2", 80).withWeight(0));
+        first.registers("orders", Instance.of("10.0.0.3", 80));
+
+        assertThat(new RemovalFile(folder).count())
+                .as("a start that is killed at once")
+                .isEqualTo(2);
+        assertThat(restore()).isEqualTo(EarlierState.OUTDATED);
+        assertThat(second.list("orders")).containsExactly("10.0.0.3");
+
+        new SnapshotStore(folder, second.registry, () -> false, null).close();
+        assertThat(new RemovalFile(folder).count()).as("after the next save").isZero();
     }
 
     private EarlierState restore() throws IOException {

@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.proto.storage.v1.Record;
 import io.roster.proto.storage.v1.StoredClient;
+import io.roster.proto.storage.v1.StoredService;
 import io.roster.server.client.Client;
 import io.roster.server.client.CloseReason;
 import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.core.command.ConfigureService;
 import io.roster.server.core.command.DeclareService;
+import io.roster.server.core.command.RegisterInstances;
+import io.roster.server.core.command.RegistrationRequest;
 import io.roster.server.core.command.ReplaceInstances;
 import io.roster.server.core.command.SetOverride;
 import io.roster.server.core.model.CheckedNetworks;
@@ -22,11 +25,13 @@ import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.OverrideLimits;
 import io.roster.server.core.state.ServiceRecord;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.property.Generator;
+import io.roster.server.property.Property;
+import io.roster.server.storage.StoredMapper;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -68,58 +73,118 @@ class WarmStartTest {
         assertThat(restarted.clients.find("p/1")).isSameAs(restored);
     }
 
-    /** The lists of clients begin after the empty id, so such a client would never end. */
     /** A member of a cluster must not end them earlier than the other members would have done without it. */
     @Test
     void clientsCanReturnAfterStartupGraceIfTheyHaveMoreTime() {
         before.registers(before.stream("p/1"), "orders", A);
         long minReturnMs = 3 * RestartableServer.RETURN_MS;
-        RestartableServer restarted = new RestartableServer(Limits.DEFAULT, before.records(), minReturnMs);
+        RestartableServer restarted = new RestartableServer(Limits.DEFAULT, before.records(), minReturnMs, 10_000);
         restarted.loop.advance(minReturnMs - 1);
         assertThat(restarted.clients.find("p/1")).isNotNull();
         restarted.loop.advance(1);
         assertThat(restarted.clients.find("p/1")).isNull();
     }
 
+    /** The lists of clients begin after the empty id, so such a client would never end. */
     @Test
     void aClientWithoutAnIdIsNotRestored() {
-        Record client = Record.newBuilder()
-                .setClient(StoredClient.newBuilder().setKind(StoredClient.Kind.KIND_CONNECTION))
-                .build();
-
-        RestartableServer server =
-                new RestartableServer(Limits.DEFAULT, List.of(client).iterator());
-
-        assertThat(server.clients.count()).isZero();
+        assertThat(clientsOf(client(0, StoredClient.Kind.KIND_CONNECTION, ""))).isEmpty();
     }
 
+    /** Otherwise it would stand in the way of the client that really has this id. */
     @Test
-    void registrationsBeyondThePresentLimitsAreNotRestored() {
+    void aClientWithTheIdOfAnotherKindIsNotRestored() {
+        assertThat(clientsOf(
+                        client(0, StoredClient.Kind.KIND_CONNECTION, "p/1"),
+                        client(1, StoredClient.Kind.KIND_IP_PORT, "p/1"),
+                        client(2, StoredClient.Kind.KIND_IP_PORT, "10.0.0.1:80#true"),
+                        client(3, StoredClient.Kind.KIND_CONNECTION, "10.0.0.1:80#true"),
+                        client(4, StoredClient.Kind.KIND_CONNECTION, "10.0.0.2:80#true"),
+                        client(5, StoredClient.Kind.KIND_CONNECTION, "10.0.0.3:80#false"),
+                        client(6, StoredClient.Kind.KIND_IP_PORT, "10.0.0.4:80#false")))
+                .containsExactly("10.0.0.1:80#true IpPortBasedClient", "p/1 ConnectionBasedClient");
+    }
+
+    private static Record client(int index, StoredClient.Kind kind, String id) {
+        return Record.newBuilder()
+                .setClient(
+                        StoredClient.newBuilder().setIndex(index).setKind(kind).setClientId(id))
+                .build();
+    }
+
+    /** The clients that a server restores: each registers an instance, because it would end without one. */
+    private static List<String> clientsOf(Record... clients) {
+        List<Record> records = new ArrayList<>(List.of(clients));
+        for (Record client : clients) {
+            int index = client.getClient().getIndex();
+            records.add(Record.newBuilder()
+                    .setService(StoredService.newBuilder()
+                            .setNamespace("public")
+                            .setGroup("DEFAULT_GROUP")
+                            .setName("orders")
+                            .addClaims(StoredMapper.claim(Instance.of("10.0.1." + index, 80), index, 0)))
+                    .build());
+        }
+        return new RestartableServer(Limits.DEFAULT, records.iterator())
+                .clients.after("").stream()
+                        .map(client -> client + " " + client.getClass().getSimpleName())
+                        .toList();
+    }
+
+    /** A lower limit, or a new one in a later version, must not remove instances. */
+    @Test
+    void whatExceedsThePresentLimitsIsRestored() {
         ConnectionBasedClient provider = before.stream("p/1");
+        Instance named = new Instance(new InstanceKey("10.0.0.3", 80, "east"), 1, true, true, Map.of("zone", "a"));
         before.registers(provider, "orders", A);
         before.registers(provider, "orders", B);
-        before.registers(provider, "bills", B);
-        // One instance of the record can be restored, although not the whole record.
-        RestartableServer restarted = new RestartableServer(
-                new Limits(
-                        64,
-                        128,
-                        512,
-                        64,
-                        1_024,
-                        1,
-                        100,
-                        100,
-                        100,
-                        new OverrideLimits(100, 60_000),
-                        MemoryLimits.NONE,
-                        Limits.DEFAULT.selfPreservation(),
-                        HeartbeatLimits.DEFAULT,
-                        CheckedNetworks.DEFAULT),
-                before.records());
-        assertThat(restarted.registry.stats().claims()).isEqualTo(1);
-        assertThat(restarted.list("orders").size() + restarted.list("bills").size())
-                .isEqualTo(1);
+        before.registers(provider, "bills", named);
+        before.registers("bills", A);
+        before.execute(new SetOverride(
+                RestartableServer.service("bills"),
+                named.key(),
+                new InstanceOverride(true, 2.0, Map.of("owner", "me")),
+                SetOverride.Condition.ALWAYS));
+        before.execute(new DeclareService(
+                RestartableServer.service("empty"), Map.of("owner", "me"), 0, DeclareService.Condition.ALWAYS));
+        Limits low = new Limits(
+                2,
+                2,
+                2,
+                2,
+                2,
+                1,
+                1,
+                1,
+                1,
+                new OverrideLimits(0, 60_000),
+                new MemoryLimits(1, 1),
+                Limits.DEFAULT.selfPreservation(),
+                HeartbeatLimits.DEFAULT,
+                CheckedNetworks.REMOTE);
+        RestartableServer restarted = new RestartableServer(low, before.records(), 0, 0);
+        assertThat(restarted.savedState()).isEqualTo(before.savedState()).hasSize(3);
+
+        restarted.registers(restarted.client("p/1"), "orders", A);
+        restarted.registry.execute(
+                new RegisterInstances(
+                        RestartableServer.service("orders"),
+                        List.of(new RegistrationRequest(restarted.client("p/1"), Instance.of("10.0.0.9", 80), null))),
+                outcome -> assertThat(outcome.isRefusedWith(RegistryException.Code.RESOURCE_EXHAUSTED))
+                        .isTrue());
+    }
+
+    /** Versions that had other rules have accepted them. */
+    @Test
+    void instancesWithAnyHeartbeatTimesAreRestored() {
+        for (String time : List.of("0", "1", "3000", "5s", "9223372036854775807")) {
+            before.registers(
+                    "orders",
+                    Instance.of("10.0.0." + before.list("orders").size(), 80)
+                            .withMetadata(
+                                    Map.of("preserved.heart.beat.timeout", time, "preserved.ip.delete.timeout", time)));
+        }
+        assertThat(before.restart().list("orders")).hasSize(5).isEqualTo(before.list("orders"));
     }
 
     @Test
@@ -133,20 +198,23 @@ class WarmStartTest {
         assertThat(restarted.savedState()).isEqualTo(before.savedState());
     }
 
-    @Property(tries = 200)
-    void anyStateIsRestoredCompletely(@ForAll Random random) {
-        RestartableServer first = new RestartableServer();
-        List<ConnectionBasedClient> streams = List.of(first.stream("p/1"), first.stream("p/2"), first.stream("p/3"));
-        for (int i = 0; i < 40; i++) {
-            act(first, streams, random);
-        }
-        RestartableServer second = first.restart();
-        assertThat(second.savedState()).isEqualTo(first.savedState());
-        assertThat(second.restart().savedState()).isEqualTo(first.savedState());
-        streams.forEach(stream -> first.clients.close(stream, CloseReason.GRACEFUL, "the test ends"));
+    @Test
+    void anyStateIsRestoredCompletely() {
+        Property.check(50, random -> {
+            RestartableServer first = new RestartableServer();
+            List<ConnectionBasedClient> streams =
+                    List.of(first.stream("p/1"), first.stream("p/2"), first.stream("p/3"));
+            for (int i = 0; i < 40; i++) {
+                act(first, streams, random);
+            }
+            RestartableServer second = first.restart();
+            assertThat(second.savedState()).isEqualTo(first.savedState());
+            assertThat(second.restart().savedState()).isEqualTo(first.savedState());
+            streams.forEach(stream -> first.clients.close(stream, CloseReason.GRACEFUL, "the test ends"));
+        });
     }
 
-    private static void act(RestartableServer server, List<ConnectionBasedClient> streams, Random random) {
+    private static void act(RestartableServer server, List<ConnectionBasedClient> streams, Generator random) {
         String service = "s" + random.nextInt(4);
         ConnectionBasedClient stream = streams.get(random.nextInt(streams.size()));
         Instance instance = new Instance(

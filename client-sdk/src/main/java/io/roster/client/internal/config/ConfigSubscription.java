@@ -184,7 +184,7 @@ final class ConfigSubscription {
 
     private void onEnd(Session session, Status status) {
         endStream();
-        if (!UnaryCall.isConnectionLost(status)) {
+        if (!UnaryCall.isTemporary(status)) {
             RosterException refusal = UnaryCall.exception("subscribe to the configuration " + name, status);
             log.warn("{}; trying again", refusal.getMessage());
             endWaiting(refusal);

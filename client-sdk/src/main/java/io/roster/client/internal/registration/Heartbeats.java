@@ -10,6 +10,7 @@ import io.roster.proto.v1.ClientMessage;
 import io.roster.proto.v1.Heartbeat;
 import io.roster.proto.v1.Reply;
 import java.util.Collection;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +24,10 @@ public final class Heartbeats {
 
     /** The server reads this metadata too: the milliseconds between the heartbeats of an instance. */
     private static final String INTERVAL_KEY = "preserved.heart.beat.interval";
+
+    /** The milliseconds without a heartbeat after which the instance is unhealthy, or removed. */
+    private static final List<String> TIMEOUT_KEYS =
+            List.of("preserved.heart.beat.timeout", "preserved.ip.delete.timeout");
 
     private static final long DEFAULT_INTERVAL_MS = 5_000;
     private static final long MIN_INTERVAL_MS = 100;
@@ -64,7 +69,7 @@ public final class Heartbeats {
 
     /** A new instance may need a heartbeat before the next one is due. */
     private void shortenInterval(Collection<Instance> added) {
-        long shortestMs = shortest(added, Long.MAX_VALUE);
+        long shortestMs = shortest(added, intervalMs);
         if (session != null && next != null && shortestMs < intervalMs) {
             next.cancel();
             intervalMs = shortestMs;
@@ -110,12 +115,23 @@ public final class Heartbeats {
         return Math.max(shortestMs, MIN_INTERVAL_MS);
     }
 
+    /** As the server computes it: an instance must not time out between two heartbeats. */
     private static long intervalMs(Instance instance, long defaultMs) {
-        String text = instance.metadata().get(INTERVAL_KEY);
+        long ownMs = milliseconds(instance, INTERVAL_KEY, defaultMs);
+        for (String key : TIMEOUT_KEYS) {
+            long timeoutMs = milliseconds(instance, key, Long.MAX_VALUE);
+            ownMs = timeoutMs <= ownMs ? timeoutMs / 3 : ownMs;
+        }
+        return ownMs;
+    }
+
+    private static long milliseconds(Instance instance, String key, long defaultMs) {
+        String text = instance.metadata().get(key);
         try {
-            return text == null ? defaultMs : Long.parseLong(text);
+            long value = text == null ? 0 : Long.parseLong(text);
+            return value > 0 ? value : defaultMs;
         } catch (NumberFormatException e) {
-            // The server has accepted the registration, so it uses its own interval.
+            // The server has accepted the registration, so it uses its own value.
             return defaultMs;
         }
     }

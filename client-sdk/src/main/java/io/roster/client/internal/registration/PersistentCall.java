@@ -22,6 +22,11 @@ final class PersistentCall extends Call<Void> {
 
     @Override
     protected void sendOn(Session session) {
+        if (request.hasRegister()) {
+            request.getRegisterBuilder().setRequestKey(requestKey());
+        } else {
+            request.getDeregisterBuilder().setRequestKey(requestKey());
+        }
         session.send(request, this::onReply);
     }
 

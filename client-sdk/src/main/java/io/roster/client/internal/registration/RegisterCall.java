@@ -14,8 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Registers instances of one service. The program wants them from the successful reply on, unless it has stopped waiting for the
- * reply. Loop only.
+ * Registers instances of one service. The program wants them from the successful reply or from the timeout on, unless it has
+ * cancelled the call. Loop only.
  */
 final class RegisterCall extends RegistrationCall {
     private final Registrations all;
@@ -23,6 +23,8 @@ final class RegisterCall extends RegistrationCall {
     private final List<Instance> instances;
     /** What the program wanted before the successful reply, for each instance; null where it wanted none. Empty before. */
     private final List<@Nullable Instance> replaced = new ArrayList<>();
+
+    private boolean hasTimedOut;
 
     RegisterCall(Registrations all, ServiceName service, List<Instance> instances) {
         super(all, "registerInstances " + service);
@@ -53,12 +55,28 @@ final class RegisterCall extends RegistrationCall {
                 ProtoMapper.register(service, instances),
                 Registration.ServerState.REGISTERED,
                 registrations(),
-                this::onReply);
+                reply -> {
+                    if (hasTimedOut && !isSuccess(reply)) {
+                        // Each instance is sent again, and its own answer decides.
+                        registrations().forEach(Registration::onUndesired);
+                    }
+                    onReply(reply);
+                });
+    }
+
+    @Override
+    protected String onTimeout() {
+        hasTimedOut = true;
+        for (int i = 0; i < instances.size(); i++) {
+            all.setUnconfirmed(registrations().get(i), instances.get(i), number());
+        }
+        all.added(instances);
+        return ". The client goes on and registers as soon as a server answers; deregisterInstance withdraws this";
     }
 
     @Override
     protected @Nullable Void accepted(Reply reply) {
-        if (answer().isDone()) {
+        if (answer().isDone() && !hasTimedOut) {
             registrations().forEach(Registration::onUndesired);
             return null;
         }

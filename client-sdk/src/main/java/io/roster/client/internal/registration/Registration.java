@@ -15,7 +15,7 @@ final class Registration {
         REGISTERED,
         /**
          * The server may hold the instance, perhaps with other values than the desired ones: a connection broke before a reply, or
-         * a call has registered the instance after its timeout.
+         * a call has registered the instance after it was cancelled.
          */
         UNKNOWN
     }
@@ -25,9 +25,13 @@ final class Registration {
 
     private final Id id;
 
-    /** What the program wants to be registered: the last acknowledged instance; null if it wants none. */
+    /** What the program wants to be registered: the last instance that was acknowledged or has timed out; null if it wants none. */
     @Nullable
     Instance desired;
+
+    /** The last desired instance that a server has accepted, or null. It is desired again if a server refuses a later one. */
+    @Nullable
+    Instance confirmed;
 
     /** The number of the program's call that decided {@link #desired}; an earlier call must not change it any more. */
     long decidedBy;
@@ -51,9 +55,14 @@ final class Registration {
         return id;
     }
 
-    /** The server holds the instance as a call has registered it that the program has given up. */
+    /** The server may hold other values than the desired ones. */
     void onUndesired() {
         server = ServerState.UNKNOWN;
+    }
+
+    /** Whether no server has accepted the desired instance yet. */
+    boolean isUnconfirmed() {
+        return desired != null && !desired.equals(confirmed);
     }
 
     /** Whether the server must be asked to register the desired instance. */

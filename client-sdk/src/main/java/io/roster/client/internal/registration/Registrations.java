@@ -13,13 +13,16 @@ import io.roster.client.internal.session.InstanceKey;
 import io.roster.client.internal.session.ProtoMapper;
 import io.roster.client.internal.session.Session;
 import io.roster.proto.v1.ClientMessage;
+import io.roster.proto.v1.RegistrationsComplete;
 import io.roster.proto.v1.Reply;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /**
  * What a client registers. For each instance it keeps what the program wants and what the server has confirmed; {@link
  * #reconcile} sends what makes them equal: after a reconnect, after a refusal, after a call that ended without an answer. The
- * program does not want what such a call was to register: if the server registers it later, it is deregistered, or replaced by
+ * program still wants what has timed out, but not what it has cancelled: if the server registers it later, it is deregistered, or replaced by
  * the instance that was confirmed before.
  *
  * <pre>
@@ -65,6 +68,9 @@ public final class Registrations {
     private @Nullable Session session;
     private EventLoop.@Nullable Timer retry;
     private int attempt;
+
+    /** What must be answered before a resumed session is complete; null if there is nothing to complete. */
+    private @Nullable Set<Registration> unrepeated;
 
     /** How long the server keeps what a client has registered. */
     public enum Lifetime {
@@ -107,6 +113,9 @@ public final class Registrations {
         session = ready;
         cancelRetry();
         all.values().forEach(registration -> registration.onNewSession(mayHold));
+        unrepeated = ready.welcome().getResumed() && ready.welcome().getSessionNumber() != 0
+                ? new HashSet<>(all.values())
+                : null;
         reconcile(all.values());
     }
 
@@ -147,6 +156,9 @@ public final class Registrations {
         Session ready = session;
         Map<ServiceName, List<Registration>> missing = new LinkedHashMap<>();
         for (Registration registration : List.copyOf(registrations)) {
+            if (unrepeated != null && registration.server != ServerState.UNKNOWN) {
+                unrepeated.remove(registration);
+            }
             if (registration.isIdle()) {
                 all.remove(registration.id());
             } else if (ready != null && registration.isLeftOver()) {
@@ -164,6 +176,13 @@ public final class Registrations {
                         each.subList(from, Math.min(from + RESTORE_BATCH, each.size())));
             }
         });
+        if (ready != null && unrepeated != null && unrepeated.isEmpty()) {
+            // The server may have more, from its saved state or from another server.
+            unrepeated = null;
+            ready.send(
+                    ClientMessage.newBuilder().setRegistrationsComplete(RegistrationsComplete.getDefaultInstance()),
+                    reply -> {});
+        }
     }
 
     private void removeLeftOver(Session ready, Registration registration) {
@@ -181,13 +200,29 @@ public final class Registrations {
                 batch.stream().map(each -> Objects.requireNonNull(each.desired)).toList();
         send(ready, ProtoMapper.repeat(service, instances), ServerState.REGISTERED, batch, reply -> {
             if (reply.getCode() == Reply.Code.CODE_OK) {
+                for (int i = 0; i < batch.size(); i++) {
+                    if (batch.get(i).desired != null) {
+                        batch.get(i).confirmed = instances.get(i);
+                    }
+                }
                 return;
             }
-            if (batch.size() > 1 && reply.getCode() == Reply.Code.CODE_INVALID_ARGUMENT) {
+            boolean isEnd = isFinal(reply) && batch.stream().anyMatch(Registration::isUnconfirmed);
+            if (batch.size() > 1 && (isEnd || reply.getCode() == Reply.Code.CODE_INVALID_ARGUMENT)) {
                 // The server refuses the whole batch for one instance: send each alone.
                 batch.stream()
                         .filter(Registration::isMissing)
                         .forEach(each -> restoreBatch(ready, service, List.of(each)));
+                return;
+            }
+            Registration first = batch.get(0);
+            if (isEnd && instances.get(0).equals(first.desired)) {
+                log.warn(
+                        "{} of {} is refused and will not be registered: {}",
+                        first.id().key(),
+                        service,
+                        ProtoMapper.text(reply));
+                setDesired(first, first.confirmed, first.decidedBy);
                 return;
             }
             log.warn("cannot register {} of {} again: {}", batch.size(), service, ProtoMapper.text(reply));
@@ -225,6 +260,14 @@ public final class Registrations {
                 || (wanted == ServerState.ABSENT && reply.getCode() == Reply.Code.CODE_NOT_FOUND);
     }
 
+    /** Whether the server would refuse the same request again. */
+    private static boolean isFinal(Reply reply) {
+        return switch (reply.getCode()) {
+            case CODE_UNAVAILABLE, CODE_INTERNAL, CODE_UNAUTHENTICATED -> false;
+            default -> reply.getRetryAfterMs() == 0;
+        };
+    }
+
     /** Tries again later what the server has refused. */
     private void defer(List<Registration> refused, Reply reply) {
         refused.forEach(registration -> registration.isDeferred = true);
@@ -257,6 +300,17 @@ public final class Registrations {
         registration.decidedBy = call;
         desiredCount += (instance == null ? 0 : 1) - (registration.desired == null ? 0 : 1);
         registration.desired = instance;
+        registration.confirmed = instance;
+    }
+
+    /** The same for an instance that no server has accepted yet. */
+    void setUnconfirmed(Registration registration, Instance instance, long call) {
+        Instance confirmed = registration.confirmed;
+        setDesired(registration, instance, call);
+        registration.confirmed = confirmed;
+        if (registration.server == ServerState.REGISTERED) {
+            registration.onUndesired();
+        }
     }
 
     /** Numbers the calls of the program in their order. */

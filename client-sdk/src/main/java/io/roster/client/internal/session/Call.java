@@ -4,6 +4,7 @@ package io.roster.client.internal.session;
 
 import io.roster.client.RosterException;
 import io.roster.proto.v1.Reply;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 public abstract class Call<T> {
     private final String operation;
     private final CompletableFuture<T> answer = new CompletableFuture<>();
+    private long requestKey;
+    private String lastError = "";
 
     /**
      * @param operation the operation and its subject, for error messages
@@ -39,9 +42,36 @@ public abstract class Call<T> {
      */
     protected void undo() {}
 
+    /**
+     * The call is about to fail because there is no answer in time.
+     *
+     * @return what the client goes on doing, for the message of the exception; empty if nothing
+     */
+    protected String onTimeout() {
+        return "";
+    }
+
     /** Whether the server's state is as the caller wants it after this reply. */
     protected boolean isSuccess(Reply reply) {
         return reply.getCode() == Reply.Code.CODE_OK;
+    }
+
+    /** The same random number each time: a change of durable data with it takes effect once, however often it is sent. */
+    protected final long requestKey() {
+        if (requestKey == 0) {
+            UUID random = UUID.randomUUID();
+            requestKey = random.getMostSignificantBits() ^ random.getLeastSignificantBits();
+        }
+        return requestKey;
+    }
+
+    /** Why the last attempt has failed, as the end of a message; empty if that is not known. */
+    protected final String lastError() {
+        return lastError;
+    }
+
+    final void lastError(String reason) {
+        lastError = "; the last attempt failed: " + reason;
     }
 
     public final String operation() {
@@ -56,10 +86,12 @@ public abstract class Call<T> {
     protected final void onReply(Reply reply) {
         if (isSuccess(reply)) {
             answer.complete(accepted(reply));
-        } else if (reply.getCode() != Reply.Code.CODE_UNAVAILABLE) {
+        } else if (reply.getCode() == Reply.Code.CODE_UNAVAILABLE) {
+            // As from a server that is stopping. The call is sent again on the next session.
+            lastError(reply.getMessage());
+        } else {
             fail(ProtoMapper.exception(operation, reply));
         }
-        // A server that is stopping replies UNAVAILABLE; the call is sent again on the next session.
     }
 
     protected final void fail(RosterException failure) {

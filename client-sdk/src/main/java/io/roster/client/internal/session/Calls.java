@@ -78,7 +78,8 @@ public final class Calls {
     }
 
     private void start(Call<?> call) {
-        EventLoop.Timer timer = loop.schedule(timeoutMs, () -> call.fail(timeout(call)));
+        // If the loop was busy, the answer may have arrived meanwhile: what waits in the queue comes first.
+        EventLoop.Timer timer = loop.schedule(timeoutMs, () -> loop.execute(() -> timeOut(call)));
         pending.add(call);
         var unused = call.answer().whenComplete((answer, failure) -> {
             timer.cancel();
@@ -99,10 +100,13 @@ public final class Calls {
         }
     }
 
-    private RosterException timeout(Call<?> call) {
-        return new RosterException(
-                RosterException.Code.TIMEOUT,
-                call.operation() + ": no answer within " + timeoutMs + " ms; " + connectionState.get());
+    private void timeOut(Call<?> call) {
+        if (!call.answer().isDone()) {
+            call.fail(new RosterException(
+                    RosterException.Code.TIMEOUT,
+                    call.operation() + ": no answer within " + timeoutMs + " ms; " + connectionState.get()
+                            + call.lastError() + call.onTimeout()));
+        }
     }
 
     private static RosterException closed(Call<?> call) {

@@ -80,6 +80,10 @@ public final class Connector implements Session.Owner {
     private EventLoop.@Nullable Timer steady;
 
     private @Nullable SessionId last;
+
+    /** Counts attempts, not successes: a paused server may read a Hello long after the client has given it up. */
+    private int sessionNumber = 1;
+
     private int attempt;
     private boolean isClosing;
 
@@ -140,7 +144,7 @@ public final class Connector implements Session.Owner {
         Hello.Builder hello = target.hello().toBuilder().setWasConnected(!isSameServer || current != null);
         return current != null && isSameServer
                 ? hello.build()
-                : hello.setSession(last.id()).build();
+                : hello.setSession(last.id()).setSessionNumber(++sessionNumber).build();
     }
 
     /** Ends all sessions. The future completes when their streams have ended, after {@link Session#LEAVE_TIMEOUT_MS} at the latest. */

@@ -201,6 +201,15 @@ public final class Session {
         public void onCompleted() {}
     }
 
+    /** Runs a task later, unless the session has ended or was replaced by then. */
+    void ifInUseAfter(long delayMs, Runnable task) {
+        loop.schedule(delayMs, () -> {
+            if (state == State.READY && !isRetired) {
+                task.run();
+            }
+        });
+    }
+
     /** Runs a task when everything sent until now is answered; it replaces a task given before. */
     void whenAnswered(Runnable task) {
         awaitedId = lastId;

@@ -5,37 +5,56 @@ package io.roster.client.internal.session;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.roster.client.RosterException;
+import io.roster.client.internal.loop.Backoff;
 import io.roster.proto.v1.Reply;
+import java.util.Random;
 import java.util.function.Consumer;
 
 /** A call that uses requests of its own instead of the session's stream. */
 public abstract class UnaryCall<T> extends Call<T> {
+    private static final Backoff RETRIES = new Backoff(100, 2_000, new Random());
+
     private final long timeoutMs;
+    private int failures;
 
     protected UnaryCall(String operation, long timeoutMs) {
         super(operation);
         this.timeoutMs = timeoutMs;
     }
 
-    /** Sends a request. If the session ends before the response, the next one repeats the call. */
+    /** Sends a request. If the server cannot answer it now, or the session ends, the call is sent again. */
     protected final <Q, R> void request(
             Session session, MethodDescriptor<Q, R> method, Q request, Consumer<R> onResponse) {
-        session.call(method, request, timeoutMs, onResponse, this::onFailure);
+        session.call(method, request, timeoutMs, onResponse, status -> {
+            if (isTemporary(status)) {
+                retry(session, status);
+            } else {
+                onRefusal(status);
+            }
+        });
     }
 
-    /** Whether a session that ends, and not the server, has caused this status. */
-    public static boolean isConnectionLost(Status status) {
+    private void retry(Session session, Status status) {
+        if (status.getCode() != Status.Code.DEADLINE_EXCEEDED) {
+            lastError(status.getDescription() + (status.getCause() == null ? "" : " (" + status.getCause() + ')'));
+        }
+        session.ifInUseAfter(RETRIES.delayMs(failures++), () -> {
+            if (!answer().isDone()) {
+                sendOn(session);
+            }
+        });
+    }
+
+    /** Whether the same request may succeed later, or on another session. */
+    public static boolean isTemporary(Status status) {
         return switch (status.getCode()) {
             case UNAVAILABLE, CANCELLED, DEADLINE_EXCEEDED -> true;
             default -> false;
         };
     }
 
-    /** A request has failed. If the session is ending, the next one repeats the call, or it times out now. */
-    protected void onFailure(Status status) {
-        if (!isConnectionLost(status)) {
-            fail(exception(operation(), status));
-        }
+    protected void onRefusal(Status status) {
+        fail(exception(operation(), status));
     }
 
     /** The exception for a refused request. */

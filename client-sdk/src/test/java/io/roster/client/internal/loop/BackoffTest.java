@@ -6,17 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Random;
 import java.util.stream.LongStream;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
 final class BackoffTest {
     private final Backoff backoff = new Backoff(100, 5_000, new Random(1));
 
-    @Property
-    void theDelayIsBetweenZeroAndTheMaximum(@ForAll @IntRange(max = 10_000) int attempt) {
-        assertThat(new Backoff(100, 5_000, new Random()).delayMs(attempt)).isBetween(0L, 5_000L);
+    @Test
+    void theDelayIsBetweenZeroAndTheMaximum() {
+        for (int attempt = 0; attempt <= 10_000; attempt++) {
+            assertThat(backoff.delayMs(attempt)).isBetween(0L, 5_000L);
+        }
     }
 
     @Test
@@ -28,11 +27,13 @@ final class BackoffTest {
         assertThat(longest(60)).isBetween(4_000L, 5_000L);
     }
 
-    @Property
-    void theDelayIsOneToOneAndAHalfTimesTheRequestedOne(
-            @ForAll @IntRange(max = 100) int attempt, @ForAll @IntRange(min = 10_000, max = 60_000) int requestedMs) {
-        assertThat(new Backoff(100, 5_000, new Random()).delayMs(attempt, requestedMs))
-                .isBetween((long) requestedMs, requestedMs * 3L / 2);
+    @Test
+    void theDelayIsOneToOneAndAHalfTimesTheRequestedOne() {
+        for (int attempt = 0; attempt <= 100; attempt++) {
+            for (int requestedMs = 10_000; requestedMs <= 60_000; requestedMs += 500) {
+                assertThat(backoff.delayMs(attempt, requestedMs)).isBetween((long) requestedMs, requestedMs * 3L / 2);
+            }
+        }
     }
 
     @Test

@@ -59,6 +59,15 @@ public final class ManualEventLoop implements EventLoop {
         nowMs = endMs;
     }
 
+    /** Advances the clock while the loop is busy: timers become due, but nothing runs before the next call. */
+    public void stall(long ms) {
+        nowMs += ms;
+        for (@Nullable Due due = timers.peek(); due != null && due.atMs() <= nowMs; due = timers.peek()) {
+            timers.remove(due);
+            execute(due.task());
+        }
+    }
+
     public int timers() {
         return timers.size();
     }

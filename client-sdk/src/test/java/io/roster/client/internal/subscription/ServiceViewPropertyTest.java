@@ -11,118 +11,131 @@ import io.roster.client.internal.session.InstanceKey;
 import io.roster.client.internal.session.ProtoMapper;
 import io.roster.proto.v1.Diff;
 import io.roster.proto.v1.Snapshot;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TreeMap;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
-import net.jqwik.api.constraints.Size;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 /** A client that applies a snapshot and the following diffs has the same list as the server. */
 final class ServiceViewPropertyTest {
     /** One change of the list: adds or replaces instances and removes others. A key in both is not removed. */
     record Change(List<Instance> upserted, List<InstanceKey> removed) {}
 
-    @Property(tries = 300)
-    void aSnapshotAndItsDiffsGiveTheServersList(@ForAll("changes") @Size(max = 20) List<Change> changes) {
-        Map<InstanceKey, Instance> serverList = new TreeMap<>();
-        ServiceView view = new ServiceView(View.ALL);
-        assertThat(view.apply(snapshot(1, 0, serverList))).isTrue();
-        long revision = 0;
-        for (Change change : changes) {
-            apply(change, serverList);
-            Diff diff = diff(revision++, change, serverList);
+    @Test
+    void aSnapshotAndItsDiffsGiveTheServersList() {
+        forAll(random -> {
+            List<Change> changes = changes(random, 0, 20);
+            Map<InstanceKey, Instance> serverList = new TreeMap<>();
+            ServiceView view = new ServiceView(View.ALL);
+            assertThat(view.apply(snapshot(1, 0, serverList))).isTrue();
+            long revision = 0;
+            for (Change change : changes) {
+                apply(change, serverList);
+                Diff diff = diff(revision++, change, serverList);
 
-            assertThat(view.apply(diff)).isTrue();
+                assertThat(view.apply(diff)).isTrue();
 
-            assertThat(view.list(true)).containsExactlyElementsOf(serverList.values());
-        }
+                assertThat(view.list(true)).containsExactlyElementsOf(serverList.values());
+            }
+        });
     }
 
-    @Property(tries = 300)
-    void aMissingDiffIsDetected(@ForAll("changes") @Size(min = 2, max = 5) List<Change> changes) {
-        Map<InstanceKey, Instance> serverList = new TreeMap<>();
-        ServiceView view = new ServiceView(View.ALL);
-        assertThat(view.apply(snapshot(1, 0, serverList))).isTrue();
-        Diff last = Diff.getDefaultInstance();
-        for (int revision = 0; revision < changes.size(); revision++) {
-            apply(changes.get(revision), serverList);
-            last = diff(revision, changes.get(revision), serverList);
-        }
+    @Test
+    void aMissingDiffIsDetected() {
+        forAll(random -> {
+            List<Change> changes = changes(random, 2, 5);
+            Map<InstanceKey, Instance> serverList = new TreeMap<>();
+            ServiceView view = new ServiceView(View.ALL);
+            assertThat(view.apply(snapshot(1, 0, serverList))).isTrue();
+            Diff last = Diff.getDefaultInstance();
+            for (int revision = 0; revision < changes.size(); revision++) {
+                apply(changes.get(revision), serverList);
+                last = diff(revision, changes.get(revision), serverList);
+            }
 
-        assertThat(view.apply(last)).isFalse();
+            assertThat(view.apply(last)).isFalse();
 
-        assertThat(view.list(true)).isEmpty();
+            assertThat(view.list(true)).isEmpty();
+        });
     }
 
     /** During the startup grace of a restarted server, an instance disappears only if it is deregistered. */
-    @Property(tries = 300)
-    void noInstanceIsMissingDuringStartupGrace(
-            @ForAll("instances") List<Instance> before, @ForAll("instances") List<Instance> returned) {
-        Map<InstanceKey, Instance> old = byKey(before);
-        Map<InstanceKey, Instance> serverList = new TreeMap<>();
-        ServiceView view = new ServiceView(View.ALL);
-        assertThat(view.apply(snapshot(1, 9, old))).isTrue();
-        assertThat(view.apply(inStartupGrace(snapshot(2, 0, serverList)))).isTrue();
-        long revision = 0;
-        for (Instance instance : returned) {
-            Change change = new Change(List.of(instance), List.of());
-            apply(change, serverList);
-            assertThat(view.apply(diff(2, revision++, change, serverList))).isTrue();
+    @Test
+    void noInstanceIsMissingDuringStartupGrace() {
+        forAll(random -> {
+            Map<InstanceKey, Instance> old = byKey(instances(random));
+            Map<InstanceKey, Instance> serverList = new TreeMap<>();
+            ServiceView view = new ServiceView(View.ALL);
+            assertThat(view.apply(snapshot(1, 9, old))).isTrue();
+            assertThat(view.apply(inStartupGrace(snapshot(2, 0, serverList)))).isTrue();
+            long revision = 0;
+            for (Instance instance : instances(random)) {
+                Change change = new Change(List.of(instance), List.of());
+                apply(change, serverList);
+                assertThat(view.apply(diff(2, revision++, change, serverList))).isTrue();
 
-            Map<InstanceKey, Instance> expected = new TreeMap<>(old);
-            expected.putAll(serverList);
-            assertThat(view.list(true)).containsExactlyElementsOf(expected.values());
-        }
-        assertThat(view.apply(snapshot(2, revision, serverList))).isTrue();
-        InstanceList afterStartupGrace = view.list(true);
-        assertThat(afterStartupGrace).containsExactlyElementsOf(serverList.values());
-        assertThat(afterStartupGrace.isStale()).isFalse();
+                Map<InstanceKey, Instance> expected = new TreeMap<>(old);
+                expected.putAll(serverList);
+                assertThat(view.list(true)).containsExactlyElementsOf(expected.values());
+            }
+            assertThat(view.apply(snapshot(2, revision, serverList))).isTrue();
+            InstanceList afterStartupGrace = view.list(true);
+            assertThat(afterStartupGrace).containsExactlyElementsOf(serverList.values());
+            assertThat(afterStartupGrace.isStale()).isFalse();
+        });
     }
 
-    @Provide
-    static Arbitrary<List<Change>> changes() {
-        return Combinators.combine(instances(), instances().map(ServiceViewPropertyTest::keys))
-                .as(Change::new)
-                .list();
+    /**
+     * Fails if a property fails for one of 100 seeds. The system properties {@code roster.seed} and {@code roster.tries} set the
+     * first seed, a number or {@code random}, and a factor for the number of seeds.
+     */
+    private static void forAll(Consumer<Random> property) {
+        String first = System.getProperty("roster.seed", "1");
+        long seed = first.equals("random") ? new Random().nextLong() : Long.parseLong(first);
+        double tries = 100 * Double.parseDouble(System.getProperty("roster.tries", "1"));
+        for (long last = seed + (long) tries; seed < last; seed++) {
+            try {
+                property.accept(new Random(seed));
+            } catch (RuntimeException | AssertionError failure) {
+                throw new AssertionError("repeat it with -Droster.seed=" + seed + ": " + failure, failure);
+            }
+        }
+    }
+
+    private static List<Change> changes(Random random, int minSize, int maxSize) {
+        return Stream.generate(() -> new Change(instances(random), keys(instances(random))))
+                .limit(random.nextInt(minSize, maxSize + 1))
+                .toList();
     }
 
     /** Instances with few different addresses, so that their keys collide, and arbitrary texts. */
-    @Provide
-    static Arbitrary<List<Instance>> instances() {
-        Arbitrary<Map<String, String>> metadata =
-                Arbitraries.maps(text(), text()).ofMaxSize(2);
-        return Combinators.combine(
-                        Arbitraries.of("10.0.0.1", "10.0.0.2", "::1"),
-                        Arbitraries.of(1, 2),
-                        Arbitraries.of("DEFAULT", "north"),
-                        Arbitraries.of(0.0, 0.5, 1.0, 10_000.0),
-                        Arbitraries.of(true, false),
-                        metadata)
-                .as((ip, port, cluster, weight, healthy, texts) -> Instance.builder(ip, port)
-                        .cluster(cluster)
-                        .weight(weight)
-                        .healthy(healthy)
-                        .metadata(texts)
-                        .build())
-                .list()
-                .ofMaxSize(6);
+    private static List<Instance> instances(Random random) {
+        return Stream.generate(() -> instance(random)).limit(random.nextInt(7)).toList();
+    }
+
+    private static Instance instance(Random random) {
+        Map<String, String> metadata = new HashMap<>();
+        for (int left = random.nextInt(3); left > 0; left--) {
+            metadata.put(text(random), text(random));
+        }
+        return Instance.builder(List.of("10.0.0.1", "10.0.0.2", "::1").get(random.nextInt(3)), random.nextInt(1, 3))
+                .cluster(random.nextBoolean() ? "DEFAULT" : "north")
+                .weight(List.of(0.0, 0.5, 1.0, 10_000.0).get(random.nextInt(4)))
+                .healthy(random.nextBoolean())
+                .metadata(metadata)
+                .build();
     }
 
     /** Any Unicode text without single surrogates, which UTF-8 cannot encode. */
-    private static Arbitrary<String> text() {
-        return Arbitraries.integers()
-                .between(0, Character.MAX_CODE_POINT)
+    private static String text(Random random) {
+        return random.ints(random.nextInt(4), 0, Character.MAX_CODE_POINT + 1)
                 .filter(point -> point < Character.MIN_SURROGATE || point > Character.MAX_SURROGATE)
-                .list()
-                .ofMaxSize(3)
-                .map(points -> points.stream()
-                        .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
-                        .toString());
+                .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+                .toString();
     }
 
     private static List<InstanceKey> keys(List<Instance> instances) {

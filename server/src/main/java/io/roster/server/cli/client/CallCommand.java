@@ -47,7 +47,7 @@ final class CallCommand extends ServerCommand {
                         || each.getFullMethodName().equals(method))
                 .findFirst()
                 .orElseThrow(() -> new UnusableOptionException(
-                        "method: " + Table.printable(method) + " (expected: a unary call, such as GetServer)"));
+                        "method: " + method + " (expected: a unary call, such as GetServer)"));
         out.println(json(call(server, called), false));
     }
 
@@ -60,8 +60,8 @@ final class CallCommand extends ServerCommand {
         try {
             JsonFormat.parser().merge(request, message);
         } catch (InvalidProtocolBufferException malformed) {
-            throw new UnusableOptionException("request: " + Table.printable(String.valueOf(malformed.getMessage()))
-                    + " (expected: a " + message.getDescriptorForType().getFullName() + " in JSON)");
+            throw new UnusableOptionException("request: " + malformed.getMessage() + " (expected: a "
+                    + message.getDescriptorForType().getFullName() + " in JSON)");
         }
         return (Message)
                 ClientCalls.blockingUnaryCall(server.channel(), called, Connection.options(), (Q) message.build());

@@ -29,8 +29,7 @@ final class InstanceArgument {
         int colon = address.lastIndexOf(':');
         String port = address.substring(colon + 1);
         if (colon < 1 || !port.matches("\\d{1,5}")) {
-            throw new UnusableOptionException(
-                    "instance: " + Table.printable(address) + " (expected: IP:PORT, such as 10.0.0.7:8080)");
+            throw new UnusableOptionException("instance: " + address + " (expected: IP:PORT, such as 10.0.0.7:8080)");
         }
         return InstanceKey.newBuilder()
                 .setIp(address.substring(0, colon).replaceAll("^\\[|]$", ""))

@@ -8,6 +8,7 @@ import com.google.protobuf.util.JsonFormat;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.PrintWriter;
+import java.util.HexFormat;
 import java.util.Locale;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -37,10 +38,10 @@ public abstract class ServerCommand {
             run(server, out);
             return 0;
         } catch (StatusRuntimeException refusal) {
-            err.println("roster: " + text(refusal));
+            err.println("roster: " + Table.printable(text(refusal)));
             return EXIT_REFUSED;
         } catch (UnusableOptionException unusable) {
-            err.println("roster: " + unusable.getMessage());
+            err.println("roster: " + Table.printable(String.valueOf(unusable.getMessage())));
             return EXIT_REFUSED;
         } finally {
             out.flush();
@@ -50,7 +51,7 @@ public abstract class ServerCommand {
 
     private String text(StatusRuntimeException refusal) {
         Status status = refusal.getStatus();
-        String text = status.getDescription() == null ? "" : ": " + Table.printable(status.getDescription());
+        String text = status.getDescription() == null ? "" : ": " + status.getDescription();
         Throwable cause = status.getCause();
         String detail = cause == null || cause.getMessage() == null ? "" : " (" + cause.getMessage() + ')';
         String code = status.getCode().name().toLowerCase(Locale.ROOT).replace('_', ' ');
@@ -68,9 +69,24 @@ public abstract class ServerCommand {
     static String json(MessageOrBuilder message, boolean isOneLine) {
         try {
             JsonFormat.Printer printer = JsonFormat.printer();
-            return (isOneLine ? printer.omittingInsignificantWhitespace() : printer).print(message);
+            return escaped((isOneLine ? printer.omittingInsignificantWhitespace() : printer).print(message));
         } catch (InvalidProtocolBufferException impossible) {
             throw new IllegalStateException(impossible);
         }
+    }
+
+    /** The same values without characters that could control the terminal. Clients can register such texts. */
+    private static String escaped(String json) {
+        StringBuilder safe = new StringBuilder(json.length());
+        json.codePoints().forEach(character -> {
+            if (character == '\n' || !Table.isControl(character)) {
+                safe.appendCodePoint(character);
+                return;
+            }
+            for (char unit : Character.toChars(character)) {
+                safe.append("\\u").append(HexFormat.of().toHexDigits(unit));
+            }
+        });
+        return safe.toString();
     }
 }

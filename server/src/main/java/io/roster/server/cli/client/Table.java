@@ -29,11 +29,13 @@ final class Table {
     /** The text without characters that could control the terminal. Clients can register such texts. */
     static String printable(String text) {
         StringBuilder safe = new StringBuilder(text.length());
-        text.codePoints().forEach(character -> {
-            boolean isControl = Character.isISOControl(character) || Character.getType(character) == Character.FORMAT;
-            safe.appendCodePoint(isControl ? '?' : character);
-        });
+        text.codePoints().forEach(character -> safe.appendCodePoint(isControl(character) ? '?' : character));
         return safe.toString();
+    }
+
+    /** Whether a character could control the terminal, or change the order of those around it. */
+    static boolean isControl(int character) {
+        return Character.isISOControl(character) || Character.getType(character) == Character.FORMAT;
     }
 
     void print(PrintWriter out) {

@@ -27,7 +27,10 @@ final class WatchCommand extends ServerCommand {
     @Override
     void run(Connection server, PrintWriter out) {
         Iterator<ServerMessage> messages = server.streams()
-                .watch(WatchRequest.newBuilder().setService(service.ref()).build());
+                .watch(WatchRequest.newBuilder()
+                        .setService(service.ref())
+                        .setAcceptsParts(true)
+                        .build());
         while (messages.hasNext()) {
             ServerMessage message = messages.next();
             if (isJson()) {
@@ -41,7 +44,8 @@ final class WatchCommand extends ServerCommand {
                 message.getDiff().getUpsertedList().forEach(each -> out.println("  + " + text(each)));
                 message.getDiff()
                         .getRemovedList()
-                        .forEach(each -> out.println("  - " + ServiceArgument.address(each.getIp(), each.getPort())));
+                        .forEach(each -> out.println(
+                                "  - " + Table.printable(ServiceArgument.address(each.getIp(), each.getPort()))));
             } else {
                 out.println(now() + " " + Table.printable(message.getGoAway().getMessage()));
             }

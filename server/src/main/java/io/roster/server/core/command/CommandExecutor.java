@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.command;
 
+import io.roster.server.outcome.Ack;
 import org.jspecify.annotations.Nullable;
 
 /** Executes registry commands. Thread: any; does not block. */

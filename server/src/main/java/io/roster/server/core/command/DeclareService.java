@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.command;
 
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
+import io.roster.server.outcome.RegistryException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -27,7 +27,7 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
      * Applies the command. The result depends only on the command and on the target.
      *
      * @return the command's value, or null if it returns nothing
-     * @throws io.roster.server.core.model.RegistryException if the command is refused; nothing was changed
+     * @throws io.roster.server.outcome.RegistryException if the command is refused; nothing was changed
      */
     @Nullable
     T applyToDurable(DurablePart target);

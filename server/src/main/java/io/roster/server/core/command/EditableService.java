@@ -30,6 +30,9 @@ public interface EditableService extends DurablePart {
     /** Removes all registrations of the client in this service; NOT_FOUND if there are none. */
     void deregisterAll(Client client);
 
+    /** Removes the registrations of the client that have a lower session number. */
+    void deregisterBefore(Client client, int sessionNumber);
+
     /**
      * Renews the lease of one registration; NOT_FOUND if it does not exist.
      *

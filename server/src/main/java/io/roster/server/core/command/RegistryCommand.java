@@ -19,6 +19,7 @@ public sealed interface RegistryCommand<T extends @Nullable Object>
                 RecordHeartbeat,
                 ReleaseClient,
                 AdoptRegistrations,
+                CompleteRegistrations,
                 DurableCommand,
                 ApplyDurableChange,
                 ApplyRemoteChange,
@@ -39,7 +40,7 @@ public sealed interface RegistryCommand<T extends @Nullable Object>
      *
      * @param target the service
      * @return the command's value, or null if it returns nothing
-     * @throws io.roster.server.core.model.RegistryException if the command is refused; nothing was changed
+     * @throws io.roster.server.outcome.RegistryException if the command is refused; nothing was changed
      */
     @Nullable
     T applyTo(EditableService target);

@@ -17,16 +17,18 @@ import java.util.Set;
  * @param moved the instances that clients of third servers have registered, and the ids of these clients: a registration that has
  *     ended has probably moved there
  * @param waiting owns what is left of them until the registrations of the third server arrive
+ * @param tombstones they apply to the clients of all servers
  */
 public record RemoteChange(
         RemoteClients home,
         Map<InstanceKey, List<RemoteClaim>> claims,
         boolean isWhole,
         Map<InstanceKey, Set<String>> moved,
-        RemoteClients waiting) {
+        RemoteClients waiting,
+        List<Tombstone> tombstones) {
 
     /** A change without clients that have moved. */
     public RemoteChange(RemoteClients home, Map<InstanceKey, List<RemoteClaim>> claims, boolean isWhole) {
-        this(home, claims, isWhole, Map.of(), home);
+        this(home, claims, isWhole, Map.of(), home, List.of());
     }
 }

@@ -14,4 +14,5 @@ import io.roster.server.core.model.Instance;
  * @param isFailing whether the other server's health check of the instance fails
  */
 public record RemoteClaim(
-        ClientIdentity client, Instance instance, long stamp, boolean isTimedOut, boolean isFailing) {}
+        ClientIdentity client, Instance instance, int sessionNumber, long stamp, boolean isTimedOut, boolean isFailing)
+        implements ClientAction {}

@@ -4,8 +4,8 @@ package io.roster.server.core.command;
 
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.outcome.RegistryException;
 import java.util.Map;
 
 /**
@@ -20,8 +20,10 @@ public record SetOverride(ServiceName service, InstanceKey key, InstanceOverride
 
     /** When an override may be set. */
     public enum Condition {
-        /** Always. Only for the restart of a server: the instance may be registered again a moment later. */
+        /** Always: the instance may be registered later. */
         ALWAYS,
+        /** Always, because the override was in the saved state of this server. */
+        RESTORED,
         /** If the instance is registered now. */
         INSTANCE_REGISTERED
     }

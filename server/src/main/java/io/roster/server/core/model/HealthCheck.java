@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.model;
 
+import io.roster.server.outcome.RegistryException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -5,6 +5,7 @@ package io.roster.server.core.model;
 import io.roster.server.core.model.HealthCheck.Count;
 import io.roster.server.core.model.HealthCheck.Http;
 import io.roster.server.core.model.HealthCheck.StatusRange;
+import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

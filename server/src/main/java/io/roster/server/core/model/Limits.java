@@ -2,7 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.model;
 
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.Text;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * The limits of the registry, and the checks of names and values that all protocols share. Each check throws a
@@ -54,7 +58,7 @@ public record Limits(
             MemoryLimits.NONE,
             SelfPreservationLimits.DEFAULT,
             HeartbeatLimits.DEFAULT,
-            CheckedNetworks.DEFAULT);
+            CheckedNetworks.REMOTE);
 
     /** These limits with other ones for overrides and memory. */
     public Limits with(OverrideLimits newOverrides, MemoryLimits newMemory) {
@@ -113,6 +117,25 @@ public record Limits(
                 checked);
     }
 
+    /** These limits for saved data: texts that were accepted before may have any length. */
+    public Limits ofSavedData() {
+        return new Limits(
+                Integer.MAX_VALUE,
+                Integer.MAX_VALUE,
+                Integer.MAX_VALUE,
+                Integer.MAX_VALUE,
+                Integer.MAX_VALUE,
+                instancesPerClient,
+                subscriptionsPerClient,
+                services,
+                instances,
+                overrides,
+                memory,
+                selfPreservation,
+                heartbeats,
+                checked);
+    }
+
     /** The longest ip. RFC 1035 allows 253 characters for a host name, Nacos 128; addresses are far shorter. */
     public static final int IP_LENGTH = 128;
 
@@ -128,6 +151,9 @@ public record Limits(
     static final String BEAT_TIMEOUT = "preserved.heart.beat.timeout";
     static final String DELETE_TIMEOUT = "preserved.ip.delete.timeout";
     static final String BEAT_CHECK = "preserved.heart.beat.check";
+
+    private static final Pattern DIGITS = Pattern.compile("[0-9]+");
+    private static final Pattern ZERO = Pattern.compile("0+");
 
     /** Checks and creates a service name. An empty namespace or group means the default one. */
     public ServiceName service(String namespace, String group, String name) {
@@ -233,12 +259,13 @@ public record Limits(
         }
     }
 
-    /** The same for an instance, to which the server must be allowed to connect. */
+    /** The same for an instance. The server must be allowed to connect to it, unless it checks only its own machine. */
     public void checkHealthCheck(Instance instance) {
         String check = instance.metadata().get(HealthCheck.KEY);
         if (check != null
                 && HealthCheck.parse("metadata[" + HealthCheck.KEY + "]", check).isSome()
-                && !checked.allows(instance.key())) {
+                && !checked.isLoopbackOnly()
+                && !checked.allows(instance.key().ip())) {
             throw RegistryException.invalid(
                     "ip",
                     instance.key().ip(),
@@ -264,10 +291,7 @@ public record Limits(
 
     /**
      * How long an instance may go without a heartbeat. Its metadata may set own values ({@code preserved.heart.beat.*},
-     * as in Nacos); the server's limits apply otherwise.
-     *
-     * @throws RegistryException INVALID_ARGUMENT if a value is not a time, or if the instance would time out between two
-     *     heartbeats
+     * as in Nacos); the server's limits apply otherwise, also instead of a text that is no time.
      */
     public HeartbeatLimits heartbeatsOf(Instance instance) {
         Map<String, String> metadata = instance.metadata();
@@ -279,36 +303,29 @@ public record Limits(
                 milliseconds(metadata, BEAT_TIMEOUT, heartbeats.timeoutMs()),
                 milliseconds(metadata, DELETE_TIMEOUT, heartbeats.deleteMs()),
                 !"false".equals(metadata.get(BEAT_CHECK)));
-        if (own.equals(heartbeats)) {
-            return heartbeats;
-        }
-        checkAbove(own.intervalMs(), BEAT_TIMEOUT, own.timeoutMs());
-        checkAbove(own.intervalMs(), DELETE_TIMEOUT, own.deleteMs());
-        return own;
+        return own.equals(heartbeats) ? heartbeats : own;
     }
 
-    private static void checkAbove(long intervalMs, String timeout, long timeoutMs) {
-        if (timeoutMs <= intervalMs) {
-            throw RegistryException.invalid(
-                    "metadata[" + timeout + "]",
-                    timeoutMs,
-                    "more than the heartbeat interval of " + intervalMs + " ms");
-        }
-    }
-
+    /** Nacos takes a text that is not in digits as not set. Longer times than the longest one count as that. */
     private static long milliseconds(Map<String, String> metadata, String key, long defaultMs) {
         String text = metadata.get(key);
-        if (text == null) {
+        if (text == null || !DIGITS.matcher(text).matches()) {
             return defaultMs;
         }
-        if (text.isEmpty() || text.length() > 12 || !text.chars().allMatch(c -> c >= '0' && c <= '9')) {
-            throw RegistryException.invalid("metadata[" + key + "]", text, "milliseconds in decimal digits");
+        long value = text.length() > 18 ? MAX_HEARTBEAT_MS : Math.min(Long.parseLong(text), MAX_HEARTBEAT_MS);
+        return value == 0 ? defaultMs : value;
+    }
+
+    /**
+     * Checks the heartbeat times in the metadata of a request. Nacos, too, refuses a timeout of 0 and accepts all other texts.
+     */
+    public void checkHeartbeats(Instance instance) {
+        for (String key : List.of(BEAT_TIMEOUT, DELETE_TIMEOUT)) {
+            String text = instance.metadata().get(key);
+            if (text != null && ZERO.matcher(text).matches()) {
+                throw RegistryException.invalid("metadata[" + key + "]", text, "at least 1 ms");
+            }
         }
-        long value = Long.parseLong(text);
-        if (value == 0 || value > MAX_HEARTBEAT_MS) {
-            throw RegistryException.invalid("metadata[" + key + "]", text, "1 to " + MAX_HEARTBEAT_MS);
-        }
-        return value;
     }
 
     private static void checkLength(String field, String value, int most) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.model;
 
+import io.roster.server.outcome.RegistryException;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

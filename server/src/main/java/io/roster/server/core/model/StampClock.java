@@ -64,6 +64,11 @@ public final class StampClock {
         return ((former >>> SERVER_BITS) + 1) << SERVER_BITS | server;
     }
 
+    /** The highest stamp that a registration can get by moves alone. */
+    public static long afterAllMoves(long stamp) {
+        return stamp | ((1 << (MOVE_BITS + SERVER_BITS)) - 1);
+    }
+
     /** Another server has given this stamp: later ones of this clock are above it. */
     public void see(long stamp) {
         last = Math.max(last, stamp);

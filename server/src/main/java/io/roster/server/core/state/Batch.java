@@ -4,12 +4,12 @@ package io.roster.server.core.state;
 
 import io.roster.server.client.RemoteClient;
 import io.roster.server.client.SliceDigests;
-import io.roster.server.core.command.Ack;
-import io.roster.server.core.command.Outcome;
 import io.roster.server.core.model.BatchDelta;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -162,14 +162,6 @@ final class Batch implements ServiceObserver {
     /** The recent changes of the services. */
     RecentChanges history() {
         return history;
-    }
-
-    @Override
-    public void onDeregistered(Registration claim) {
-        ClaimListener listener = claimListener;
-        if (listener != null && claim.lease() != null) {
-            listener.onDeregistered(claim);
-        }
     }
 
     @Override

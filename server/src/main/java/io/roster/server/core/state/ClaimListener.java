@@ -11,7 +11,7 @@ import io.roster.server.core.model.ServiceName;
  */
 public interface ClaimListener {
 
-    /** The registrations of an instance have changed; {@link RegistryShard#claims} returns them. */
+    /** The {@link RegistryShard#claims} or the {@link RegistryShard#tombstones} of an instance have changed. */
     void onChange(ServiceName service, InstanceKey key);
 
     /**

@@ -12,14 +12,15 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.Lease;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.MemoryLimits;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.StampClock;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +41,8 @@ final class Claims {
     /** The most memory that one registration can use. */
     private final long maxBytes;
 
+    private Consumer<Registration> savedEnded = claim -> {};
+
     Claims(EventLoop loop, Limits limits, RegistryCounters counters, long epoch) {
         this.loop = loop;
         this.limits = limits;
@@ -48,15 +51,16 @@ final class Claims {
         this.maxBytes = MemoryLimits.mostOf(limits.metadataLength());
     }
 
+    void onSavedEnded(Consumer<Registration> listener) {
+        savedEnded = listener;
+    }
+
     /** Refuses requests that cannot all be accepted, before one of them takes effect. */
     void check(ServiceName name, @Nullable ServiceState service, List<RegistrationRequest> requests) {
         long mostBytes = requests.size() * maxBytes;
         boolean isNearLimit = counters.claims() + requests.size() > limits.instances()
                 || counters.bytes() + mostBytes > limits.memory().registryBytes();
         for (RegistrationRequest request : requests) {
-            if (request.lease() != null) {
-                limits.heartbeatsOf(request.instance());
-            }
             Client client = request.client();
             isNearLimit |= client.registrationCount() + requests.size() > limits.instancesPerClient()
                     || client.registrationBytes() + mostBytes > limits.memory().clientBytes()
@@ -107,11 +111,12 @@ final class Claims {
                     client.registrationBytes(),
                     bytesPerClient.merge(client, more, Long::sum));
             checkQuota(client.usage(), newInAll, bytesInAll);
-            if (counters.claims() + newInAll > limits.instances()) {
+            // A client may register again what it has, even if a limit was lowered.
+            if (isNew && counters.claims() + newInAll > limits.instances()) {
                 throw RegistryException.exhausted("max-instances", limits.instances(), "raise the limit");
             }
             int added = newPerClient.merge(client, isNew ? 1 : 0, Integer::sum);
-            if (client.registrationCount() + added > limits.instancesPerClient()) {
+            if (isNew && client.registrationCount() + added > limits.instancesPerClient()) {
                 throw RegistryException.exhausted(
                         "instances-per-client", limits.instancesPerClient(), "deregister some, or raise the limit");
             }
@@ -154,14 +159,21 @@ final class Claims {
         Registration former = service.find(client.id(), instance.key());
         if (former != null
                 && former.lease() == lease
+                && former.sessionNumber() == client.sessionNumber()
                 && former.instance().equals(instance)
                 && (request.isRepeated() || service.isNewest(former))) {
             recordHeartbeat(former);
             return true;
         }
         HeartbeatLimits heartbeats = lease == null ? limits.heartbeats() : limits.heartbeatsOf(instance);
-        Registration claim =
-                new Registration(service, client, instance, lease, heartbeats, stampFor(request, service, former));
+        Registration claim = new Registration(
+                service,
+                client,
+                instance,
+                lease,
+                heartbeats,
+                client.sessionNumber(),
+                stampFor(request, service, former));
         if (former != null) {
             // Its next health check decides again.
             claim.failing(former.isFailing());
@@ -169,6 +181,11 @@ final class Claims {
         long bytes = claim.bytes();
         if (!client.add(claim, bytes)) {
             return false;
+        }
+        claim.isSaved = request.stamp() != 0;
+        if (former != null && former.isSaved && former.instance().equals(instance)) {
+            former.isSaved = false;
+            claim.isSaved = true;
         }
         replace(former, claim, bytes);
         if (former == null) {
@@ -220,7 +237,13 @@ final class Claims {
     @Nullable
     Registration adopt(Registration former, Client client, @Nullable Lease lease) {
         Registration claim = new Registration(
-                former.state(), client, former.instance(), lease, former.limits(), stamps.moved(former.stamp()));
+                former.state(),
+                client,
+                former.instance(),
+                lease,
+                former.limits(),
+                former.sessionNumber(),
+                stamps.moved(former.stamp()));
         claim.failing(former.isFailing());
         long bytes = claim.bytes();
         if (!client.add(claim, bytes)) {
@@ -302,6 +325,9 @@ final class Claims {
     private boolean remove(Registration claim) {
         boolean wasThere = claim.state().remove(claim);
         if (wasThere) {
+            if (claim.isSaved) {
+                savedEnded.accept(claim);
+            }
             long bytes = claim.bytes();
             claim.client().remove(claim, bytes);
             counters.addClaims(-1);

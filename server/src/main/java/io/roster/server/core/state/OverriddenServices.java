@@ -3,7 +3,7 @@
 package io.roster.server.core.state;
 
 import io.roster.server.core.model.OverrideLimits;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import java.util.HashSet;
 import java.util.Set;
 

@@ -6,6 +6,7 @@ import io.roster.server.client.Client;
 import io.roster.server.client.ClientRegistration;
 import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.RemoteClient;
+import io.roster.server.core.command.ClientAction;
 import io.roster.server.core.model.Digest;
 import io.roster.server.core.model.HeartbeatLimits;
 import io.roster.server.core.model.Instance;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: any for the values given at construction; the flags and the link to the next older claim belong to the
  * shard's loop.
  */
-public final class Registration extends ClientRegistration {
+public final class Registration extends ClientRegistration implements ClientAction {
 
     private final ServiceState state;
     private final Client client;
@@ -41,6 +42,9 @@ public final class Registration extends ClientRegistration {
     /** When this claim got a heartbeat of its own; heartbeats of its stream only renew the shared lease. */
     private long renewedMs = Long.MIN_VALUE;
 
+    /** Whether the saved state may have it, or one of its client with the same values. */
+    boolean isSaved;
+
     /** The next older claim of the same instance. */
     @Nullable
     Registration older;
@@ -54,7 +58,9 @@ public final class Registration extends ClientRegistration {
             Instance instance,
             @Nullable Lease lease,
             HeartbeatLimits limits,
+            int sessionNumber,
             long stamp) {
+        super(sessionNumber);
         this.stamp = stamp;
         this.state = state;
         this.client = client;
@@ -86,6 +92,7 @@ public final class Registration extends ClientRegistration {
     }
 
     /** Orders the registrations of an instance on all servers of a cluster: the highest is the newest. */
+    @Override
     public long stamp() {
         return stamp;
     }

@@ -6,24 +6,25 @@ import io.roster.server.client.Client;
 import io.roster.server.client.ClientRegistration;
 import io.roster.server.client.CloseReason;
 import io.roster.server.client.SliceDigests;
-import io.roster.server.core.command.Ack;
 import io.roster.server.core.command.AdoptRegistrations;
 import io.roster.server.core.command.ApplyClientReport;
 import io.roster.server.core.command.ApplyDurableChange;
 import io.roster.server.core.command.ApplyRemoteChange;
 import io.roster.server.core.command.CommandExecutor;
+import io.roster.server.core.command.CompleteRegistrations;
 import io.roster.server.core.command.DurableChange;
-import io.roster.server.core.command.Outcome;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.command.ReleaseClient;
 import io.roster.server.core.command.RemoteChange;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -37,6 +38,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -114,6 +116,12 @@ public final class Registry implements CommandExecutor {
         }
     }
 
+    /** Applies a command with saved data; never refused because of a limit. */
+    public <T extends @Nullable Object> void restore(RegistryCommand<T> command, Ack<T> ack) {
+        RegistryShard shard = shardOf(command.service());
+        shard.loop().run(() -> shard.restore(command, ack));
+    }
+
     /**
      * Makes a change of durable data visible that is on disk. Never refused, whatever waits in the mailbox of the
      * shard.
@@ -147,10 +155,7 @@ public final class Registry implements CommandExecutor {
      * must be closed.
      */
     public void release(Client client, CloseReason reason) {
-        registeredBy(client)
-                .forEach((shard, services) -> shard.loop()
-                        .run(() -> services.forEach((service, keys) ->
-                                shard.execute(new ReleaseClient(service, client, keys, reason), Ack.ignored()))));
+        executeForEach(client, (service, keys) -> new ReleaseClient(service, client, keys, reason), () -> {});
     }
 
     /**
@@ -160,7 +165,25 @@ public final class Registry implements CommandExecutor {
      * @param done runs on any thread when it has taken effect
      */
     public void adopt(Client former, Client successor, Runnable done) {
-        Map<RegistryShard, Map<ServiceName, List<InstanceKey>>> registered = registeredBy(former);
+        executeForEach(former, (service, keys) -> new AdoptRegistrations(service, former, successor, keys), done);
+    }
+
+    /**
+     * Removes what a client has not repeated on its present stream; never refused.
+     *
+     * @param done runs on any thread when it has taken effect
+     */
+    public void complete(Client client, Runnable done) {
+        int number = client.sessionNumber();
+        executeForEach(client, (service, keys) -> new CompleteRegistrations(service, client, number), done);
+    }
+
+    /** Executes a command for each service in which a client has registered instances. */
+    private void executeForEach(
+            Client client,
+            BiFunction<ServiceName, List<InstanceKey>, RegistryCommand<@Nullable Void>> command,
+            Runnable done) {
+        Map<RegistryShard, Map<ServiceName, List<InstanceKey>>> registered = registeredBy(client);
         AtomicInteger missing = new AtomicInteger(1 + registered.size());
         Runnable shardIsDone = () -> {
             if (missing.decrementAndGet() == 0) {
@@ -168,8 +191,7 @@ public final class Registry implements CommandExecutor {
             }
         };
         registered.forEach((shard, services) -> shard.loop().run(() -> {
-            services.forEach((service, keys) ->
-                    shard.execute(new AdoptRegistrations(service, former, successor, keys), Ack.ignored()));
+            services.forEach((service, keys) -> shard.execute(command.apply(service, keys), Ack.ignored()));
             shardIsDone.run();
         }));
         shardIsDone.run();
@@ -282,7 +304,17 @@ public final class Registry implements CommandExecutor {
 
     /** Completes when readers can see the effect of each command that waits for the loop of the service now. */
     public CompletableFuture<Void> whenPublished(ServiceName service) {
-        Executor loop = shardOf(service).loop()::execute;
+        return whenPublished(shardOf(service));
+    }
+
+    /** The same for all services. */
+    public CompletableFuture<Void> whenPublished() {
+        return CompletableFuture.allOf(
+                shards.stream().map(Registry::whenPublished).toArray(CompletableFuture<?>[]::new));
+    }
+
+    private static CompletableFuture<Void> whenPublished(RegistryShard shard) {
+        Executor loop = shard.loop()::execute;
         // After the first task the commands are executed, after the second one their lists are published.
         return CompletableFuture.runAsync(() -> {}, loop).thenRunAsync(() -> {}, loop);
     }

@@ -3,20 +3,20 @@
 package io.roster.server.core.state;
 
 import io.roster.server.client.SliceDigests;
-import io.roster.server.core.command.Ack;
 import io.roster.server.core.command.CheckHeartbeats;
 import io.roster.server.core.command.ExpireHeldRemovals;
 import io.roster.server.core.command.ExpireOverrides;
 import io.roster.server.core.command.ForgiveSilence;
 import io.roster.server.core.command.HealthCheckPolicy;
-import io.roster.server.core.command.Outcome;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -69,12 +69,7 @@ public final class RegistryShard {
                 new RecentChanges(RecentChanges.MAX_BYTES, System.currentTimeMillis()),
                 service -> dropIfUnused(service));
         this.state = new ShardState(
-                loop,
-                limits,
-                counters,
-                new ServiceDirectory(limits, counters, namesListeners, batch, epoch),
-                batch,
-                epoch);
+                loop, limits, counters, new ServiceDirectory(limits, counters, namesListeners, batch, epoch), epoch);
     }
 
     /** The loop that owns this shard. Any thread. */
@@ -88,9 +83,19 @@ public final class RegistryShard {
         execute(command, state.services().find(command.service()), ack);
     }
 
+    /** Applies a command with saved data, to which the limits do not apply. */
+    <T extends @Nullable Object> void restore(RegistryCommand<T> command, Ack<T> ack) {
+        assert loop.inLoop();
+        ServiceState service = state.services().find(command.service());
+        execute(command, new ServiceEditor(state, command.service(), false, service), ack);
+    }
+
     private <T extends @Nullable Object> void execute(
             RegistryCommand<T> command, @Nullable ServiceState service, Ack<T> ack) {
-        ServiceEditor target = new ServiceEditor(state, command.service(), service);
+        execute(command, new ServiceEditor(state, command.service(), true, service), ack);
+    }
+
+    private <T extends @Nullable Object> void execute(RegistryCommand<T> command, ServiceEditor target, Ack<T> ack) {
         @Nullable T value;
         try {
             value = command.applyTo(target);
@@ -291,6 +296,7 @@ public final class RegistryShard {
     /** Reports each changed claim of this server's clients to one listener from now on. */
     public void listen(ClaimListener listener) {
         assert loop.inLoop();
+        state.remoteClaims().listen(listener);
         batch.listen(listener);
     }
 
@@ -350,6 +356,18 @@ public final class RegistryShard {
             });
         }
         return keys;
+    }
+
+    /** Reports each claim that ends or gets other values after it was copied or restored, before the change is acknowledged. */
+    public void onSavedClaimEnded(Consumer<Registration> listener) {
+        assert loop.inLoop();
+        state.claims().onSavedEnded(listener);
+    }
+
+    /** The recent deregistrations that other servers must know. */
+    public Tombstones tombstones() {
+        assert loop.inLoop();
+        return state.remoteClaims().tombstones();
     }
 
     /** The claims on an instance, the newest first. */

@@ -8,16 +8,18 @@ import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.RemoteClient;
 import io.roster.server.client.RemoteClients;
 import io.roster.server.core.command.ClaimKey;
+import io.roster.server.core.command.ClientAction;
 import io.roster.server.core.command.RegistrationRequest;
 import io.roster.server.core.command.RemoteChange;
 import io.roster.server.core.command.RemoteClaim;
-import io.roster.server.core.model.HeartbeatLimits;
+import io.roster.server.core.command.Tombstone;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Lease;
 import io.roster.server.core.model.Limits;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.core.model.StampClock;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,6 +37,10 @@ final class RemoteClaims {
     private final EventLoop loop;
     private final Limits limits;
     private final Claims claims;
+    private final Tombstones tombstones;
+
+    /** Null if the server belongs to no cluster. */
+    private @Nullable ClaimListener listener;
 
     /** Whether there has ever been a claim of another server. */
     private boolean isUsed;
@@ -43,6 +49,15 @@ final class RemoteClaims {
         this.loop = loop;
         this.limits = limits;
         this.claims = claims;
+        this.tombstones = new Tombstones(loop);
+    }
+
+    void listen(ClaimListener next) {
+        listener = next;
+    }
+
+    Tombstones tombstones() {
+        return tombstones;
     }
 
     /** Whether its client belongs to another server that is lost. */
@@ -63,7 +78,7 @@ final class RemoteClaims {
             });
         }
         change.claims().forEach((key, wanted) -> {
-            if (wanted.size() == 1 && service.claims(key).isEmpty()) {
+            if (wanted.size() == 1 && service.claims(key).isEmpty() && !isDeregistered(service, wanted.get(0))) {
                 // Most registrations of a server that has just connected.
                 add(service, home, wanted.get(0), null);
                 return;
@@ -86,6 +101,53 @@ final class RemoteClaims {
                 }
             }
         });
+        change.tombstones().forEach(tombstone -> apply(service, tombstone));
+    }
+
+    /** Removes the claims that a deregistration has ended, whichever server has them. */
+    private void apply(ServiceState service, Tombstone tombstone) {
+        claims.stamps().see(tombstone.stamp());
+        tombstones.add(service.name(), tombstone);
+        InstanceKey key = tombstone.claim().key();
+        for (Registration claim : service.claims(key)) {
+            if (claim.client().id().equals(tombstone.claim().clientId()) && !claim.isAfter(tombstone)) {
+                removeFor(tombstone, claim);
+                sendTombstones(service, key);
+            }
+        }
+    }
+
+    /** The server that has a deregistered claim may have no other way to learn of it. */
+    private void sendTombstones(ServiceState service, InstanceKey key) {
+        if (listener != null) {
+            listener.onChange(service.name(), key);
+        }
+    }
+
+    private boolean isDeregistered(ServiceState service, RemoteClaim claim) {
+        Tombstone tombstone = tombstones.find(
+                service.name(), claim.instance().key(), claim.client().id());
+        return tombstone != null && !claim.isAfter(tombstone);
+    }
+
+    /** Refuses registrations if their client has sent something about the same instances on a later stream to another server. */
+    void refuseIfLate(ServiceState service, List<RegistrationRequest> requests) {
+        for (RegistrationRequest request : requests) {
+            if (isUsed && request.client() instanceof ConnectionBasedClient client && client.sessionNumber() != 0) {
+                InstanceKey key = request.instance().key();
+                refuseIfLate(client, service.findRemote(client.id(), key));
+                refuseIfLate(client, tombstones.find(service.name(), key, client.id()));
+            }
+        }
+    }
+
+    private static void refuseIfLate(ConnectionBasedClient client, @Nullable ClientAction known) {
+        if (known != null && known.sessionNumber() > client.sessionNumber()) {
+            client.onSeenElsewhere(known.sessionNumber());
+            throw RegistryException.of(
+                    RegistryException.Code.UNAVAILABLE,
+                    "client " + client.id() + " has moved to another server; connect again");
+        }
     }
 
     /**
@@ -113,6 +175,7 @@ final class RemoteClaims {
         RemoteClaim claim = new RemoteClaim(
                 ClientIdentity.of(former, moved.isLeased()),
                 moved.instance(),
+                moved.sessionNumber(),
                 moved.stamp(),
                 moved.isTimedOut(),
                 moved.isFailing());
@@ -130,6 +193,7 @@ final class RemoteClaims {
         Instance instance = remote.instance();
         if (former != null
                 && former.stamp() == remote.stamp()
+                && former.sessionNumber() == remote.sessionNumber()
                 && former.instance().equals(instance)) {
             if (former.isTimedOut() != remote.isTimedOut()) {
                 service.markTimedOut(former, remote.isTimedOut());
@@ -137,9 +201,14 @@ final class RemoteClaims {
             if (former.isFailing() != remote.isFailing()) {
                 service.markFailing(former, remote.isFailing());
             }
+            removeReplaced(former);
             return;
         }
-        if (hasNewer(service, remote)) {
+        boolean isDeregistered = isDeregistered(service, remote);
+        if (isDeregistered) {
+            sendTombstones(service, instance.key());
+        }
+        if (isDeregistered || (!remote.client().isLeased() && hasNewer(service, remote))) {
             claims.stamps().see(remote.stamp());
             // The other server will learn from the newer one that its client has moved.
             if (former != null) {
@@ -147,17 +216,7 @@ final class RemoteClaims {
             }
             return;
         }
-        Registration claim = add(service, home, remote, former);
-        removeReplaced(claim);
-        for (Registration other : service.claims(instance.key())) {
-            // After a restart, a server restores its clients with low stamps. What is known of its earlier run is not
-            // needed then.
-            if (other != claim
-                    && isOrphan(other)
-                    && other.client().id().equals(remote.client().id())) {
-                remove(other);
-            }
-        }
+        removeReplaced(add(service, home, remote, former));
     }
 
     /** Adds a claim, or puts it in the place of another one. */
@@ -169,7 +228,14 @@ final class RemoteClaims {
         do {
             // The client may end between both calls if its last registration has just ended.
             Client client = home.client(remote.client(), loop.nowMs());
-            claim = new Registration(service, client, instance, null, heartbeatsOf(instance), remote.stamp());
+            claim = new Registration(
+                    service,
+                    client,
+                    instance,
+                    null,
+                    limits.heartbeatsOf(instance),
+                    remote.sessionNumber(),
+                    remote.stamp());
         } while (!claim.client().add(claim, claim.bytes()));
         claim.timedOut(remote.isTimedOut());
         claim.failing(remote.isFailing());
@@ -185,7 +251,11 @@ final class RemoteClaims {
      */
     boolean adopt(Registration former, Client successor, @Nullable Lease lease) {
         Registration own = former.state().find(successor, former.instance().key());
-        if (own != null && own.isNewerThan(former)) {
+        if (former.sessionNumber() > successor.sessionNumber()) {
+            // The client has moved on since it connected to this server.
+            return true;
+        }
+        if (own != null && own.isAfter(former)) {
             remove(former);
             return true;
         }
@@ -208,7 +278,7 @@ final class RemoteClaims {
     /** Whether the same client has registered the instance later, with this server or with a connected one. */
     private static boolean hasNewer(ServiceState service, RemoteClaim remote) {
         for (Registration claim : service.claims(remote.instance().key())) {
-            if (claim.stamp() > remote.stamp()
+            if (claim.isAfter(remote)
                     && !isOrphan(claim)
                     && claim.client().id().equals(remote.client().id())) {
                 return true;
@@ -217,39 +287,47 @@ final class RemoteClaims {
         return false;
     }
 
-    /** The server that has accepted the instance may have other limits. */
-    private HeartbeatLimits heartbeatsOf(Instance instance) {
-        try {
-            return limits.heartbeatsOf(instance);
-        } catch (RegistryException unusable) {
-            return limits.heartbeats();
-        }
-    }
-
     /** A client of this server has registered an instance: see {@link #removeReplaced(Registration)}. */
     void removeReplaced(ServiceState service, RegistrationRequest request) {
         Registration claim =
                 isUsed ? service.find(request.client().id(), request.instance().key()) : null;
-        if (claim != null && claim.older != null) {
+        if (claim != null) {
             removeReplaced(claim);
         }
     }
 
     /**
-     * Removes the older claims of the instance that a new one replaces: those of the same client with other servers,
-     * and those of lost servers, whose clients have registered here.
+     * Removes the claims of the instance that a new one replaces: earlier ones of the same client with other servers, and older ones of
+     * lost servers, whose clients have registered again. A claim of a lost server replaces nothing: it may have ended long ago.
      */
     private void removeReplaced(Registration claim) {
-        for (Registration older = claim.older; older != null; ) {
-            Registration next = older.older;
-            boolean isSameClient = older.client().id().equals(claim.client().id());
-            if (isSameClient || isOrphan(older)) {
-                remove(older);
+        if ((claim.older == null && claim.state().isNewest(claim)) || isOrphan(claim)) {
+            return;
+        }
+        for (Registration other : claim.state().claims(claim.instance().key())) {
+            if (other.client().id().equals(claim.client().id())) {
+                // Only the server that has a lease knows whether heartbeats still renew it, so it removes its claim
+                // itself.
+                boolean staysThere = other.isLeased() && other.isElsewhere();
+                // A server that has restarted has the same claims again.
+                if (other != claim && !staysThere && (isOrphan(other) ? !other.isAfter(claim) : claim.isAfter(other))) {
+                    removeFor(claim, other);
+                }
+            } else if (isOrphan(other) && claim.isNewerThan(other)) {
+                remove(other);
             }
-            if (isSameClient && claim.isRemote() && older.client() instanceof ConnectionBasedClient moved) {
-                moved.onAdopted();
-            }
-            older = next;
+        }
+    }
+
+    /** Removes a claim because of what its client has done later. */
+    private void removeFor(ClientAction later, Registration claim) {
+        remove(claim);
+        boolean isHere = later instanceof Registration next && !next.isRemote();
+        if (!isHere && claim.isOwn()) {
+            tombstones.addMove(claim.service(), claim.instance().key());
+        }
+        if (!isHere && claim.client() instanceof ConnectionBasedClient moved) {
+            moved.onSeenElsewhere(later.sessionNumber());
         }
     }
 
@@ -257,7 +335,7 @@ final class RemoteClaims {
      * A client has deregistered an instance. Removes the claims on it that are left from lost servers; otherwise the
      * instance would stay listed.
      */
-    void removeOrphans(ServiceState service, InstanceKey key) {
+    private void removeOrphans(ServiceState service, InstanceKey key) {
         if (isUsed) {
             service.claims(key).stream().filter(RemoteClaims::isOrphan).forEach(this::remove);
         }
@@ -270,10 +348,33 @@ final class RemoteClaims {
         }
     }
 
-    /** A client has removed a claim that it has registered with another server. */
-    void deregister(Registration claim, RemoteClient client) {
-        client.home().reportRemoval(claim);
+    /** A client has asked this server to remove a claim, which it may have registered with another one. */
+    void deregister(Registration claim) {
         remove(claim);
+        if (listener != null && claim.isLeased()) {
+            listener.onDeregistered(claim);
+        }
+        removeOrphans(claim.state(), claim.instance().key());
+        // The client may move to a server that still has the claim. Other clients cannot be taken over.
+        if (claim.isLeased() || claim.client().sessionNumber() > 0) {
+            addTombstone(claim, claim.client().sessionNumber(), StampClock.afterAllMoves(claim.stamp()));
+        }
+    }
+
+    /** A claim was removed because its client has ended here. If another server has taken it over, it stays there. */
+    void onReleased(Registration claim) {
+        removeOrphans(claim.state(), claim.instance().key());
+        if (claim.client().sessionNumber() > 1) {
+            addTombstone(claim, claim.sessionNumber(), claim.stamp());
+        }
+    }
+
+    private void addTombstone(Registration claim, int sessionNumber, long stamp) {
+        if (listener != null) {
+            InstanceKey key = claim.instance().key();
+            apply(claim.state(), new Tombstone(new ClaimKey(claim.client().id(), key), sessionNumber, stamp));
+            sendTombstones(claim.state(), key);
+        }
     }
 
     /**
@@ -293,14 +394,14 @@ final class RemoteClaims {
         }
     }
 
-    /** The claims that a client of this id has with other servers. */
+    /** The claims that a client with heartbeats has with other servers. */
     List<Registration> of(ServiceState service, String clientId) {
         if (!isUsed) {
             return List.of();
         }
         List<Registration> found = new ArrayList<>();
         service.forEachClaim(claim -> {
-            if (claim.isRemote() && claim.client().id().equals(clientId)) {
+            if (claim.isRemote() && claim.isLeased() && claim.client().id().equals(clientId)) {
                 found.add(claim);
             }
         });

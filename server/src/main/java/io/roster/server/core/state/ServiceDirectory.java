@@ -4,9 +4,9 @@ package io.roster.server.core.state;
 
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.MemoryLimits;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.outcome.RegistryException;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;

@@ -4,7 +4,6 @@ package io.roster.server.core.state;
 
 import io.roster.server.client.Client;
 import io.roster.server.client.CloseReason;
-import io.roster.server.client.RemoteClient;
 import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.DurableChange;
 import io.roster.server.core.command.EditableService;
@@ -22,9 +21,9 @@ import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Lease;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.MemoryLimits;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
+import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -42,14 +41,17 @@ final class ServiceEditor implements EditableService {
 
     private final ShardState shard;
     private final ServiceName name;
+    private final boolean isLimited;
     private @Nullable ServiceState state;
 
     /**
+     * @param isLimited whether the limits of the registry apply; not for saved data
      * @param state the service, or null if it is not held yet
      */
-    ServiceEditor(ShardState shard, ServiceName name, @Nullable ServiceState state) {
+    ServiceEditor(ShardState shard, ServiceName name, boolean isLimited, @Nullable ServiceState state) {
         this.shard = shard;
         this.name = name;
+        this.isLimited = isLimited;
         this.state = state;
     }
 
@@ -63,7 +65,9 @@ final class ServiceEditor implements EditableService {
     private ServiceState held() {
         ServiceState present = state;
         if (present == null) {
-            shard.services().checkRoom(name);
+            if (isLimited) {
+                shard.services().checkRoom(name);
+            }
             present = shard.services().hold(name);
             state = present;
         }
@@ -82,8 +86,11 @@ final class ServiceEditor implements EditableService {
 
     @Override
     public void register(List<RegistrationRequest> requests) {
-        shard.claims().check(name, state, requests);
+        if (isLimited) {
+            shard.claims().check(name, state, requests);
+        }
         ServiceState service = held();
+        shard.remoteClaims().refuseIfLate(service, requests);
         for (RegistrationRequest request : requests) {
             if (!shard.claims().register(service, request)) {
                 throw RegistryException.of(
@@ -99,13 +106,7 @@ final class ServiceEditor implements EditableService {
     }
 
     private void deregister(Registration claim) {
-        if (claim.client() instanceof RemoteClient remote) {
-            shard.remoteClaims().deregister(claim, remote);
-        } else {
-            shard.claims().deregister(claim);
-            shard.remoteClaims().removeOrphans(claim.state(), claim.instance().key());
-            shard.observer().onDeregistered(claim);
-        }
+        shard.remoteClaims().deregister(claim);
     }
 
     @Override
@@ -133,7 +134,12 @@ final class ServiceEditor implements EditableService {
     public void deregister(List<ClaimKey> keys) {
         List<Registration> claims = new ArrayList<>(keys.size());
         for (ClaimKey key : keys) {
-            claims.add(find(key));
+            Registration claim = find(key);
+            if (claim.isRemote() && !claim.isLeased()) {
+                // The message is late: its client has moved, and has registered the instance there.
+                throw notRegistered(key);
+            }
+            claims.add(claim);
         }
         claims.forEach(this::deregister);
     }
@@ -150,6 +156,15 @@ final class ServiceEditor implements EditableService {
                     RegistryException.Code.NOT_FOUND, "client " + client.id() + " has registered nothing in " + name);
         }
         claims.forEach(this::deregister);
+    }
+
+    @Override
+    public void deregisterBefore(Client client, int sessionNumber) {
+        if (state != null) {
+            Claims.of(client, state).stream()
+                    .filter(claim -> claim.sessionNumber() < sessionNumber)
+                    .forEach(this::deregister);
+        }
     }
 
     @Override
@@ -204,8 +219,7 @@ final class ServiceEditor implements EditableService {
                         .deregister(
                                 claim,
                                 reason == CloseReason.ENDED ? RemovalReason.CRASHED : RemovalReason.DEREGISTERED);
-                shard.remoteClaims()
-                        .removeOrphans(claim.state(), claim.instance().key());
+                shard.remoteClaims().onReleased(claim);
             } else if (shard.selfPreservation().holdsBack(claim, HealthDecision.REMOVE)) {
                 shard.heartbeats().services().forget(claim.state());
             } else {
@@ -246,15 +260,17 @@ final class ServiceEditor implements EditableService {
                 shard.claims().deregister(claim);
             }
         }
-        for (RegistrationRequest request : change.registered()) {
-            InstanceKey added = request.instance().key();
-            boolean isNew = service.find(request.client().id(), added) == null;
+        for (Instance instance : change.registered()) {
+            InstanceKey added = instance.key();
+            Client owner = change.owners().apply(added);
+            boolean isNew = service.find(owner.id(), added) == null;
             if (isNew && service.override(added) != null && !change.overrides().containsKey(added)) {
                 // It belonged to an ephemeral instance with the same address.
                 removeOverride(service, added);
             }
-            if (!shard.claims().register(service, request)) {
-                throw new IllegalStateException("the client of a persistent instance has ended: " + request.client());
+            while (!shard.claims().register(service, new RegistrationRequest(owner, instance, null))) {
+                // It has ended as idle during a pause of this thread.
+                owner = change.owners().apply(added);
             }
         }
         shard.overriddenServices().addOnDisk(service, (int) change.overrides().keySet().stream()
@@ -308,9 +324,14 @@ final class ServiceEditor implements EditableService {
             return;
         }
         ServiceState service = held();
-        shard.overriddenServices().add(service, (int) overrides.keySet().stream()
+        int more = (int) overrides.keySet().stream()
                 .filter(key -> service.override(key) == null)
-                .count());
+                .count();
+        if (isLimited) {
+            shard.overriddenServices().add(service, more);
+        } else {
+            shard.overriddenServices().addOnDisk(service, more);
+        }
         putOverrides(service, overrides);
         shard.services().list(service);
     }

@@ -28,7 +28,4 @@ interface ServiceObserver {
      * @param delta the difference from the list before
      */
     void onPublished(ServiceState service, BatchDelta delta);
-
-    /** A client of this server has removed a registration. */
-    void onDeregistered(Registration claim);
 }

@@ -445,6 +445,7 @@ public final class ServiceState {
             int first = all.size();
             for (Registration claim = head; claim != null; claim = claim.older) {
                 if (!claim.isRemote()) {
+                    claim.isSaved = claim.isOwn();
                     all.add(claim);
                 }
             }

@@ -13,7 +13,7 @@ final class ShardState {
     private final Limits limits;
     private final ServiceDirectory services;
     private final EndedServices ended = new EndedServices();
-    private final ServiceObserver observer;
+
     private final Claims claims;
     private final RemoteClaims remoteClaims;
     private final SelfPreservation selfPreservation;
@@ -21,18 +21,13 @@ final class ShardState {
     private final OverriddenServices overriddenServices;
     private final RegistryCounters counters;
 
-    ShardState(
-            EventLoop loop,
-            Limits limits,
-            RegistryCounters counters,
-            ServiceDirectory services,
-            ServiceObserver observer,
-            long epoch) {
+    ShardState(EventLoop loop, Limits limits, RegistryCounters counters, ServiceDirectory services, long epoch) {
+
         this.loop = loop;
         this.limits = limits;
         this.counters = counters;
         this.services = services;
-        this.observer = observer;
+
         this.claims = new Claims(loop, limits, counters, epoch);
         this.remoteClaims = new RemoteClaims(loop, limits, claims);
         this.selfPreservation = new SelfPreservation(limits.selfPreservation(), counters, claims);
@@ -54,10 +49,6 @@ final class ShardState {
 
     RemoteClaims remoteClaims() {
         return remoteClaims;
-    }
-
-    ServiceObserver observer() {
-        return observer;
     }
 
     SelfPreservation selfPreservation() {

@@ -3,6 +3,7 @@
 package io.roster.server.durable.ratis;
 
 import io.roster.server.durable.CommandLog;
+import io.roster.server.files.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,7 +12,6 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.UUID;
 
 /**
@@ -25,14 +25,17 @@ final class DirectoryUse implements Closeable {
     private static final String VERSION_FILE = "version";
     private static final String ID_FILE = "id";
 
+    /** The id of the log, which all its copies have. */
+    private static final String LOG_FILE = "log";
+
     /** Whether this server has created the log or has joined the group of another one; missing before that. */
     private static final String ROLE_FILE = CommandLog.ROLE_FILE;
 
     private static final String FOUNDER = "founder";
     private static final String MEMBER = "member";
 
-    /** The id of all logs before there was a file with it. */
-    private static final String FIRST_ID = "server";
+    /** The id of all copies before there was a file with it. */
+    static final String FIRST_ID = "server";
 
     private final Path directory;
     private final FileChannel lock;
@@ -48,9 +51,8 @@ final class DirectoryUse implements Closeable {
      * @throws IOException if another server has it, or if a newer server has written it
      */
     static DirectoryUse begin(Path directory) throws IOException {
-        Files.createDirectories(directory);
-        FileChannel channel =
-                FileChannel.open(directory.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        PrivateFiles.createDirectories(directory);
+        FileChannel channel = PrivateFiles.open(directory.resolve(LOCK));
         try {
             if (channel.tryLock() == null) {
                 throw inUse(directory);
@@ -93,7 +95,7 @@ final class DirectoryUse implements Closeable {
     }
 
     private static void write(Path file, String text) throws IOException {
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        try (FileChannel channel = PrivateFiles.open(file)) {
             channel.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
             channel.force(true);
         }
@@ -108,7 +110,9 @@ final class DirectoryUse implements Closeable {
         if (read(file).isEmpty()) {
             if (Files.isDirectory(directory.resolve(RatisLog.GROUP.getUuid().toString()))) {
                 write(file, FIRST_ID);
-                found();
+                if (!hasLog()) {
+                    found();
+                }
             } else {
                 write(file, UUID.randomUUID().toString());
             }
@@ -130,8 +134,27 @@ final class DirectoryUse implements Closeable {
         return read(directory.resolve(ROLE_FILE));
     }
 
+    Path directory() {
+        return directory;
+    }
+
+    /** Identifies the log among all others; empty if this server has none, or if it was written before logs had ids. */
+    String logId() throws IOException {
+        return read(directory.resolve(LOG_FILE));
+    }
+
+    /** Sets the id of the log; empty if it is not known yet. */
+    void setLogId(String id) throws IOException {
+        if (id.isEmpty()) {
+            Files.deleteIfExists(directory.resolve(LOG_FILE));
+        } else {
+            write(directory.resolve(LOG_FILE), id);
+        }
+    }
+
     /** This server creates the log. */
     void found() throws IOException {
+        setLogId(UUID.randomUUID().toString());
         write(directory.resolve(ROLE_FILE), FOUNDER);
     }
 

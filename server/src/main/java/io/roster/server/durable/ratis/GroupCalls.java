@@ -7,6 +7,7 @@ import io.roster.proto.cluster.v1.LogAnswer;
 import io.roster.proto.cluster.v1.LogCall;
 import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.server.durable.LogPeers;
+import io.roster.server.storage.VersionTable;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -25,15 +26,34 @@ final class GroupCalls implements LogPeers.Handler {
 
     private final RaftServer server;
     private final LogGroup group;
+    private final LogMachine machine;
+    private final LogIdentity identity;
+    private final Promotion promotion;
+    private final LogHealth health;
+    private final OtherCopies copies;
     private final Writes writes;
     private final Executor threads;
 
     /**
      * @param threads for calls that may wait for the disk
      */
-    GroupCalls(RaftServer server, LogGroup group, Writes writes, Executor threads) {
+    GroupCalls(
+            RaftServer server,
+            LogGroup group,
+            LogMachine machine,
+            LogIdentity identity,
+            Promotion promotion,
+            LogHealth health,
+            OtherCopies copies,
+            Writes writes,
+            Executor threads) {
         this.server = server;
         this.group = group;
+        this.machine = machine;
+        this.identity = identity;
+        this.promotion = promotion;
+        this.health = health;
+        this.copies = copies;
         this.writes = writes;
         this.threads = threads;
     }
@@ -42,17 +62,31 @@ final class GroupCalls implements LogPeers.Handler {
     static CompletableFuture<LogAnswer> answerWithoutLog(LogCall call) {
         return call.hasStatus()
                 ? CompletableFuture.completedFuture(LogAnswer.newBuilder()
-                        .setStatus(LogStatus.newBuilder().setCommitted(-1))
+                        .setStatus(LogStatus.newBuilder()
+                                .setCommitted(-1)
+                                .setLogId("")
+                                .setVersion(VersionTable.KNOWN.newest()))
                         .build())
                 : CompletableFuture.failedFuture(new IOException("the durable log is being opened"));
     }
 
     @Override
     public CompletableFuture<LogAnswer> answer(LogCall call) {
+        try {
+            if (call.hasJoin()) {
+                identity.check(
+                        call, group.hasCopy(RaftPeerId.valueOf(call.getJoin().getId())));
+            } else if (!call.hasStatus()) {
+                identity.check(call, true);
+            }
+        } catch (IOException otherLog) {
+            return CompletableFuture.failedFuture(otherLog);
+        }
         return switch (call.getBodyCase()) {
             case STATUS ->
-                CompletableFuture.completedFuture(
-                        LogAnswer.newBuilder().setStatus(group.status()).build());
+                CompletableFuture.completedFuture(LogAnswer.newBuilder()
+                        .setStatus(group.status(machine.digests()).toBuilder().setCommonVersion(copies.commonVersion()))
+                        .build());
             case JOIN -> {
                 group.add(call.getJoin());
                 yield CompletableFuture.completedFuture(LogAnswer.getDefaultInstance());
@@ -68,27 +102,31 @@ final class GroupCalls implements LogPeers.Handler {
             case VOTE ->
                 raft(() -> {
                     RequestVoteRequestProto request = RequestVoteRequestProto.parseFrom(bytes(call.getVote()));
-                    checkReceiver(request.getServerRequest());
+                    checkHeader(call, request.getServerRequest());
                     return CompletableFuture.completedFuture(server.requestVote(request));
                 });
             case APPEND ->
                 raft(() -> {
                     AppendEntriesRequestProto request = AppendEntriesRequestProto.parseFrom(bytes(call.getAppend()));
-                    checkReceiver(request.getServerRequest());
+                    checkHeader(call, request.getServerRequest());
+                    machine.check(request.getEntriesList());
+                    request = promotion.receivable(request);
+                    health.onLeader();
                     return server.appendEntriesAsync(request);
                 });
             case SNAPSHOT ->
                 raft(() -> {
                     InstallSnapshotRequestProto request =
                             InstallSnapshotRequestProto.parseFrom(bytes(call.getSnapshot()));
-                    checkReceiver(request.getServerRequest());
+                    checkHeader(call, request.getServerRequest());
+                    health.onLeader();
                     return CompletableFuture.completedFuture(server.installSnapshot(request));
                 });
             case ELECT ->
                 raft(() -> {
                     StartLeaderElectionRequestProto request =
                             StartLeaderElectionRequestProto.parseFrom(bytes(call.getElect()));
-                    checkReceiver(request.getServerRequest());
+                    checkHeader(call, request.getServerRequest());
                     return CompletableFuture.completedFuture(server.startLeaderElection(request));
                 });
             case BODY_NOT_SET -> CompletableFuture.failedFuture(new IOException("the call has no body"));
@@ -99,12 +137,13 @@ final class GroupCalls implements LogPeers.Handler {
      * Refuses a request for another copy of the log. Ratis does not check this: a server that has lost its copy would vote
      * in the name of the lost one, and could let a server lead that lacks acknowledged commands.
      */
-    private void checkReceiver(RaftRpcRequestProto header) throws IOException {
+    private void checkHeader(LogCall call, RaftRpcRequestProto header) throws IOException {
         RaftPeerId receiver = RaftPeerId.valueOf(header.getReplyId());
         if (!receiver.equals(server.getId())) {
             throw new IOException(
                     "this server has no copy " + receiver + " of the log (expected: " + server.getId() + ")");
         }
+        identity.check(call, !group.hasLog() || group.hasCopy(RaftPeerId.valueOf(header.getRequestorId())));
     }
 
     /** A request of Ratis. */

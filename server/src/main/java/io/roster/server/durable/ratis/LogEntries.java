@@ -7,9 +7,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.roster.proto.storage.v1.StoredEntry;
 import io.roster.server.durable.CommandLog;
+import io.roster.server.storage.NewerVersionException;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /** The content of an entry of the log: the commands that were written together. Stateless; thread: any. */
 final class LogEntries {
@@ -17,12 +19,65 @@ final class LogEntries {
     /** At most this much longer than its commands is an entry for each of them. */
     static final int BYTES_PER_COMMAND = 8;
 
+    private static final int MAX_BYTES = CommandLog.MAX_COMMAND_BYTES + BYTES_PER_COMMAND;
+
     private LogEntries() {}
 
     static byte[] entry(List<byte[]> commands) {
         StoredEntry.Builder entry = StoredEntry.newBuilder();
         commands.forEach(command -> entry.addCommands(UnsafeByteOperations.unsafeWrap(command)));
         return entry.build().toByteArray();
+    }
+
+    private static List<ByteString> commands(String name, byte[] entry) throws IOException {
+        List<ByteString> commands;
+        try {
+            commands = StoredEntry.parseFrom(entry).getCommandsList();
+        } catch (InvalidProtocolBufferException unreadable) {
+            throw new IOException(name + " cannot be read", unreadable);
+        }
+        if (commands.isEmpty()) {
+            throw new IOException(name + " has no commands (expected: at least one)");
+        }
+        return commands;
+    }
+
+    /**
+     * Checks an entry that another server wants to write.
+     *
+     * @return the lowest version of servers that can apply it
+     * @throws IOException if this server could not apply it
+     */
+    static int check(CommandLog.Applier applier, byte[] entry) throws IOException {
+        if (entry.length > MAX_BYTES) {
+            throw new IOException("the entry has " + entry.length + " bytes (expected: at most " + MAX_BYTES + ")");
+        }
+        int version = 0;
+        for (ByteString command : commands("the entry", entry)) {
+            applier.check(command.toByteArray());
+            version = Math.max(version, applier.version(command.toByteArray()));
+        }
+        return version;
+    }
+
+    /**
+     * Checks the entries of a leader before this server writes them to its own copy.
+     *
+     * @throws IOException if no version of the server could apply one of them
+     */
+    static void check(CommandLog.Applier applier, List<LogEntryProto> entries) throws IOException {
+        for (LogEntryProto entry : entries) {
+            if (entry.hasStateMachineLogEntry()) {
+                byte[] content = entry.getStateMachineLogEntry().getLogData().toByteArray();
+                for (ByteString command : commands("entry " + entry.getIndex() + " of the leader", content)) {
+                    try {
+                        applier.checkWritten(command.toByteArray());
+                    } catch (NewerVersionException newer) {
+                        // It is written. The server stops applying the log there, and says that it needs an update.
+                    }
+                }
+            }
+        }
     }
 
     /**
@@ -33,18 +88,16 @@ final class LogEntries {
      * @throws IOException if it cannot be read
      */
     static CompletableFuture<Void> apply(CommandLog.Applier applier, long index, byte[] entry) throws IOException {
-        List<ByteString> commands;
-        try {
-            commands = StoredEntry.parseFrom(entry).getCommandsList();
-        } catch (InvalidProtocolBufferException unreadable) {
-            throw new IOException("entry " + index + " of the durable log cannot be read", unreadable);
-        }
-        if (commands.isEmpty()) {
-            throw new IOException("entry " + index + " of the durable log has no commands (expected: at least one)");
-        }
+        List<ByteString> commands = commands("entry " + index + " of the durable log", entry);
         CompletableFuture<?>[] visible = new CompletableFuture<?>[commands.size()];
         for (int i = 0; i < visible.length; i++) {
-            visible[i] = applier.apply(index, commands.get(i).toByteArray());
+            try {
+                visible[i] = applier.apply(index, commands.get(i).toByteArray());
+            } catch (RuntimeException malformed) {
+                throw new IOException(
+                        "entry " + index + " of the durable log cannot be applied: " + malformed.getMessage(),
+                        malformed);
+            }
         }
         return CompletableFuture.allOf(visible);
     }

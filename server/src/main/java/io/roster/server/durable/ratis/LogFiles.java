@@ -3,6 +3,7 @@
 package io.roster.server.durable.ratis;
 
 import io.roster.server.durable.CommandLog;
+import io.roster.server.storage.NewerVersionException;
 import io.roster.server.storage.RecordFile;
 import io.roster.server.storage.UnusableRecordsException;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -101,6 +103,7 @@ final class LogFiles {
         return newest;
     }
 
+    /** A snapshot of a newer server is not damaged: this server must neither replace it nor go on without it. */
     private void check(Path snapshot) throws IOException {
         try {
             new RecordFile(snapshot).check();
@@ -144,8 +147,8 @@ final class LogFiles {
                             + (last + 1) + "): the log has changed while it was read; try again");
                 }
                 if (entry.index() > last) {
-                    if (entry.content() != null) {
-                        var unused = LogEntries.apply(applier, entry.index(), entry.content());
+                    if (entry.content() != null && !apply(applier, entry, isDamageAccepted)) {
+                        return;
                     }
                     last = entry.index();
                 }
@@ -159,6 +162,21 @@ final class LogFiles {
         }
     }
 
+    /** Returns false if an entry cannot be applied, but damage is accepted. */
+    private static boolean apply(CommandLog.Applier applier, LogSegment.Entry entry, boolean isDamageAccepted)
+            throws IOException {
+        try {
+            var unused = LogEntries.apply(applier, entry.index(), Objects.requireNonNull(entry.content()));
+            return true;
+        } catch (IOException unusable) {
+            if (!isDamageAccepted || unusable instanceof NewerVersionException) {
+                throw unusable;
+            }
+            log.warn("{}; this and all later changes are left out", unusable.getMessage());
+            return false;
+        }
+    }
+
     /** Loads the newest usable snapshot; returns its index, or -1 if there is none. */
     private long load(CommandLog.Applier applier, boolean isDamageAccepted) throws IOException {
         List<Numbered> snapshots = snapshots();
@@ -169,7 +187,7 @@ final class LogFiles {
                 applier.load(snapshot.path());
                 return snapshot.index();
             } catch (IOException damaged) {
-                if (!isDamageAccepted) {
+                if (!isDamageAccepted || damaged instanceof NewerVersionException) {
                     throw damaged;
                 }
                 log.warn("{}", damaged.getMessage());

@@ -9,6 +9,7 @@ import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.proto.cluster.v1.LogStatusRequest;
 import io.roster.server.durable.LogPeers;
 import io.roster.server.operator.DurableLogView;
+import io.roster.server.storage.VersionTable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -47,7 +48,7 @@ final class LogGroup {
     private static final long HAND_OVER_TIMEOUT_MS = 500;
     private static final int UPDATES_PER_JOIN = 10;
 
-    private final LogPeers peers;
+    private final LogIdentity peers;
     private final RaftPeerId self;
     private final RaftServer server;
     private final RaftServer.Division division;
@@ -59,16 +60,13 @@ final class LogGroup {
     /** What the leader had committed when it was first asked; -1 before. Used by the thread that opens the log. */
     private long committedAtStart = -1;
 
-    /** Whether this copy did not count for the majority. Checked often. */
-    private volatile boolean wasListener;
-
     /** The servers that have asked for a copy. */
     private final Set<String> joining = ConcurrentHashMap.newKeySet();
 
     /** Until then, nothing is written before all members have joined. */
     private volatile long awaitsAllUntil = System.nanoTime();
 
-    LogGroup(LogPeers peers, RaftServer server) throws IOException {
+    LogGroup(LogIdentity peers, RaftServer server) throws IOException {
         this.peers = peers;
         this.self = server.getId();
         this.server = server;
@@ -125,6 +123,29 @@ final class LogGroup {
         return find(self) != null;
     }
 
+    /** Whether a copy of the log belongs to the group. */
+    boolean hasCopy(RaftPeerId id) {
+        return find(id) != null;
+    }
+
+    /** Whether this server has the only copy. */
+    boolean isAlone() {
+        return hasLog() && present().size() == 1;
+    }
+
+    /** Whether enough members of the cluster have copies of this log for a majority. */
+    boolean isShared() {
+        return present().only(this::isInCluster).hasMajority(peers.size());
+    }
+
+    /** The ids of all copies that are different in each log. */
+    List<String> copies() {
+        return present().all().stream()
+                .map(peer -> peer.getId().toString())
+                .filter(id -> !id.equals(DirectoryUse.FIRST_ID))
+                .toList();
+    }
+
     /** The name of the server that leads the group, or null. */
     @Nullable
     String leader() {
@@ -134,17 +155,6 @@ final class LogGroup {
         }
         RaftPeer leader = id == null ? null : find(id);
         return leader == null ? null : leader.getAddress();
-    }
-
-    /** Whether the server that led the group last still does. A server that is joining does not notice when it ends. */
-    boolean hasWorkingLeader() throws IOException {
-        String leader = leader();
-        LogStatus status = leader == null
-                ? null
-                : leader.equals(peers.self())
-                        ? status()
-                        : statuses(peers, false).get(leader);
-        return status != null && status.getCommitted() >= 0;
     }
 
     /** Writes nothing for this time before all members have a copy. */
@@ -186,16 +196,6 @@ final class LogGroup {
         return isNew() && !joining.containsAll(peers.others());
     }
 
-    /**
-     * Whether this copy counts for the majority now, but did not before. Ratis needs another start then: until then, this server
-     * votes, but cannot lead.
-     */
-    boolean hasNewRole() {
-        RaftConfiguration present = division.getRaftConf();
-        wasListener |= present.getPeer(self, RaftPeerRole.LISTENER) != null;
-        return wasListener && present.getPeer(self, RaftPeerRole.FOLLOWER) != null;
-    }
-
     /** Whether the group is not being changed. */
     private boolean isSettled() {
         RaftConfiguration present = division.getRaftConf();
@@ -203,9 +203,10 @@ final class LogGroup {
                 && present.getLogEntryIndex() <= division.getRaftLog().getLastCommittedIndex();
     }
 
-    LogStatus status() {
-        return LogStatus.newBuilder()
+    LogStatus status(AppliedDigests digests) {
+        return digests.addTo(peers.status(copies()))
                 .setHasLog(hasLog())
+                .setVersion(VersionTable.KNOWN.newest())
                 .setCommitted(info().isLeaderReady() ? division.getRaftLog().getLastCommittedIndex() : -1)
                 .build();
     }
@@ -217,19 +218,25 @@ final class LogGroup {
     /**
      * What operators see of the log.
      *
+     * @param problem why it cannot be written, or empty
+     * @param differing the servers that have other data
      * @param bytes its size
      */
-    DurableLogView view(long bytes) {
+    DurableLogView view(String problem, LogHealth health, List<String> differing, long bytes) {
         String leader = leader();
+        List<String> voters = addresses(present().voters());
         return new DurableLogView(
-                "",
+                problem,
                 leader == null ? "" : leader,
                 addresses(present().all()),
-                addresses(present().voters()),
+                voters,
+                health.silent(voters::contains),
+                differing,
                 division.getRaftLog().getLastCommittedIndex(),
                 info().getLastAppliedIndex(),
                 info().getCurrentTerm(),
-                bytes);
+                bytes,
+                0);
     }
 
     /** Whether everything has been applied that was committed when the leader was first asked. */

@@ -5,6 +5,7 @@ package io.roster.server.durable.ratis;
 import io.roster.server.durable.CommandLog;
 import java.io.File;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.io.MD5Hash;
@@ -47,11 +48,22 @@ final class LogMachine extends BaseStateMachine {
     private volatile CompletableFuture<?> writing = CompletableFuture.completedFuture(null);
 
     private volatile Runnable written = () -> {};
+    private final AppliedDigests digests = new AppliedDigests();
     private volatile boolean isClosing;
     private final CompletableFuture<IOException> failed = new CompletableFuture<>();
 
     LogMachine(CommandLog.Applier applier) {
         this.applier = applier;
+    }
+
+    /** See {@link LogEntries#check(CommandLog.Applier, List)}. Any thread. */
+    void check(List<LogEntryProto> entries) throws IOException {
+        LogEntries.check(applier, entries);
+    }
+
+    /** The digests of the data. */
+    AppliedDigests digests() {
+        return digests;
     }
 
     /** Completes with the reason if a command cannot be written or applied. The log cannot be used then. */
@@ -114,6 +126,7 @@ final class LogMachine extends BaseStateMachine {
         if (latest != null) {
             applier.load(latest.getFile().getPath());
             snapshotBytes = latest.getFile().getFileSize();
+            digests.restart(latest.getIndex(), applier.digest());
             setLastAppliedTermIndex(latest.getTermIndex());
         }
     }
@@ -145,6 +158,13 @@ final class LogMachine extends BaseStateMachine {
         return storage;
     }
 
+    /** An entry of Ratis itself was applied. */
+    @Override
+    public void notifyTermIndexUpdated(long term, long index) {
+        super.notifyTermIndexUpdated(term, index);
+        digests.onApplied(index);
+    }
+
     /** After a failed write, Ratis writes nothing more and answers no request. */
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
@@ -152,7 +172,9 @@ final class LogMachine extends BaseStateMachine {
     }
 
     private void fail(IOException reason) {
-        failed.complete(reason);
+        if (failed.complete(reason)) {
+            log.error("durable changes are no longer applied on this server: {}", reason.getMessage());
+        }
     }
 
     @Override
@@ -166,6 +188,7 @@ final class LogMachine extends BaseStateMachine {
         try {
             byte[] entry = transaction.getStateMachineLogEntry().getLogData().toByteArray();
             CompletableFuture<?> visible = LogEntries.apply(applier, index, entry);
+            digests.add(index, applier.digest());
             bytesSinceSnapshot.addAndGet(entry.length + BYTES_PER_COMMAND);
             updateLastAppliedTermIndex(transaction.getLogEntry().getTerm(), index);
             return visible.thenApply(unused -> Message.EMPTY);

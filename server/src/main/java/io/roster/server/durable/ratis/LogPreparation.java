@@ -27,6 +27,9 @@ final class LogPreparation {
 
     static final long JOIN_RETRY_MS = 100;
 
+    /** How long the first server may take to create the log while all others answer: a busy machine loads Ratis slowly. */
+    private static final long CREATE_TIMEOUT_MS = 30_000;
+
     private LogPreparation() {}
 
     /** If other servers have the log, this one gets a new copy from them instead of a damaged one. */
@@ -38,7 +41,7 @@ final class LogPreparation {
         try {
             LogFiles.in(directory).prepare();
         } catch (LogFiles.DamagedException damage) {
-            if (!isWritableElsewhere(peers)) {
+            if (!isWritableElsewhere(peers, use.logId())) {
                 throw damage;
             }
             Path aside = directory.resolveSibling(directory.getFileName() + ".damaged-" + System.currentTimeMillis());
@@ -53,11 +56,13 @@ final class LogPreparation {
     }
 
     /** Whether the other members have elected a leader, so that nothing is lost without this copy. Waits for one. */
-    private static boolean isWritableElsewhere(LogPeers peers) throws IOException {
+    private static boolean isWritableElsewhere(LogPeers peers, String logId) throws IOException {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(JOIN_TIMEOUT_MS);
         while (System.nanoTime() - deadline < 0) {
             if (LogGroup.statuses(peers, false).values().stream()
-                    .anyMatch(status -> status.getHasLog() && status.getCommitted() >= 0)) {
+                    .anyMatch(status -> status.getHasLog()
+                            && status.getCommitted() >= 0
+                            && (logId.isEmpty() || status.getLogId().isEmpty() || logId.equals(status.getLogId())))) {
                 return true;
             }
             pause(JOIN_RETRY_MS);
@@ -77,10 +82,11 @@ final class LogPreparation {
         }
         peers.answerWith(GroupCalls::answerWithoutLog);
         boolean isFirst = peers.others().stream().allMatch(other -> peers.self().compareTo(other) < 0);
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(JOIN_TIMEOUT_MS);
+        long startNs = System.nanoTime();
         while (true) {
             Map<String, LogStatus> statuses = LogGroup.statuses(peers, true);
             if (statuses.values().stream().anyMatch(LogStatus::getHasLog)) {
+                use.setLogId(LogIdentity.common(statuses));
                 return false;
             }
             List<String> missing = peers.others().stream()
@@ -91,7 +97,8 @@ final class LogPreparation {
                 use.found();
                 return true;
             }
-            if (System.nanoTime() - deadline > 0) {
+            long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+            if (waitedMs > (isComplete ? CREATE_TIMEOUT_MS : JOIN_TIMEOUT_MS)) {
                 throw new CommandLog.UnreachableException("the first durable change needs all members of the cluster; "
                         + (isComplete ? "the first one" : missing.isEmpty() ? "one" : String.join(", ", missing))
                         + " does not answer");

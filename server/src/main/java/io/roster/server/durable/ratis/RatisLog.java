@@ -7,6 +7,7 @@ import io.roster.proto.cluster.v1.LogCall;
 import io.roster.server.durable.CommandLog;
 import io.roster.server.durable.DurableFiles;
 import io.roster.server.durable.LogPeers;
+import io.roster.server.files.PrivateFiles;
 import io.roster.server.operator.DurableLogView;
 import java.io.Closeable;
 import java.io.File;
@@ -52,24 +53,41 @@ public final class RatisLog implements CommandLog {
     private static final long OPEN_TIMEOUT_MS = 60_000;
     private static final long POLL_MS = 2;
 
+    /**
+     * A leader begins to send a copy of the log within this time, also on a busy machine. A copy that has begun goes on for as
+     * long as the leader sends something.
+     */
+    private static final long COPY_TIMEOUT_MS = 15_000;
+
     /** The next leader must first have all entries. */
     static final long TRANSFER_TIMEOUT_MS = 3_000;
 
     private static final long CHECK_MS = 300;
+    private static final int CHECKS_PER_QUESTION = 10;
+
+    /** How often the log is compared with those of the others while they may have another one. */
+    private static final long COMPARE_MS = 1_000;
 
     private final Path directory;
-    private final LogPeers peers;
+    private final LogIdentity peers;
     private final DirectoryUse use;
     private final RaftServer server;
     private final LogMachine machine;
     private final DivisionInfo info;
     private final LogGroup group;
+    private final Promotion promotion;
+    private final LogHealth health;
+    private final OtherCopies copies;
     private final Writes writes;
+
+    /** The number of calls of {@link #check}, which one thread makes. */
+    private int checks;
 
     /** For the other servers; null if there can be none. */
     private final @Nullable ScheduledExecutorService threads;
 
-    private RatisLog(Path directory, LogPeers peers, DirectoryUse use, RaftServer server, LogMachine machine)
+    private RatisLog(
+            Path directory, LogIdentity peers, DirectoryUse use, RaftServer server, LogMachine machine, Applier applier)
             throws IOException {
         this.directory = directory;
         this.peers = peers;
@@ -78,8 +96,11 @@ public final class RatisLog implements CommandLog {
         this.machine = machine;
         this.info = server.getDivision(GROUP).getInfo();
         this.group = new LogGroup(peers, server);
+        this.promotion = new Promotion(server.getDivision(GROUP), server.getId());
+        this.health = new LogHealth(info, System::nanoTime);
         this.threads = peers.canGrow() ? newThreads() : null;
-        this.writes = new Writes(server, group, peers);
+        this.copies = new OtherCopies(peers, directory, machine.digests());
+        this.writes = new Writes(server, group, peers, copies, applier);
         var unused = machine.failed().thenAccept(writes::fail);
         machine.whenWritten(this::requestSnapshot);
     }
@@ -120,7 +141,7 @@ public final class RatisLog implements CommandLog {
     public static RatisLog open(Path directory, Applier applier, LogPeers peers) throws IOException {
         Path parent = directory.toAbsolutePath().getParent();
         if (parent != null && !Files.exists(directory)) {
-            Files.createDirectories(parent);
+            PrivateFiles.createDirectories(parent);
             checkSpace(parent);
         }
         LogPreparation.setAsideIfDamaged(directory, peers);
@@ -135,18 +156,21 @@ public final class RatisLog implements CommandLog {
             boolean isNew = LogPreparation.createOrJoin(use, peers);
             LogMachine machine = new LogMachine(applier);
             RaftPeerId self = RaftPeerId.valueOf(use.id());
+            LogIdentity identity = new LogIdentity(peers, use);
             List<RaftPeer> first = use.isFounder() ? List.of(LogGroup.peer(self, peers.self())) : List.of();
             server = RaftServer.newBuilder()
                     .setServerId(self)
                     .setGroup(RaftGroup.valueOf(GROUP, first))
                     .setStateMachine(machine)
                     .setProperties(LogSettings.properties(directory, peers.canGrow()))
-                    .setParameters(GroupRpc.parameters(peers))
+                    .setParameters(GroupRpc.parameters(identity))
                     .setOption(RaftStorage.StartupOption.RECOVER)
                     .build();
             server.start();
-            opened = new RatisLog(directory, peers, use, server, machine);
+            opened = new RatisLog(directory, identity, use, server, machine, applier);
             opened.awaitReady(isNew);
+            // Ratis creates its files for everybody.
+            PrivateFiles.restrictAll(directory);
             return opened;
         } catch (IOException | RuntimeException unusable) {
             peers.answerWith(null);
@@ -167,15 +191,22 @@ public final class RatisLog implements CommandLog {
      *     disk only
      */
     private void awaitReady(boolean isNew) throws IOException {
+        peers.createIfAlone(group);
+        if (!peers.isKnown()) {
+            // The others refuse a copy that returns without the id.
+            peers.compare(group);
+        }
         if (threads == null) {
             awaitLeader();
         } else {
             if (isNew) {
                 group.awaitAll(LogPreparation.JOIN_TIMEOUT_MS);
             }
-            peers.answerWith(new GroupCalls(server, group, writes, threads));
+            peers.answerWith(new GroupCalls(server, group, machine, peers, promotion, health, copies, writes, threads));
             var unused = threads.scheduleWithFixedDelay(this::check, 0, CHECK_MS, TimeUnit.MILLISECONDS);
             awaitGroup();
+            unused = threads.scheduleWithFixedDelay(
+                    () -> peers.update(group), COMPARE_MS, COMPARE_MS, TimeUnit.MILLISECONDS);
         }
         IOException failure = machine.failure();
         if (failure != null) {
@@ -200,12 +231,18 @@ public final class RatisLog implements CommandLog {
 
     private void awaitGroup() throws IOException {
         boolean hadLog = use.hasLog();
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LogPreparation.JOIN_TIMEOUT_MS);
+        long timeoutMs = hadLog ? LogPreparation.JOIN_TIMEOUT_MS : COPY_TIMEOUT_MS;
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         while (!group.isCaughtUp()) {
             if (group.hasLog()) {
                 use.join();
             }
-            if (System.nanoTime() - deadline > 0 && !isCatchingUp()) {
+            boolean isLate = System.nanoTime() - deadline > 0;
+            if (isLate || !group.isShared()) {
+                peers.compare(group);
+                peers.requireSame();
+            }
+            if (isLate && !isCatchingUp()) {
                 if (hadLog) {
                     log.warn("the durable data may be old: no majority of the servers that have it is connected");
                     return;
@@ -215,11 +252,20 @@ public final class RatisLog implements CommandLog {
             LogPreparation.pause(LogPreparation.JOIN_RETRY_MS);
         }
         use.join();
+        // A server that was alone leads its log at once. The others may have another one.
+        while (!group.isShared()) {
+            boolean isComplete = peers.compare(group);
+            peers.requireSame();
+            if (isComplete || System.nanoTime() - deadline > 0) {
+                return;
+            }
+            LogPreparation.pause(LogPreparation.JOIN_RETRY_MS);
+        }
     }
 
-    /** Whether the group has a leader, which sends this server what it misses. */
-    private boolean isCatchingUp() throws IOException {
-        return group.hasLog() && machine.failure() == null && info.isAlive() && group.hasWorkingLeader();
+    /** Whether a leader sends this server what it misses, however long that takes. */
+    private boolean isCatchingUp() {
+        return machine.failure() == null && info.isAlive() && health.problem().isEmpty();
     }
 
     private void check() {
@@ -230,6 +276,10 @@ public final class RatisLog implements CommandLog {
         }
         try {
             group.update();
+            if (checks++ % CHECKS_PER_QUESTION == 0) {
+                copies.ask();
+            }
+            copies.compare();
             takeSnapshotIfLong();
         } catch (RuntimeException failure) {
             log.error("the group of the durable log could not be checked", failure);
@@ -297,12 +347,28 @@ public final class RatisLog implements CommandLog {
 
     @Override
     public DurableLogView view() {
-        return group.view(machine.bytes());
+        return group.view(problem(), health, copies.differing(), machine.bytes());
+    }
+
+    private String problem() {
+        IOException failure = machine.failure();
+        if (failure != null) {
+            return String.valueOf(failure.getMessage());
+        }
+        if (!peers.difference().isEmpty() && !group.isShared()) {
+            return peers.difference();
+        }
+        String leader = group.leader();
+        if (leader != null && !leader.equals(peers.self()) && !peers.others().contains(leader)) {
+            return "the durable log is led by " + leader + " (expected: a member of the cluster)";
+        }
+        String shortage = info.isLeaderReady() ? group.shortage() : null;
+        return shortage == null ? health.problem() : shortage;
     }
 
     @Override
     public boolean isUsable() {
-        return info.isAlive() && machine.failure() == null && !group.hasNewRole();
+        return info.isAlive() && machine.failure() == null && !promotion.needsRestart();
     }
 
     @Override
@@ -318,6 +384,7 @@ public final class RatisLog implements CommandLog {
             server.close();
         } finally {
             machine.awaitSnapshot();
+            PrivateFiles.restrictAll(directory);
             use.close();
         }
     }

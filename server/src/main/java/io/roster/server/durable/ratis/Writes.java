@@ -56,6 +56,8 @@ final class Writes {
 
     private final LogGroup group;
     private final LogPeers peers;
+    private final OtherCopies copies;
+    private final CommandLog.Applier applier;
     private final ClientId client = ClientId.randomId();
 
     /** How often {@link #send} was called since it was last idle: one thread at a time sends entries, so they keep their order. */
@@ -115,11 +117,17 @@ final class Writes {
         }
     }
 
-    Writes(RaftServer server, LogGroup group, LogPeers peers) throws IOException {
+    /**
+     * @param applier checks what other servers want to write
+     */
+    Writes(RaftServer server, LogGroup group, LogPeers peers, OtherCopies copies, CommandLog.Applier applier)
+            throws IOException {
         this.server = server;
         this.log = (RaftClientAsynchronousProtocol) server.getDivision(RatisLog.GROUP);
         this.group = group;
         this.peers = peers;
+        this.copies = copies;
+        this.applier = applier;
     }
 
     private static long newDeadline() {
@@ -132,6 +140,10 @@ final class Writes {
 
     /** Writes a command; see {@link CommandLog#append}. */
     CompletableFuture<Void> add(byte[] command) {
+        String obstacle = copies.obstacle(applier.version(command), command.length);
+        if (obstacle != null) {
+            return CompletableFuture.failedFuture(new CommandLog.NotUpdatedException(obstacle));
+        }
         Write write = new Write(command);
         synchronized (this) {
             if (failure != null) {
@@ -281,16 +293,29 @@ final class Writes {
         if (isWritten) {
             batch.writes.forEach(write -> write.result.complete(null));
         } else {
-            refuse(batch.writes, new CommandLog.UnknownOutcomeException(result.getReason()));
+            refuse(
+                    batch.writes,
+                    result.getUncertain()
+                            ? new CommandLog.UnknownOutcomeException(result.getReason())
+                            : new IOException(result.getReason()));
         }
     }
 
-    /** Writes an entry that another server has received. */
+    /** Writes an entry that another server has received, unless it could not be applied: it would stop all servers. */
     CompletableFuture<LogWriteResult> writeFor(LogWrite write) {
-        return writeHere(
-                ClientId.valueOf(UUID.fromString(write.getClient())),
-                write.getNumber(),
-                write.getEntry().toByteArray());
+        byte[] entry = write.getEntry().toByteArray();
+        try {
+            String obstacle = copies.obstacle(LogEntries.check(applier, entry), entry.length);
+            if (obstacle != null) {
+                // The caller may know of an update that this server does not know of yet. It tries again.
+                copies.ask();
+                return CompletableFuture.completedFuture(result(Outcome.OUTCOME_NOT_LEADER, obstacle));
+            }
+            return writeHere(ClientId.valueOf(UUID.fromString(write.getClient())), write.getNumber(), entry);
+        } catch (IOException | IllegalArgumentException unusable) {
+            return CompletableFuture.completedFuture(
+                    result(Outcome.OUTCOME_FAILED, String.valueOf(unusable.getMessage())));
+        }
     }
 
     private CompletableFuture<LogWriteResult> writeHere(ClientId owner, long number, byte[] entry) {

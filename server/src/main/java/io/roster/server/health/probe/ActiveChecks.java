@@ -101,7 +101,7 @@ public final class ActiveChecks {
     /** Connects to an instance once, for another server of the cluster. The same addresses are allowed as for this server. */
     public void probe(InstanceKey instance, HealthCheck check, Consumer<ProbeResult> done) {
         CheckContext shared = context;
-        if (shared == null || !registry.limits().checked().allows(instance)) {
+        if (shared == null || !registry.limits().checked().allows(instance.ip())) {
             done.accept(ProbeResult.notRun("this server must not connect to " + instance.ip()));
         } else {
             shared.probeAtOnce(instance.ip(), check.portOf(instance), check, done);

@@ -10,8 +10,8 @@ import io.roster.server.health.heartbeat.InterceptResult;
 /** Skips the checks of instances to which the server must not connect. */
 final class AllowedAddressInterceptor implements HealthCheckInterceptor {
 
-    private static final InterceptResult FORBIDDEN =
-            InterceptResult.skip("the server must not connect to this address; see the setting checked-networks");
+    private static final InterceptResult FORBIDDEN = InterceptResult.skip(
+            "not checked, because checked-networks does not allow the server to connect to this address");
 
     private final CheckedNetworks networks;
 
@@ -21,7 +21,8 @@ final class AllowedAddressInterceptor implements HealthCheckInterceptor {
 
     @Override
     public InterceptResult intercept(HealthCheckTask task) {
-        return task instanceof ProbeTask probe && !networks.allows(probe.target().key)
+        return task instanceof ProbeTask probe
+                        && !networks.allows(probe.target().key.ip())
                 ? FORBIDDEN
                 : InterceptResult.RUN;
     }

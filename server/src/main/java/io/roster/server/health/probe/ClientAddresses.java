@@ -36,7 +36,7 @@ final class ClientAddresses {
             InstanceKey key = claim.instance().key();
             HealthCheck check = HealthCheck.ofLost(claim.settings(), claim.instance());
             if (checks.putIfAbsent(new Address(key.ip(), check.portOf(key)), check) == null
-                    && (checks.size() > MOST || !check.isSome() || !networks.allows(key))) {
+                    && (checks.size() > MOST || !check.isSome() || !networks.allows(key.ip()))) {
                 return null;
             }
         }

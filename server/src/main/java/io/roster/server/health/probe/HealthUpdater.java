@@ -3,7 +3,6 @@
 package io.roster.server.health.probe;
 
 import io.roster.server.client.Client;
-import io.roster.server.core.command.Ack;
 import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.command.SetCheckResult;
@@ -14,6 +13,7 @@ import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.RegistryShard;
 import io.roster.server.health.probe.ProbeResult.Outcome;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.outcome.Ack;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -4,7 +4,6 @@ package io.roster.server.health.probe;
 
 import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.Reachability.Address;
-import io.roster.server.core.command.Ack;
 import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.ResolveSuspicion;
 import io.roster.server.core.command.ResolveSuspicion.Finding;
@@ -16,6 +15,7 @@ import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.RegistryShard;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.outcome.Ack;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -77,7 +77,9 @@ final class LostInstances {
     /** See {@link io.roster.server.core.state.SuspicionListener}. */
     boolean onSuspicion(RegistryShard shard, Registration claim) {
         InstanceKey key = claim.instance().key();
-        if (!enabled.getAsBoolean() || claim.client().reachability().accepted().isEmpty() || !networks.allows(key)) {
+        if (!enabled.getAsBoolean()
+                || claim.client().reachability().accepted().isEmpty()
+                || !networks.allows(key.ip())) {
             return false;
         }
         CheckedInstance instance = shard.checked(claim.service(), key);

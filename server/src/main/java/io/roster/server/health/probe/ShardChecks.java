@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.health.probe;
 
-import io.roster.server.core.command.Ack;
 import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
@@ -14,6 +13,7 @@ import io.roster.server.health.heartbeat.HealthCheckTaskInterceptWrapper;
 import io.roster.server.health.probe.OutageDetector.Contact;
 import io.roster.server.health.probe.ProbeResult.Outcome;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.outcome.Ack;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

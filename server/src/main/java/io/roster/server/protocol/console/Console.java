@@ -58,7 +58,7 @@ public final class Console implements AutoCloseable {
         router.add("GET", HOME + "events", api, Permission.READ_ANY, this::events);
         router.add("GET", HOME + "session", api, Permission.READ_ANY, this::session);
         router.add("POST", HOME + "login", api, Permission.NONE, this::logIn);
-        router.add("POST", HOME + "logout", api, Permission.NONE, Console::logOut);
+        router.add("POST", HOME + "logout", api, Permission.NONE, this::logOut);
     }
 
     private static void redirect(Exchange exchange) {
@@ -86,7 +86,7 @@ public final class Console implements AutoCloseable {
     }
 
     /**
-     * Who uses the console, and what it may do.
+     * Who uses the console, and what it may do with services.
      *
      * @param user empty if the server requires no authentication
      */
@@ -117,6 +117,7 @@ public final class Console implements AutoCloseable {
                 new Session(
                         exchange.caller().authenticatedName(),
                         shared.access().grants(exchange.caller()).stream()
+                                .filter(grant -> grant.scope() != Grant.Scope.CONFIGS)
                                 .map(GrantView::of)
                                 .toList(),
                         server.identity().version(),
@@ -140,7 +141,12 @@ public final class Console implements AutoCloseable {
                 });
     }
 
-    private static void logOut(Exchange exchange) {
+    private void logOut(Exchange exchange) {
+        String token = SessionCookie.read(exchange);
+        LoginService logins = shared.access().logins();
+        if (token != null && logins != null) {
+            logins.end(token);
+        }
         SessionCookie.delete(exchange);
         exchange.json(200, List.of());
     }

@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.console;
 
+import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.transport.http.EventStream;
 import io.roster.server.transport.http.Exchange;
 import java.util.ArrayList;
@@ -19,10 +21,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class LiveEvents implements AutoCloseable {
 
-    private static final int MAX_STREAMS = 100;
+    /** Each of them is checked often. */
+    private static final int MAX_PAGES = 100;
 
-    /** Of one user or, without authentication, one address. */
-    private static final int MAX_OF_ONE = 50;
+    /** Of what the others leave, for one user or, without authentication, one address. */
+    private static final double SHARE = 0.5;
 
     /** How long a change may stay unnoticed. */
     private static final long CHECK_MS = 10;
@@ -38,13 +41,14 @@ final class LiveEvents implements AutoCloseable {
     private final Registry registry;
     private final EventLoop loop;
     private final List<Page> pages = new ArrayList<>();
+    private final Budget budget = new Budget("open pages", MAX_PAGES, SHARE, "close others");
     private EventLoop.@Nullable Timer timer;
 
     /** An open page. */
     private static final class Page {
 
         private final EventStream stream;
-        private final String owner;
+        private final Budget.Reservation place;
 
         /** The service that it shows, or null if it shows more than one. */
         private final @Nullable ServiceName service;
@@ -53,9 +57,9 @@ final class LiveEvents implements AutoCloseable {
         private long sentAtMs;
         private long tickedAtMs;
 
-        Page(EventStream stream, String owner, @Nullable ServiceName service, String lastId) {
+        Page(EventStream stream, Budget.Reservation place, @Nullable ServiceName service, String lastId) {
             this.stream = stream;
-            this.owner = owner;
+            this.place = place;
             this.service = service;
             this.lastId = lastId;
         }
@@ -74,25 +78,35 @@ final class LiveEvents implements AutoCloseable {
     void open(Exchange exchange, @Nullable ServiceName service) {
         String lastId = exchange.header("Last-Event-ID");
         loop.execute(() -> {
-            pages.removeIf(page -> !page.stream.isOpen());
+            removeClosed();
             String user = exchange.caller().authenticatedName();
-            String owner = user.isEmpty() ? exchange.host() : user;
-            long ofOne = pages.stream().filter(page -> page.owner.equals(owner)).count();
-            if (pages.size() >= MAX_STREAMS || ofOne >= MAX_OF_ONE) {
-                exchange.continueLater(() -> exchange.text(
-                        503,
-                        "open pages: " + pages.size() + ", " + ofOne + " of " + owner + " (expected: at most "
-                                + MAX_STREAMS + ", " + MAX_OF_ONE + " of one user)"));
+            Budget.Reservation place = budget.reservation(user.isEmpty() ? exchange.host() : user);
+            try {
+                place.add(1);
+            } catch (RegistryException full) {
+                exchange.continueLater(() -> {
+                    throw full;
+                });
                 return;
             }
             // The page has just read the data, unless it connects again.
-            Page page = new Page(exchange.events(), owner, service, lastId == null ? id(service) : lastId);
+            Page page = new Page(exchange.events(), place, service, lastId == null ? id(service) : lastId);
             page.tickedAtMs = loop.nowMs();
             page.stream.send("open", page.lastId, "{}");
             pages.add(page);
             if (timer == null) {
                 timer = loop.every(CHECK_MS, this::check);
             }
+        });
+    }
+
+    private void removeClosed() {
+        pages.removeIf(page -> {
+            boolean isClosed = !page.stream.isOpen();
+            if (isClosed) {
+                page.place.end();
+            }
+            return isClosed;
         });
     }
 
@@ -105,7 +119,7 @@ final class LiveEvents implements AutoCloseable {
 
     private void check() {
         long nowMs = loop.nowMs();
-        pages.removeIf(page -> !page.stream.isOpen());
+        removeClosed();
         for (Page page : pages) {
             long everyMs = page.service == null ? REGISTRY_EVERY_MS : SERVICE_EVERY_MS;
             if (nowMs - page.sentAtMs >= everyMs) {
@@ -130,7 +144,10 @@ final class LiveEvents implements AutoCloseable {
     /** Ends all streams. Pages connect again, so that their permissions are checked again. */
     void endAll() {
         loop.execute(() -> {
-            pages.forEach(page -> page.stream.close());
+            pages.forEach(page -> {
+                page.stream.close();
+                page.place.end();
+            });
             pages.clear();
         });
     }

@@ -33,6 +33,9 @@ final class ServiceRecords {
 
     private static final int MAX_TEXT_BYTES = 255;
 
+    /** Half of the longest answer. */
+    private static final int MAX_RECORD_BYTES = 32_768;
+
     /** SRV records have whole weights: these are hundredths, or less if a service has a very large weight. */
     private static final double PARTS_OF_WEIGHT = 100;
 
@@ -117,17 +120,31 @@ final class ServiceRecords {
         List<RecordSet.Entry> entries = new ArrayList<>();
         for (Instance instance : instances) {
             List<String> texts = new ArrayList<>();
-            texts.add("address=" + instance.key().ip() + ':' + instance.key().port());
-            instance.metadata().forEach((key, value) -> {
-                byte[] text = (key + '=' + value).getBytes(StandardCharsets.UTF_8);
-                if (text.length <= MAX_TEXT_BYTES) {
-                    texts.add(escaped(text));
-                }
-            });
-            entries.add(new RecordSet.Entry(
-                    instance.weight(), new TXTRecord(Name.root, DClass.IN, settings.ttlSeconds(), texts)));
+            int room = MAX_RECORD_BYTES;
+            room -= add(
+                    texts,
+                    room,
+                    "address",
+                    instance.key().ip() + ':' + instance.key().port());
+            for (Map.Entry<String, String> entry : instance.metadata().entrySet()) {
+                room -= add(texts, room, entry.getKey(), entry.getValue());
+            }
+            if (!texts.isEmpty()) {
+                entries.add(new RecordSet.Entry(
+                        instance.weight(), new TXTRecord(Name.root, DClass.IN, settings.ttlSeconds(), texts)));
+            }
         }
         return new RecordSet(entries);
+    }
+
+    /** Adds a text if it fits; returns the bytes that it takes. */
+    private static int add(List<String> texts, int room, String key, String value) {
+        byte[] text = (key + '=' + value).getBytes(StandardCharsets.UTF_8);
+        if (text.length > MAX_TEXT_BYTES || text.length >= room) {
+            return 0;
+        }
+        texts.add(escaped(text));
+        return text.length + 1;
     }
 
     /** Writes bytes as the library reads them: a backslash and three digits stand for any byte. */

@@ -23,9 +23,10 @@ import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
 import io.roster.server.config.GrayVersion;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.operator.ConfigOperations;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
 import java.nio.charset.StandardCharsets;
@@ -109,7 +110,7 @@ final class ConfigCalls {
                 change(caller, request.getMessage()));
         configs.authorize(caller, Role.WRITE, key, PUBLISH);
         if (request.getForce() && !request.getCheckOnly()) {
-            publish(caller, command, call);
+            publish(caller, command, request, call);
             return;
         }
         var unused = configs.syntaxProblem(type(key, request), request.getContent())
@@ -122,7 +123,7 @@ final class ConfigCalls {
                     } else if (request.getCheckOnly()) {
                         UnaryReplies.answer(call, PublishConfigResponse.getDefaultInstance());
                     } else {
-                        publish(caller, command, call);
+                        publish(caller, command, request, call);
                     }
                 }));
     }
@@ -137,17 +138,24 @@ final class ConfigCalls {
         return current == null ? "" : current.attributes().type();
     }
 
-    private void publish(Caller caller, ConfigCommand.Publish command, StreamObserver<PublishConfigResponse> call) {
+    private void publish(
+            Caller caller,
+            ConfigCommand.Publish command,
+            PublishConfigRequest request,
+            StreamObserver<PublishConfigResponse> call) {
         configs.execute(
                 caller,
                 command.key(),
                 PUBLISH,
                 command,
-                UnaryReplies.answering(
-                        call,
-                        outcome -> PublishConfigResponse.newBuilder()
-                                .setRevision(outcome.revision())
-                                .build()));
+                Ack.keyed(
+                        NativeDecoder.requestKey(
+                                request.getRequestKey(), command.key().toString()),
+                        UnaryReplies.answering(
+                                call,
+                                outcome -> PublishConfigResponse.newBuilder()
+                                        .setRevision(outcome.revision())
+                                        .build())));
     }
 
     private static GrayRule rule(PublishConfigRequest request) {
@@ -182,11 +190,13 @@ final class ConfigCalls {
                         request.getGray(),
                         condition(request.hasExpectedRevision() ? (Long) request.getExpectedRevision() : null),
                         change(caller, request.getMessage())),
-                UnaryReplies.answering(
-                        call,
-                        outcome -> DeleteConfigResponse.newBuilder()
-                                .setRevision(outcome.revision())
-                                .build()));
+                Ack.keyed(
+                        NativeDecoder.requestKey(request.getRequestKey(), key.toString()),
+                        UnaryReplies.answering(
+                                call,
+                                outcome -> DeleteConfigResponse.newBuilder()
+                                        .setRevision(outcome.revision())
+                                        .build())));
     }
 
     void rollBack(RollbackConfigRequest request, StreamObserver<PublishConfigResponse> call, Caller caller) {
@@ -200,11 +210,13 @@ final class ConfigCalls {
                         request.getToRevision(),
                         condition(request.hasExpectedRevision() ? (Long) request.getExpectedRevision() : null),
                         change(caller, request.getMessage())),
-                UnaryReplies.answering(
-                        call,
-                        outcome -> PublishConfigResponse.newBuilder()
-                                .setRevision(outcome.revision())
-                                .build()));
+                Ack.keyed(
+                        NativeDecoder.requestKey(request.getRequestKey(), key.toString()),
+                        UnaryReplies.answering(
+                                call,
+                                outcome -> PublishConfigResponse.newBuilder()
+                                        .setRevision(outcome.revision())
+                                        .build())));
     }
 
     void history(ConfigHistoryRequest request, StreamObserver<ConfigHistoryResponse> call, Caller caller) {

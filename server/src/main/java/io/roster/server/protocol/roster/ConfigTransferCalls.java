@@ -22,9 +22,9 @@ import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ListeningClient;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.operator.ConfigOperations;
 import io.roster.server.operator.ConfigTransfers;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/** The calls of operators about many configurations, or about their clients. Thread: any. */
+/** The calls of operators about many configurations, or about their clients. Thread: any that may work for long. */
 final class ConfigTransferCalls {
 
     private static final String IMPORT = "Config.Import";
@@ -100,11 +100,8 @@ final class ConfigTransferCalls {
         String namespace = decoder.limits().namespace(request.getNamespace());
         Predicate<ConfigKey> readable = configs.readable(caller);
         List<ConfigEntry> entries = new ArrayList<>();
-        for (ConfigEntry entry : configs.all().after(new ConfigKey(namespace, "", ""))) {
+        for (ConfigEntry entry : configs.all().ofNamespace(namespace)) {
             ConfigKey key = entry.key();
-            if (!key.namespace().equals(namespace)) {
-                break;
-            }
             if (entry.current() != null
                     && (request.getGroup().isEmpty() || key.group().equals(request.getGroup()))
                     && key.dataId().startsWith(request.getDataIdPrefix())
@@ -133,20 +130,15 @@ final class ConfigTransferCalls {
         };
         ConfigChange change = configs.change(caller, ConfigRules.message(request.getMessage()));
         List<ConfigArchive.Item> items = ConfigArchive.read(request.getArchive().toByteArray());
-        CompletableFuture<List<String>> problems = request.getForce()
-                ? CompletableFuture.completedFuture(Collections.nCopies(items.size(), ""))
-                : configs.syntaxProblems(items);
+        List<String> mistakes =
+                request.getForce() ? Collections.nCopies(items.size(), "") : ConfigTransfers.syntaxProblems(items);
+        if (!request.getCheckOnly()) {
+            refuseMistakes(items, mistakes);
+        }
         UnaryReplies.answerWhen(
                 call,
-                problems.thenCompose(mistakes -> {
-                    if (!request.getCheckOnly()) {
-                        refuseMistakes(items, mistakes);
-                    }
-                    return configs.transfers()
-                            .publish(caller, namespace, items, existing, request.getCheckOnly(), change, IMPORT)
-                            .thenApply(done -> response(done, existing, mistakes));
-                }),
-                response -> response);
+                configs.transfers().publish(caller, namespace, items, existing, request.getCheckOnly(), change, IMPORT),
+                done -> response(done, existing, mistakes));
     }
 
     private static void refuseMistakes(List<ConfigArchive.Item> items, List<String> mistakes) {

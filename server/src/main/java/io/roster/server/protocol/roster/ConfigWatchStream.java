@@ -11,23 +11,24 @@ import io.roster.proto.v1.WatchConfigsRequest;
 import io.roster.server.client.CloseReason;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
-import io.roster.server.config.ConfigState;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ListeningClient;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.operator.ConfigOperations;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
 import io.roster.server.transport.grpc.CallerAttributes;
 import io.roster.server.transport.grpc.StreamCall;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One Watch call of the Config service. It keeps the keys of the configurations that the caller has not received yet; a slow
@@ -36,18 +37,34 @@ import org.jspecify.annotations.Nullable;
 final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         implements OpenStreams.OpenStream, ConfigWatchers.Watcher {
 
+    private static final Logger log = LoggerFactory.getLogger(ConfigWatchStream.class);
+
     /** Longer contents must be requested, because most callers do not need them at once. */
     private static final int MAX_CONTENT_BYTES = 64 << 10;
 
     private static final int MAX_SELECTORS = 1_000;
 
+    /** The memory of a place in {@link #changed}. */
+    private static final long UNSENT_BYTES = 60;
+
+    /** Configurations visited in one slice: well under a millisecond. */
+    private static final int SLICE = 5_000;
+
     private final RosterContext context;
     private final ConfigOperations configs;
     private final ConfigWatchers watchers;
     private final Caller caller;
-    private final List<Selected> selected = new ArrayList<>();
+    private final Budget.Reservation memory;
+    private final long openedAtMs;
     private final Set<ConfigKey> changed = new LinkedHashSet<>();
+
+    /** The counted memory of the configurations that must be sent at first. */
+    private long unsentBytes;
+
     private @Nullable WatchConfigsRequest request;
+
+    /** What the caller wants; set before it is subscribed. */
+    private volatile ConfigSelection selected = new ConfigSelection(List.of());
 
     /** Those of the caller; set before it is subscribed. */
     private volatile Map<String, String> labels = Map.of();
@@ -61,22 +78,14 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     /** Whether a content is being read. */
     private boolean isReading;
 
+    /** Whether {@link #push} runs: a content in memory is sent within it, and then the next one is its turn. */
+    private boolean isPushing;
+
+    /** Whether everything was found that the caller needs at first. Before that, nothing is sent. */
     private boolean isWatching;
 
     /** Whether a change of a watched configuration was reported since the last call of {@link #onReported}. */
     private volatile boolean isNotified;
-
-    /** A checked selector. */
-    private record Selected(String namespace, String group, String dataId, boolean isPrefix) {
-
-        boolean matches(ConfigKey key) {
-            return key.namespace().equals(namespace)
-                    && key.group().equals(group)
-                    && (isPrefix
-                            ? key.dataId().startsWith(dataId)
-                            : key.dataId().equals(dataId));
-        }
-    }
 
     ConfigWatchStream(RosterContext context, ConfigWatchers watchers, ServerCall<?, Object> call) {
         super(call, context.shared().fanouts().here(), context.limits());
@@ -84,6 +93,8 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         this.watchers = watchers;
         this.configs = context.shared().operator().configs();
         this.caller = CallerAttributes.of(context.shared().access(), call.getAttributes());
+        this.memory = context.shared().listening(caller);
+        this.openedAtMs = context.shared().operator().server().members().wallClockMs();
     }
 
     @Override
@@ -106,49 +117,55 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
             throw RegistryException.invalid(
                     "selectors", wanted == null ? 0 : wanted.getSelectorsCount(), "1 to " + MAX_SELECTORS);
         }
-        for (ConfigSelector selector : wanted.getSelectorsList()) {
-            selected.add(new Selected(
-                    context.decoder().limits().namespace(selector.getNamespace()),
-                    selector.getGroup().isEmpty() ? ServiceName.DEFAULT_GROUP : selector.getGroup(),
-                    selector.getDataId(),
-                    selector.getPrefix()));
-        }
+        selected = new ConfigSelection(
+                wanted.getSelectorsList().stream().map(this::decode).toList());
         labels = NativeDecoder.labels(wanted.getLabelsMap());
+        memory.add(Budget.bytes(labels)
+                + wanted.getSelectorsList().stream()
+                        .mapToLong(each -> Budget.bytes(each.getNamespace(), each.getGroup(), each.getDataId()))
+                        .sum());
         authorize();
         // First the listener, so that no change is missed.
         watchers.add(this);
-        isWatching = true;
         context.streams().add(this);
-        ConfigState state = configs.all();
         revision = watchers.reported();
-        for (Selected each : selected) {
-            addPresent(state, each, wanted.getAfterRevision());
+        loop().inSlices(
+                        selected.in(configs.all()),
+                        SLICE,
+                        entry -> {
+                            if (!hasEnded() && isNews(entry, wanted.getAfterRevision()) && changed.add(entry.key())) {
+                                countUnsent();
+                            }
+                            return 1;
+                        },
+                        this::start);
+    }
+
+    /** One more configuration must be sent at first; there may be very many, and the caller may not read. */
+    private void countUnsent() {
+        try {
+            memory.add(UNSENT_BYTES);
+            unsentBytes += UNSENT_BYTES;
+        } catch (RegistryException full) {
+            refuse(full);
         }
-        if (changed.isEmpty()) {
+    }
+
+    private ConfigSelection.Selector decode(ConfigSelector selector) {
+        ConfigKey key = new ConfigKey(
+                context.decoder().limits().namespace(selector.getNamespace()),
+                selector.getGroup().isEmpty() ? ServiceName.DEFAULT_GROUP : selector.getGroup(),
+                selector.getDataId());
+        return new ConfigSelection.Selector(key, selector.getPrefix());
+    }
+
+    private void start() {
+        isWatching = true;
+        if (!hasEnded() && changed.isEmpty()) {
             // So that the caller does not wait for more.
             send(ConfigEvent.newBuilder());
         }
         push();
-    }
-
-    private void addPresent(ConfigState state, Selected each, long afterRevision) {
-        if (!each.isPrefix()) {
-            ConfigEntry entry = state.find(new ConfigKey(each.namespace(), each.group(), each.dataId()));
-            if (entry != null && isNews(entry, afterRevision)) {
-                changed.add(entry.key());
-            }
-            return;
-        }
-        // The character before the prefix in the order of keys.
-        for (ConfigEntry entry : state.after(new ConfigKey(each.namespace(), each.group(), ""))) {
-            if (!entry.key().namespace().equals(each.namespace())
-                    || !entry.key().group().equals(each.group())) {
-                return;
-            }
-            if (each.matches(entry.key()) && isNews(entry, afterRevision)) {
-                changed.add(entry.key());
-            }
-        }
     }
 
     /** Whether the caller needs the present version. One that has nothing needs no removals. */
@@ -157,15 +174,12 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     }
 
     private void authorize() {
-        for (Selected each : selected) {
-            configs.authorize(
-                    caller, Role.READ, new ConfigKey(each.namespace(), each.group(), each.dataId()), "Config.Watch");
-        }
+        selected.keys().forEach(key -> configs.authorize(caller, Role.READ, key, "Config.Watch"));
     }
 
     @Override
     public @Nullable ListeningClient describe(ConfigKey key, @Nullable ConfigEntry entry) {
-        if (selected.stream().noneMatch(each -> each.matches(key))) {
+        if (!selected.matches(key)) {
             return null;
         }
         ConfigVersion wanted = entry == null ? null : entry.versionFor(peer().host(), labels);
@@ -181,7 +195,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
 
     @Override
     public void onChange(ConfigKey key) {
-        if (selected.stream().anyMatch(each -> each.matches(key))) {
+        if (selected.matches(key)) {
             isNotified = true;
             onLoop(() -> changed.add(key));
         }
@@ -195,23 +209,32 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
             onLoop(() -> {
                 revision = Math.max(revision, until);
                 push();
-                if (!hasEnded() && !isReading && changed.isEmpty() && sent < revision) {
+                if (isWatching && !hasEnded() && !isReading && changed.isEmpty() && sent < revision) {
                     send(ConfigEvent.newBuilder());
                 }
             });
         }
     }
 
-    /** Sends the next configuration, and after the last one the revision until which the caller has everything. */
+    /** Sends the next configurations, and after the last one the revision until which the caller has everything. */
     private void push() {
-        while (!hasEnded() && !isReading && out().isReady()) {
-            Iterator<ConfigKey> next = changed.iterator();
-            if (!next.hasNext()) {
-                return;
+        if (!isWatching || isPushing) {
+            return;
+        }
+        isPushing = true;
+        try {
+            while (!hasEnded() && !isReading && out().isReady() && !changed.isEmpty()) {
+                Iterator<ConfigKey> next = changed.iterator();
+                ConfigKey key = next.next();
+                next.remove();
+                send(key);
             }
-            ConfigKey key = next.next();
-            next.remove();
-            send(key);
+        } finally {
+            isPushing = false;
+        }
+        if (changed.isEmpty()) {
+            memory.remove(unsentBytes);
+            unsentBytes = 0;
         }
         if (!hasEnded() && !out().isReady()) {
             fanout().slowConsumers().add(out());
@@ -220,7 +243,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
 
     private void send(ConfigKey key) {
         ConfigEntry entry = configs.all().find(key);
-        if (entry == null) {
+        if (entry == null || isOutdated(entry.history().get(0))) {
             return;
         }
         ConfigVersion version = entry.versionFor(peer().host(), labels);
@@ -235,6 +258,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
                     .whenComplete((content, failure) -> onLoop(() -> {
                         isReading = false;
                         if (failure != null) {
+                            log.error("the content of {} cannot be read", key, failure);
                             refuse(RegistryException.of(
                                     RegistryException.Code.INTERNAL,
                                     "a content cannot be read; see the log of the server"));
@@ -246,6 +270,16 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         }
     }
 
+    /**
+     * Whether the caller has this change, or a later one, from a server that was ahead of this one. After a restored backup new changes
+     * have low revisions, too, so the time decides.
+     */
+    private boolean isOutdated(ConfigVersion version) {
+        return request != null
+                && version.revision() <= request.getAfterRevision()
+                && version.change().atMs() < openedAtMs;
+    }
+
     private void send(ConfigEvent.Builder event) {
         out().send(event.setRevision(changed.isEmpty() ? revision : 0).build());
         if (changed.isEmpty()) {
@@ -255,9 +289,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
 
     @Override
     protected void onWritable() {
-        if (isWatching) {
-            push();
-        }
+        push();
     }
 
     @Override
@@ -285,6 +317,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     protected void onEnd(CloseReason reason, String message) {
         context.streams().remove(this);
         watchers.remove(this);
+        memory.end();
         changed.clear();
     }
 }

@@ -13,7 +13,6 @@ import io.roster.proto.v1.Subscribe;
 import io.roster.proto.v1.Unsubscribe;
 import io.roster.server.client.Client;
 import io.roster.server.client.CloseReason;
-import io.roster.server.core.command.Ack;
 import io.roster.server.core.command.DeregisterInstances;
 import io.roster.server.core.command.DeregisterPersistentInstances;
 import io.roster.server.core.command.InstanceMatch;
@@ -21,9 +20,10 @@ import io.roster.server.core.command.RegisterInstances;
 import io.roster.server.core.command.RegisterPersistentInstances;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.Outbox;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
@@ -37,11 +37,14 @@ final class ConnectSession {
     private final Client client;
     private final StreamRegistrations registrations;
     private final Outbox outbox;
+    private final NativeEncoder encoder;
     private final ReplyWriter replies;
     private final StreamReceipts receipts;
 
     /** The namespace of services whose reference has none. */
     private final String defaultNamespace;
+
+    private boolean isComplete;
 
     ConnectSession(
             RosterContext context,
@@ -49,6 +52,7 @@ final class ConnectSession {
             Client client,
             StreamRegistrations registrations,
             Outbox outbox,
+            NativeEncoder encoder,
             ReplyWriter replies,
             StreamReceipts receipts,
             String defaultNamespace) {
@@ -57,6 +61,7 @@ final class ConnectSession {
         this.client = client;
         this.registrations = registrations;
         this.outbox = outbox;
+        this.encoder = encoder;
         this.replies = replies;
         this.receipts = receipts;
         this.defaultNamespace = defaultNamespace;
@@ -73,6 +78,7 @@ final class ConnectSession {
         switch (message.getBodyCase()) {
             case REGISTER -> within("register", () -> register(id, message.getRegister()));
             case DEREGISTER -> within("deregister", () -> deregister(id, message.getDeregister()));
+            case REGISTRATIONS_COMPLETE -> complete(id);
             case HEARTBEAT -> heartbeat(id);
             case SUBSCRIBE -> within("subscribe", () -> subscribe(id, message.getSubscribe()));
             case UNSUBSCRIBE -> within("unsubscribe", () -> unsubscribe(id, message.getUnsubscribe()));
@@ -104,7 +110,9 @@ final class ConnectSession {
                     .execute(
                             caller,
                             new RegisterPersistentInstances(service, instances, InstanceMatch.KEY),
-                            replies.answering(id, () -> {}));
+                            Ack.keyed(
+                                    NativeDecoder.requestKey(register.getRequestKey(), service.toString()),
+                                    replies.answering(id, () -> {})));
             return;
         }
         RegisterInstances command = registrations.register(service, instances, register.getRepeated());
@@ -128,7 +136,9 @@ final class ConnectSession {
                     .execute(
                             caller,
                             new DeregisterPersistentInstances(service, keys, InstanceMatch.KEY),
-                            replies.answering(id, () -> {}));
+                            Ack.keyed(
+                                    NativeDecoder.requestKey(deregister.getRequestKey(), service.toString()),
+                                    replies.answering(id, () -> {})));
             return;
         }
         context.shared()
@@ -136,6 +146,17 @@ final class ConnectSession {
                         caller,
                         registrations.deregister(service, keys),
                         Ack.at(level, replies.answering(id, () -> registrations.onDeregistered(service, keys))));
+    }
+
+    /** Only the first such message of a stream can remove anything, and each would look at all its registrations. */
+    private void complete(long id) {
+        if (isComplete) {
+            replies.ok(id, 0);
+            return;
+        }
+        isComplete = true;
+        replies.expect();
+        context.shared().registry().complete(client, () -> replies.complete(() -> replies.ok(id, 0)));
     }
 
     private void heartbeat(long id) {
@@ -191,7 +212,7 @@ final class ConnectSession {
         ServiceName service = context.decoder().service(query.getService(), defaultNamespace);
         context.shared().access().authorize(caller, Role.READ, service, "query");
         View view = context.decoder().view(query.getView());
-        replies.sendIfRoom(NativeEncoder.reply(id, context.shared().registry().snapshot(service), view));
+        replies.sendIfRoom(encoder.reply(id, context.shared().registry().snapshot(service), view));
         context.shared().queries().overRoster().increment();
     }
 

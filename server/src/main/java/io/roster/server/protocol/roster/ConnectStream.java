@@ -12,7 +12,7 @@ import io.roster.server.client.ClientStream;
 import io.roster.server.client.CloseReason;
 import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.PrincipalUsage;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import io.roster.server.transport.grpc.CallerAttributes;
 import io.roster.server.transport.grpc.StreamCall;

@@ -14,9 +14,9 @@ import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.RemoteClient;
 import io.roster.server.client.SessionHash;
 import io.roster.server.core.model.HeartbeatLimits;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.operator.ServerIdentity;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.push.Fanout;
 import io.roster.server.push.Outbox;
@@ -91,6 +91,9 @@ final class Handshake {
         if (hello.getGracePeriodMs() < 0) {
             throw RegistryException.invalid("grace_period_ms", hello.getGracePeriodMs(), ">= 0");
         }
+        if (hello.getSessionNumber() < 0) {
+            throw RegistryException.invalid("session_number", hello.getSessionNumber(), ">= 0");
+        }
         NativeDecoder.label("app", hello.getApp(), LABEL_LENGTH);
         NativeDecoder.label("sdk_name", hello.getSdkName(), LABEL_LENGTH);
         NativeDecoder.label("sdk_version", hello.getSdkVersion(), LABEL_LENGTH);
@@ -105,7 +108,7 @@ final class Handshake {
      */
     @Nullable
     ConnectionBasedClient resume(ClientStream stream, Runnable then) {
-        if (!hasSession()) {
+        if (!mayTakeOver()) {
             return null;
         }
         return context.shared().clients().takeOver(hash(hello.getSession()), stream, info(), gracePeriodMs, then);
@@ -118,7 +121,7 @@ final class Handshake {
      */
     @Nullable
     ConnectionBasedClient adopt(ClientStream stream) {
-        if (!hasSession()) {
+        if (!mayTakeOver()) {
             return null;
         }
         ProtocolContext shared = context.shared();
@@ -131,6 +134,7 @@ final class Handshake {
      * @param done runs on any thread when this has taken effect; at once if there is nothing
      */
     void adoptRegistrations(ConnectionBasedClient client, Runnable done) {
+        context.shared().clients().renumber(client, hello.getSessionNumber());
         List<RemoteClient> elsewhere = context.shared().clients().elsewhere(hash(hello.getSession()));
         AtomicInteger missing = new AtomicInteger(1 + elsewhere.size());
         Runnable isAdopted = () -> {
@@ -160,6 +164,13 @@ final class Handshake {
     /** Whether the client asks for a session that it had. */
     boolean hasSession() {
         return !hello.getSession().isEmpty();
+    }
+
+    /** A Hello that arrives after a later one, for example after a pause of this server, must not take the client away. */
+    private boolean mayTakeOver() {
+        int number = hello.getSessionNumber();
+        return hasSession()
+                && (number == 0 || number >= context.shared().clients().highestNumber(hash(hello.getSession())));
     }
 
     long requestId() {
@@ -243,12 +254,14 @@ final class Handshake {
         StreamRegistrations registrations = isConnectionBased()
                 ? new StreamRegistrations.OwnedByStream(client)
                 : new LeasedRegistrations(shared.registry(), shared.clients(), client, fanout.loop());
-        Outbox outbox = fanout.open(client, NativeEncoder.INSTANCE, out);
+        NativeEncoder encoder = NativeEncoder.of(hello.getAcceptsParts() || hello.getSendsReceipts());
+        Outbox outbox = fanout.open(client, encoder, out);
         StreamReceipts receipts = new StreamReceipts(out);
         if (hello.getSendsReceipts()) {
             outbox.confirmBy(receipts);
         }
-        return new ConnectSession(context, caller, client, registrations, outbox, replies, receipts, namespace);
+        return new ConnectSession(
+                context, caller, client, registrations, outbox, encoder, replies, receipts, namespace);
     }
 
     private Welcome.Builder welcome(ConnectionBasedClient client) {
@@ -258,6 +271,7 @@ final class Handshake {
         return Welcome.newBuilder()
                 .setMayBeOlder(mayBeOlder)
                 .setClientId(client.id())
+                .setSessionNumber(client.sessionNumber())
                 .setServerId(identity.serverId())
                 .setEpoch(shared.registry().epoch())
                 .setHeartbeatIntervalMs(heartbeats.intervalMs())

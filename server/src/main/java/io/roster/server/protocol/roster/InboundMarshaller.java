@@ -6,7 +6,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.MethodDescriptor;
 import io.roster.proto.v1.ClientMessage;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.transport.grpc.ElementLimit;
 import io.roster.server.transport.grpc.RequestBytes;
 import java.io.IOException;
@@ -40,6 +40,8 @@ final class InboundMarshaller implements MethodDescriptor.Marshaller<InboundMess
                 return new InboundMessage.Malformed(requestIdIn(bytes), refusal);
             }
             return new InboundMessage.Decoded(ClientMessage.parseFrom(bytes));
+        } catch (RegistryException refusal) {
+            return new InboundMessage.Malformed(0, refusal);
         } catch (InvalidProtocolBufferException failure) {
             long requestId = failure.getUnfinishedMessage() instanceof ClientMessage read ? read.getRequestId() : 0;
             return new InboundMessage.Malformed(

@@ -3,7 +3,7 @@
 package io.roster.server.protocol.roster;
 
 import io.roster.proto.v1.ClientMessage;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 
 /**
  * A message as it arrived on a stream, decoded or malformed. A malformed one is refused and does not end the stream.

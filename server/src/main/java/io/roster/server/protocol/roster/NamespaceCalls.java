@@ -11,8 +11,8 @@ import io.roster.proto.v1.SetNamespaceRequest;
 import io.roster.server.core.command.DeclareService;
 import io.roster.server.core.command.NamespaceCommand;
 import io.roster.server.core.model.Namespace;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.operator.OperatorService;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 
 /** The calls of the Operator service about namespaces. Thread: any. */

@@ -2,16 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.roster;
 
+import com.google.common.hash.Hashing;
 import io.roster.proto.v1.AckLevel;
 import io.roster.proto.v1.ServiceRef;
-import io.roster.server.core.command.Ack;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.Namespace;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -65,7 +66,7 @@ final class NativeDecoder {
                 !instance.hasEnabled() || instance.getEnabled(),
                 !instance.hasHealthy() || instance.getHealthy(),
                 instance.getMetadataMap());
-        limits.heartbeatsOf(decoded);
+        limits.checkHeartbeats(decoded);
         limits.checkHealthCheck(decoded);
         return isPersistent(instance.hasEphemeral(), instance.getEphemeral()) ? decoded.asPersistent() : decoded;
     }
@@ -171,5 +172,22 @@ final class NativeDecoder {
             throw RegistryException.invalid(field, text, "at most " + most + " characters, not " + text.length());
         }
         return text;
+    }
+
+    /**
+     * The key of a request, made different for each configuration and service: a caller with badly chosen keys must not cancel the
+     * changes of others.
+     *
+     * @param subject the full name of what the request changes
+     */
+    static long requestKey(long chosen, String subject) {
+        return chosen == 0
+                ? 0
+                : Hashing.sha256()
+                        .newHasher()
+                        .putLong(chosen)
+                        .putUnencodedChars(subject)
+                        .hash()
+                        .asLong();
     }
 }

@@ -20,7 +20,6 @@ import io.roster.server.core.model.View;
 import io.roster.server.push.Encoder;
 import io.roster.server.push.PushProtocol;
 import io.roster.server.transport.grpc.EncodedMessage;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -32,12 +31,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes lists and differences for the native protocol. Each list is encoded once; pushes, replies to queries and
- * unary responses share the bytes. A list of more than {@value #PART_BYTES} bytes is split into several messages, because
- * clients limit the size of a message. Stateless; thread: any.
+ * unary responses share the bytes. A list of more than {@value #PART_BYTES} bytes is split into several messages for clients
+ * that accept parts, because clients limit the size of a message. Stateless; thread: any.
  */
 final class NativeEncoder implements Encoder {
 
-    static final NativeEncoder INSTANCE = new NativeEncoder();
+    /** For clients that join the parts of a long list. */
+    private static final NativeEncoder IN_PARTS = new NativeEncoder(true);
+
+    /** For other clients: each list is one message. */
+    private static final NativeEncoder WHOLE = new NativeEncoder(false);
 
     /** The size at which a part of a list ends. The smallest limit of clients is 4 MiB. */
     private static final int PART_BYTES = 1 << 20;
@@ -48,7 +51,16 @@ final class NativeEncoder implements Encoder {
     private static final byte[] STARTUP_GRACE =
             Snapshot.newBuilder().setStartupGrace(true).build().toByteArray();
 
-    private NativeEncoder() {}
+    private final boolean inParts;
+
+    private NativeEncoder(boolean inParts) {
+        this.inParts = inParts;
+    }
+
+    /** The encoder for a client that joins the parts of a long list, or that does not. */
+    static NativeEncoder of(boolean acceptsParts) {
+        return acceptsParts ? IN_PARTS : WHOLE;
+    }
 
     @Override
     public PushProtocol protocol() {
@@ -56,7 +68,7 @@ final class NativeEncoder implements Encoder {
     }
 
     /** The key of an encoded list in the cache of its snapshot. */
-    private record ListKey(View view) {}
+    private record ListKey(View view, boolean inParts) {}
 
     /** An encoded list: one Snapshot message, or several parts. The arrays must not be changed. */
     private record EncodedList(List<byte[]> parts) implements LargeValue {
@@ -78,13 +90,13 @@ final class NativeEncoder implements Encoder {
 
     @Override
     public EncodedMessage full(ServiceSnapshot snapshot, View view) {
-        return encodedList(snapshot, view)
+        return encodedList(snapshot, view, inParts)
                 .messages(part -> new EncodedMessage(head(ServerMessage.SNAPSHOT_FIELD_NUMBER, part.length), part));
     }
 
     @Override
     public EncodedMessage fullDuringStartupGrace(ServiceSnapshot snapshot, View view) {
-        return encodedList(snapshot, view).messages(part -> {
+        return encodedList(snapshot, view, inParts).messages(part -> {
             byte[] head = head(ServerMessage.SNAPSHOT_FIELD_NUMBER, STARTUP_GRACE.length + part.length);
             byte[] flagged = Arrays.copyOf(head, head.length + STARTUP_GRACE.length);
             System.arraycopy(STARTUP_GRACE, 0, flagged, head.length, STARTUP_GRACE.length);
@@ -113,15 +125,9 @@ final class NativeEncoder implements Encoder {
         return encoded.length > PART_BYTES ? null : EncodedMessage.of(encoded);
     }
 
-    /** A list as the response to a unary call. Encoded parts of a message, put together, are the whole message. */
+    /** A list as the response to a unary call. */
     static EncodedMessage list(ServiceSnapshot snapshot, View view) {
-        List<byte[]> parts = encodedList(snapshot, view).parts();
-        if (parts.size() == 1) {
-            return EncodedMessage.of(parts.get(0));
-        }
-        ByteArrayOutputStream whole = new ByteArrayOutputStream(parts.size() * PART_BYTES);
-        parts.forEach(whole::writeBytes);
-        return EncodedMessage.of(whole.toByteArray());
+        return encodedList(snapshot, view, false).messages(EncodedMessage::of);
     }
 
     /**
@@ -133,8 +139,8 @@ final class NativeEncoder implements Encoder {
     }
 
     /** A list as the reply to a query on a stream. */
-    static EncodedMessage reply(long requestId, ServiceSnapshot snapshot, View view) {
-        return encodedList(snapshot, view).messages(part -> {
+    EncodedMessage reply(long requestId, ServiceSnapshot snapshot, View view) {
+        return encodedList(snapshot, view, inParts).messages(part -> {
             int listHead = CodedOutputStream.computeTagSize(Reply.SNAPSHOT_FIELD_NUMBER)
                     + CodedOutputStream.computeUInt32SizeNoTag(part.length);
             return new EncodedMessage(replyHead(requestId, snapshot.revision(), listHead, part.length), part);
@@ -173,18 +179,22 @@ final class NativeEncoder implements Encoder {
         return head;
     }
 
-    private static EncodedList encodedList(ServiceSnapshot snapshot, View view) {
-        return snapshot.derived(view).get(new ListKey(view), () -> encode(snapshot, view));
+    private static EncodedList encodedList(ServiceSnapshot snapshot, View view, boolean inParts) {
+        EncodedList list =
+                snapshot.derived(view).get(new ListKey(view, true), () -> encode(snapshot, view, PART_BYTES));
+        return inParts || list.parts().size() == 1
+                ? list
+                : snapshot.derived(view).get(new ListKey(view, false), () -> encode(snapshot, view, Integer.MAX_VALUE));
     }
 
-    private static EncodedList encode(ServiceSnapshot snapshot, View view) {
+    private static EncodedList encode(ServiceSnapshot snapshot, View view, int partBytes) {
         SelectedInstances listing = snapshot.select(view);
         List<byte[]> parts = new ArrayList<>(1);
         Snapshot.Builder part = start(snapshot, view, listing);
-        int bytes = 0;
+        long bytes = 0;
         for (Instance instance : listing.instances()) {
             io.roster.proto.v1.Instance message = instance(instance);
-            if (bytes + message.getSerializedSize() > PART_BYTES) {
+            if (bytes + message.getSerializedSize() > partBytes) {
                 parts.add(part.setMore(true).build().toByteArray());
                 part = start(snapshot, view, listing);
                 bytes = 0;
@@ -192,19 +202,8 @@ final class NativeEncoder implements Encoder {
             part.addInstances(message);
             bytes += message.getSerializedSize();
         }
-        byte[] last = part.build().toByteArray();
-        parts.add(parts.isEmpty() ? last : endingWithoutMore(last));
+        parts.add(part.build().toByteArray());
         return new EncodedList(List.copyOf(parts));
-    }
-
-    /**
-     * Adds {@code more = false} to the last part. Protobuf leaves out values that are the default, but the whole list is
-     * also sent as one message, in which the last value counts.
-     */
-    private static byte[] endingWithoutMore(byte[] last) {
-        byte[] ended = Arrays.copyOf(last, last.length + 2);
-        ended[last.length] = Snapshot.MORE_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_VARINT;
-        return ended;
     }
 
     private static Snapshot.Builder start(ServiceSnapshot snapshot, View view, SelectedInstances listing) {

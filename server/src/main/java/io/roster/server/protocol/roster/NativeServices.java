@@ -6,22 +6,12 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.stub.ServerCalls;
-import io.grpc.stub.StreamObserver;
-import io.roster.proto.v1.DeregisterInstanceRequest;
-import io.roster.proto.v1.GetServiceRequest;
 import io.roster.proto.v1.GoAway;
-import io.roster.proto.v1.HeartbeatRequest;
-import io.roster.proto.v1.ListInstancesRequest;
-import io.roster.proto.v1.ListServicesRequest;
-import io.roster.proto.v1.RegisterInstanceRequest;
 import io.roster.proto.v1.RegistryGrpc;
 import io.roster.proto.v1.ServerMessage;
 import io.roster.proto.v1.Servers;
 import io.roster.server.protocol.ProtocolContext;
-import io.roster.server.security.Caller;
 import io.roster.server.security.Permission;
-import io.roster.server.transport.grpc.CallerAttributes;
 import io.roster.server.transport.grpc.GrpcServiceBuilder;
 import io.roster.server.transport.grpc.OutboundMarshaller;
 import io.roster.server.transport.grpc.ProtectedService;
@@ -75,7 +65,7 @@ public final class NativeServices {
     /** The services to add to a server. */
     public List<ProtectedService> definitions() {
         CallerContext callers = new CallerContext(context.shared().access());
-        ServerServiceDefinition operator = new OperatorMethods(context.shared().access())
+        ServerServiceDefinition operator = new OperatorMethods(context.shared())
                 .definition(context.shared().operator(), context.shared().registry(), context.decoder());
         ConfigMethods configs = new ConfigMethods(context, configWatchers);
         AuthCalls auth = new AuthCalls(context.shared().access());
@@ -141,35 +131,20 @@ public final class NativeServices {
                                 RegistryGrpc.getWatchMethod().getRequestMarshaller(), messages)
                         .build(),
                 (call, headers) -> new WatchStream(context, call).open());
-        this.<RegisterInstanceRequest>unary(service, RegistryGrpc.getRegisterInstanceMethod(), calls::registerInstance);
-        this.<DeregisterInstanceRequest>unary(
-                service, RegistryGrpc.getDeregisterInstanceMethod(), calls::deregisterInstance);
-        this.<HeartbeatRequest>unary(service, RegistryGrpc.getHeartbeatMethod(), calls::heartbeat);
-        this.<GetServiceRequest>unary(service, RegistryGrpc.getGetServiceMethod(), calls::getService);
-        this.<ListServicesRequest>unary(service, RegistryGrpc.getListServicesMethod(), calls::listServices);
-        this.<ListInstancesRequest>unary(service, RegistryGrpc.getListInstancesMethod(), calls::listInstances);
+        UnaryMethods methods = new UnaryMethods(context.shared());
+        methods.add(service, encoded(RegistryGrpc.getRegisterInstanceMethod()), calls::registerInstance);
+        methods.add(service, encoded(RegistryGrpc.getDeregisterInstanceMethod()), calls::deregisterInstance);
+        methods.add(service, encoded(RegistryGrpc.getHeartbeatMethod()), calls::heartbeat);
+        methods.add(service, encoded(RegistryGrpc.getGetServiceMethod()), calls::getService);
+        methods.add(service, encoded(RegistryGrpc.getListServicesMethod()), calls::listServices);
+        methods.add(service, encoded(RegistryGrpc.getListInstancesMethod()), calls::listInstances);
         return service.build();
     }
 
-    /** The body of a unary call. */
-    @FunctionalInterface
-    private interface UnaryCall<Q> {
-        void answer(Q request, StreamObserver<Object> call, Caller caller);
-    }
-
-    private <Q> void unary(
-            GrpcServiceBuilder service, MethodDescriptor<Q, ? extends Message> generated, UnaryCall<Q> body) {
-        MethodDescriptor<Q, Object> method = generated.toBuilder(
-                        generated.getRequestMarshaller(), new OutboundMarshaller(prototype(generated)))
+    /** The same method with responses that may be encoded already. */
+    private static <Q> MethodDescriptor<Q, Object> encoded(MethodDescriptor<Q, ? extends Message> generated) {
+        return generated.toBuilder(generated.getRequestMarshaller(), new OutboundMarshaller(prototype(generated)))
                 .build();
-        service.add(method, (call, headers) -> {
-            Caller caller = CallerAttributes.of(context.shared().access(), call.getAttributes());
-            return ServerCalls.<Q, Object>asyncUnaryCall((request, answer) -> UnaryReplies.guard(answer, () -> {
-                        context.shared().clients().usages().countRequest(caller.authenticatedName());
-                        body.answer(request, answer, caller);
-                    }))
-                    .startCall(call, headers);
-        });
     }
 
     private static Message prototype(MethodDescriptor<?, ? extends Message> generated) {

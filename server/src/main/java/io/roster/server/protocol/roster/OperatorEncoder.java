@@ -32,6 +32,7 @@ import io.roster.server.operator.DurableLogView;
 import io.roster.server.operator.Explanation;
 import io.roster.server.operator.MemberInfo;
 import io.roster.server.operator.MemberView;
+import io.roster.server.operator.PrincipalStats;
 import io.roster.server.operator.ServerInfo;
 import io.roster.server.operator.ServerStats;
 import io.roster.server.push.SubscriptionView;
@@ -74,13 +75,16 @@ final class OperatorEncoder {
                 .setHeartbeats(stats.registry().heartbeats())
                 .setListedInstances(stats.registry().listed())
                 .setHealthyInstances(stats.registry().healthy())
+                .setConfigBytes(stats.configBytes())
+                .setListeningBytes(stats.listeningBytes())
                 .addAllPrincipals(
                         stats.principals().stream().map(OperatorEncoder::usage).toList())
                 .putAllLimits(server.settings())
                 .build();
     }
 
-    private static io.roster.proto.v1.PrincipalUsage usage(PrincipalUsage usage) {
+    private static io.roster.proto.v1.PrincipalUsage usage(PrincipalStats stats) {
+        PrincipalUsage usage = stats.usage();
         return io.roster.proto.v1.PrincipalUsage.newBuilder()
                 .setName(usage.principal())
                 .setClients(usage.clients())
@@ -88,6 +92,7 @@ final class OperatorEncoder {
                 .setRegistryBytes(usage.registrationBytes())
                 .setSubscriptions(usage.subscriptions())
                 .setAwaitedServices(usage.awaitedServices())
+                .setHeldBytes(stats.heldBytes())
                 .build();
     }
 
@@ -245,7 +250,7 @@ final class OperatorEncoder {
 
     static DurableLog durableLog(DurableLogView log) {
         return DurableLog.newBuilder()
-                .setProblem(log.problem())
+                .setProblem(log.trouble())
                 .setLeader(log.leader())
                 .addAllVoters(log.voters())
                 .setTerm(log.term())

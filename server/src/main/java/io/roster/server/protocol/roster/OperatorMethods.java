@@ -6,7 +6,7 @@ import io.grpc.ServerServiceDefinition;
 import io.roster.proto.v1.OperatorGrpc;
 import io.roster.server.core.state.Registry;
 import io.roster.server.operator.OperatorService;
-import io.roster.server.security.AccessControl;
+import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.transport.grpc.GrpcServiceBuilder;
 
 /** The Operator service: which method is answered by which call. Thread: any. */
@@ -14,8 +14,8 @@ final class OperatorMethods {
 
     private final UnaryMethods methods;
 
-    OperatorMethods(AccessControl access) {
-        this.methods = new UnaryMethods(access);
+    OperatorMethods(ProtocolContext shared) {
+        this.methods = new UnaryMethods(shared);
     }
 
     ServerServiceDefinition definition(OperatorService operator, Registry registry, NativeDecoder decoder) {
@@ -53,6 +53,8 @@ final class OperatorMethods {
         methods.add(service, OperatorGrpc.getDeleteNamespaceMethod(), namespaces::deleteNamespace);
         methods.add(service, OperatorGrpc.getListHeldRemovalsMethod(), servers::listHeldRemovals);
         methods.add(service, OperatorGrpc.getResolveHeldRemovalsMethod(), servers::resolveHeldRemovals);
+        methods.add(service, OperatorGrpc.getListHeldLossesMethod(), servers::listHeldRemovals);
+        methods.add(service, OperatorGrpc.getResolveHeldLossMethod(), servers::resolveHeldRemovals);
         methods.add(service, OperatorGrpc.getAddMemberMethod(), servers::addMember);
         methods.add(service, OperatorGrpc.getRemoveMemberMethod(), servers::removeMember);
         methods.add(service, OperatorGrpc.getForgetMemberMethod(), servers::forgetMember);

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.roster;
 
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 
 /** Checks the {@code page_size} of a request. */
 final class PageSize {

@@ -10,12 +10,12 @@ import io.roster.proto.v1.Propagation;
 import io.roster.proto.v1.SubscriberProgress;
 import io.roster.proto.v1.WaitForPropagationRequest;
 import io.roster.server.core.model.InstanceKey;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.state.OverrideView;
 import io.roster.server.operator.PropagationOperations;
 import io.roster.server.operator.PropagationReport;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 
 /** The calls of the Operator service about the way of a change to the subscribers. Thread: any. */

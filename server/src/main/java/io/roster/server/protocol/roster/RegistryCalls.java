@@ -16,7 +16,6 @@ import io.roster.proto.v1.RegisterInstanceResponse;
 import io.roster.proto.v1.ServiceRef;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientInfo;
-import io.roster.server.core.command.Ack;
 import io.roster.server.core.command.DeregisterInstances;
 import io.roster.server.core.command.DeregisterPersistentInstances;
 import io.roster.server.core.command.InstanceMatch;
@@ -27,11 +26,12 @@ import io.roster.server.core.command.RegistrationRequest;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Lease;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
+import io.roster.server.core.state.AddressClients;
 import io.roster.server.core.state.Registry;
-import io.roster.server.protocol.AddressClients;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
@@ -149,15 +149,21 @@ final class RegistryCalls {
     }
 
     void listServices(ListServicesRequest request, StreamObserver<Object> call, Caller caller) {
-        ServiceQuery.Page page = ServiceQuery.of(request, decoder)
-                .page(
+        int size = PageSize.of(request.getPageSize());
+        ServiceQuery query = ServiceQuery.of(request, decoder);
+        UnaryReplies.answerWhen(
+                call,
+                query.page(
                         registry,
-                        PageSize.of(request.getPageSize()),
-                        shared.access().readable(caller));
-        ListServicesResponse.Builder response =
-                ListServicesResponse.newBuilder().setNextPageToken(page.nextToken());
-        page.names().forEach(name -> response.addServices(ServiceSummaries.of(registry, name)));
-        UnaryReplies.answer(call, response.build());
+                        shared.fanouts().here().loop(),
+                        size,
+                        shared.access().readable(caller)),
+                page -> {
+                    ListServicesResponse.Builder response =
+                            ListServicesResponse.newBuilder().setNextPageToken(page.nextToken());
+                    page.names().forEach(name -> response.addServices(ServiceSummaries.of(registry, name)));
+                    return response.build();
+                });
     }
 
     void listInstances(ListInstancesRequest request, StreamObserver<Object> call, Caller caller) {

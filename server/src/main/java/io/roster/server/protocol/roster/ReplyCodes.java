@@ -3,7 +3,7 @@
 package io.roster.server.protocol.roster;
 
 import io.roster.proto.v1.Reply;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 
 /** The one table from refusals of the registry to the codes of this protocol's streams. */
 final class ReplyCodes {

@@ -4,9 +4,9 @@ package io.roster.server.protocol.roster;
 
 import io.roster.proto.v1.Reply;
 import io.roster.proto.v1.ServerMessage;
-import io.roster.server.core.command.Ack;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.transport.grpc.EncodedMessage;
 import io.roster.server.transport.grpc.GrpcErrors;
 import io.roster.server.transport.grpc.GrpcOutboundStream;

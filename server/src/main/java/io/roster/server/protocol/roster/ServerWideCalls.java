@@ -26,10 +26,10 @@ import io.roster.proto.v1.TransferLeaderRequest;
 import io.roster.proto.v1.TransferLeaderResponse;
 import io.roster.server.core.command.HeldRemovalsDecision;
 import io.roster.server.core.command.ResolveHeldRemovals;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.operator.OperatorService;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 
 /** The calls of the Operator service about the whole server and its cluster. Thread: any. */

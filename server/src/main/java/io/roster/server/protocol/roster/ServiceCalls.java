@@ -31,11 +31,11 @@ import io.roster.server.core.command.SetHealth;
 import io.roster.server.core.command.SetOverride;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.OverrideView;
 import io.roster.server.core.state.Registry;
 import io.roster.server.operator.OperatorService;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import java.util.Map;
 

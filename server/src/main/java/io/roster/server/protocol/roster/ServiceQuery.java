@@ -3,12 +3,14 @@
 package io.roster.server.protocol.roster;
 
 import io.roster.proto.v1.ListServicesRequest;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
+import io.roster.server.loop.EventLoop;
+import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +28,8 @@ record ServiceQuery(
         String prefix,
         @Nullable ServiceName after) {
 
-    /** The number of names checked in one call. This takes a few milliseconds on an event loop. */
-    private static final int MAX_CHECKED = 20_000;
+    /** The number of names that an event loop checks at once. This takes a few milliseconds. */
+    private static final int SLICE = 20_000;
 
     private static final char SEPARATOR = '/';
 
@@ -65,23 +67,36 @@ record ServiceQuery(
     record Page(List<ServiceName> names, String nextToken) {}
 
     /**
-     * One page. It may be short although more pages follow, because one call checks only so many names.
+     * Finds the names of one page. Its token is the last of them: another name could be one that the caller may not see.
      *
+     * @param loop checks the names
      * @param readable which names the caller may see
      */
-    Page page(Registry registry, int size, Predicate<ServiceName> readable) {
+    CompletableFuture<Page> page(Registry registry, EventLoop loop, int size, Predicate<ServiceName> readable) {
+        CompletableFuture<Page> result = new CompletableFuture<>();
         List<ServiceName> page = new ArrayList<>();
         Iterator<ServiceName> names = registry.names(namespace, null, after);
-        for (int checked = 0; names.hasNext(); checked++) {
-            ServiceName name = names.next();
-            if (isWanted(name) && readable.test(name)) {
-                page.add(name);
-            }
-            if (page.size() == size || checked == MAX_CHECKED) {
-                return new Page(page, token(name));
-            }
-        }
-        return new Page(page, "");
+        loop.run(() -> loop.inSlices(
+                new Iterator<ServiceName>() {
+                    @Override
+                    public boolean hasNext() {
+                        return page.size() < size && names.hasNext();
+                    }
+
+                    @Override
+                    public ServiceName next() {
+                        return names.next();
+                    }
+                },
+                SLICE,
+                name -> {
+                    if (isWanted(name) && readable.test(name)) {
+                        page.add(name);
+                    }
+                    return 1;
+                },
+                () -> result.complete(new Page(page, page.size() < size ? "" : token(page.get(size - 1))))));
+        return result;
     }
 
     private boolean isWanted(ServiceName name) {

@@ -4,9 +4,9 @@ package io.roster.server.protocol.roster;
 
 import io.roster.proto.v1.ReceiptRequest;
 import io.roster.proto.v1.ServerMessage;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.Receipts;
 import io.roster.server.transport.grpc.GrpcOutboundStream;
 

@@ -28,7 +28,7 @@ sealed interface StreamRegistrations permits StreamRegistrations.OwnedByStream, 
      *
      * @param isRepeated see {@link RegistrationRequest}
      *
-     * @throws io.roster.server.core.model.RegistryException if a limit does not allow it
+     * @throws io.roster.server.outcome.RegistryException if a limit does not allow it
      */
     RegisterInstances register(ServiceName service, List<Instance> instances, boolean isRepeated);
 

@@ -5,18 +5,18 @@ package io.roster.server.protocol.roster;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
-import io.roster.server.security.AccessControl;
+import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.security.Caller;
 import io.roster.server.transport.grpc.CallerAttributes;
 import io.roster.server.transport.grpc.GrpcServiceBuilder;
 
-/** Adds unary methods to a service. Thread: any. */
+/** Adds unary methods to a service. Each call counts to the requests of its caller. Thread: any. */
 final class UnaryMethods {
 
-    private final AccessControl access;
+    private final ProtocolContext shared;
 
-    UnaryMethods(AccessControl access) {
-        this.access = access;
+    UnaryMethods(ProtocolContext shared) {
+        this.shared = shared;
     }
 
     /** The body of a call. What it throws becomes the status of the call. */
@@ -27,9 +27,11 @@ final class UnaryMethods {
 
     <Q, R> void add(GrpcServiceBuilder service, MethodDescriptor<Q, R> method, Body<Q, R> body) {
         service.add(method, (call, headers) -> {
-            Caller caller = CallerAttributes.of(access, call.getAttributes());
-            return ServerCalls.<Q, R>asyncUnaryCall(
-                            (request, answer) -> UnaryReplies.guard(answer, () -> body.answer(request, answer, caller)))
+            Caller caller = CallerAttributes.of(shared.access(), call.getAttributes());
+            return ServerCalls.<Q, R>asyncUnaryCall((request, answer) -> UnaryReplies.guard(answer, () -> {
+                        shared.clients().usages().countRequest(caller.authenticatedName());
+                        body.answer(request, answer, caller);
+                    }))
                     .startCall(call, headers);
         });
     }

@@ -3,9 +3,9 @@
 package io.roster.server.protocol.roster;
 
 import io.grpc.stub.StreamObserver;
-import io.roster.server.core.command.Ack;
-import io.roster.server.core.command.Outcome;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.transport.grpc.GrpcErrors;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -59,7 +59,8 @@ final class UnaryReplies {
             body.run();
         } catch (RegistryException refusal) {
             call.onError(GrpcErrors.status(refusal));
-        } catch (RuntimeException failure) {
+        } catch (RuntimeException | Error failure) {
+            // A future would keep an error to itself, and the caller would get no answer.
             log.error("a call failed", failure);
             call.onError(GrpcErrors.status(
                     RegistryException.of(RegistryException.Code.INTERNAL, "the server failed; see its log")));

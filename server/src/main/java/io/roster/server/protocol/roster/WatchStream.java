@@ -10,9 +10,9 @@ import io.roster.proto.v1.WatchRequest;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.client.CloseReason;
 import io.roster.server.client.ConnectionBasedClient;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.Outbox;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
@@ -60,7 +60,7 @@ final class WatchStream extends StreamCall<WatchRequest> implements OpenStreams.
         long have = context.have(request.hasHave(), request.getHave());
         ConnectionBasedClient watcher = openClient();
         client = watcher;
-        outbox = fanout().open(watcher, NativeEncoder.INSTANCE, out());
+        outbox = fanout().open(watcher, NativeEncoder.of(request.getAcceptsParts()), out());
         // The caller is authorized again below, because its permissions may have changed before this stream was added
         // here.
         context.streams().add(this);

@@ -7,7 +7,7 @@ import io.grpc.ServerCall;
 import io.roster.proto.xds.DeltaDiscoveryRequest;
 import io.roster.proto.xds.DeltaDiscoveryResponse;
 import io.roster.proto.xds.Resource;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.transport.grpc.EncodedMessage;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -10,14 +10,16 @@ import io.roster.server.client.ClientInfo;
 import io.roster.server.client.ClientNetwork;
 import io.roster.server.client.CloseReason;
 import io.roster.server.client.ConnectionBasedClient;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
 import io.roster.server.operator.DiscoveryClientView;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.OutboundStream;
 import io.roster.server.push.Outbox;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import io.roster.server.text.Text;
 import io.roster.server.transport.grpc.CallerAttributes;
 import io.roster.server.transport.grpc.EncodedMessage;
 import io.roster.server.transport.grpc.StreamCall;
@@ -49,6 +51,7 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
     private final EndpointEncoder encoder;
     private final Map<DiscoveryType, Subscription> subscriptions = new EnumMap<>(DiscoveryType.class);
     private final Supplier<CompletableFuture<DiscoveryClientView>> description = this::describe;
+    private final Budget.Reservation memory;
     private String node = "";
     private @Nullable ConnectionBasedClient client;
     private @Nullable Outbox outbox;
@@ -62,6 +65,7 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
         this.context = context;
         this.caller = CallerAttributes.of(context.shared().access(), call.getAttributes());
         this.encoder = encoder;
+        this.memory = context.shared().listening(caller);
     }
 
     /** Handles a request. */
@@ -89,7 +93,7 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
         if (client != null) {
             return;
         }
-        node = newNode.getId();
+        node = Text.shown(newNode.getId());
         ClientInfo info = new ClientInfo(
                 "xds",
                 peer().address(),
@@ -114,7 +118,7 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
     }
 
     protected final Subscription subscription(DiscoveryType type) {
-        return subscriptions.computeIfAbsent(type, Subscription::new);
+        return subscriptions.computeIfAbsent(type, added -> new Subscription(added, memory));
     }
 
     /** The client has lists that another server or an earlier run of this one has sent. */
@@ -135,7 +139,7 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
                     "{} has rejected resources of the type {}: {}",
                     client,
                     subscription.type(),
-                    error.getMessage());
+                    Text.shown(error.getMessage()));
         }
         try {
             return subscription.answered(Long.parseLong(nonce), error);
@@ -300,6 +304,7 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
 
     @Override
     protected final void onEnd(CloseReason reason, String message) {
+        memory.end();
         context.streams().remove(this);
         context.shared().operator().discoveryClients().remove(description);
         if (client != null) {

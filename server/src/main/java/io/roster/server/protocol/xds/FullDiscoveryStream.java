@@ -6,7 +6,7 @@ import com.google.protobuf.Any;
 import io.grpc.ServerCall;
 import io.roster.proto.xds.DiscoveryRequest;
 import io.roster.proto.xds.DiscoveryResponse;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.transport.grpc.EncodedMessage;
 import java.util.LinkedHashSet;
 import java.util.List;

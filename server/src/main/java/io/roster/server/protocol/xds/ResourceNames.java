@@ -3,8 +3,8 @@
 package io.roster.server.protocol.xds;
 
 import io.roster.server.core.model.Limits;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.outcome.RegistryException;
 import org.jspecify.annotations.Nullable;
 
 /**

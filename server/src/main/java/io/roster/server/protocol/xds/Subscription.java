@@ -3,10 +3,12 @@
 package io.roster.server.protocol.xds;
 
 import com.google.rpc.Status;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.operator.DiscoveryClientView;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.Receipts;
+import io.roster.server.text.Text;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -31,6 +33,9 @@ final class Subscription {
     private final DiscoveryType type;
     private final Set<String> names = new LinkedHashSet<>();
 
+    /** Counts the memory of the names. */
+    private final Budget.Reservation memory;
+
     /** The length of all names. */
     private int length;
 
@@ -41,8 +46,9 @@ final class Subscription {
     /** The last response with the endpoints of each service. */
     private final Map<ServiceName, Long> sentLists = new HashMap<>();
 
-    Subscription(DiscoveryType type) {
+    Subscription(DiscoveryType type, Budget.Reservation memory) {
         this.type = type;
+        this.memory = memory;
     }
 
     DiscoveryType type() {
@@ -67,6 +73,7 @@ final class Subscription {
         } else if (length + more > MAX_LENGTH) {
             throw RegistryException.exhausted("characters of resource names", MAX_LENGTH, "ask for fewer resources");
         }
+        memory.add(added.stream().mapToLong(name -> Budget.bytes(name)).sum());
         length += more;
         names.addAll(added);
     }
@@ -74,7 +81,10 @@ final class Subscription {
     /** The client needs a name no longer; returns whether it has asked for it. */
     boolean remove(String name) {
         boolean isKnown = names.remove(name);
-        length -= isKnown ? name.length() : 0;
+        if (isKnown) {
+            length -= name.length();
+            memory.remove(Budget.bytes(name));
+        }
         return isKnown;
     }
 
@@ -105,7 +115,7 @@ final class Subscription {
             acceptedNonce = Math.max(acceptedNonce, nonce);
             error = "";
         } else {
-            error = problem.getMessage();
+            error = Text.shown(problem.getMessage());
             sentLists.values().removeIf(sent -> sent == nonce);
         }
         return nonce == sentNonce;

@@ -29,6 +29,11 @@ final class ReloadingKeyManager extends X509ExtendedKeyManager {
         current = next;
     }
 
+    /** See {@link ServerTls#problem}. */
+    String problem() {
+        return current.problem();
+    }
+
     private X509ExtendedKeyManager byAlias(String alias) {
         ServerCertificate last = previous;
         return alias.equalsIgnoreCase(last.alias()) ? last.keys() : current.keys();

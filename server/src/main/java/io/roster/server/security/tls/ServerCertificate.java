@@ -4,11 +4,13 @@ package io.roster.server.security.tls;
 
 import io.roster.server.security.UnusableFileException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.Signature;
-import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.KeyManager;
@@ -20,9 +22,10 @@ import org.slf4j.LoggerFactory;
 /**
  * A certificate chain and its private key. Immutable.
  *
+ * @param file where the certificate comes from
  * @param alias a unique name, so that all steps of a TLS handshake use the same certificate
  */
-record ServerCertificate(String alias, X509ExtendedKeyManager keys) {
+record ServerCertificate(Path file, X509Certificate certificate, String alias, X509ExtendedKeyManager keys) {
 
     private static final Logger log = LoggerFactory.getLogger(ServerCertificate.class);
 
@@ -42,14 +45,29 @@ record ServerCertificate(String alias, X509ExtendedKeyManager keys) {
             throw keyFile.unusable("does not match the certificate", "the key of " + certificateFile.path());
         }
         try {
-            certificate.checkValidity();
-        } catch (CertificateException notNow) {
-            log.error("tls-cert: {} is not valid now; clients will refuse it: {}", certificateFile.path(), notNow);
-        }
-        try {
-            return new ServerCertificate(alias, keyManager(alias, chain, key));
+            ServerCertificate read =
+                    new ServerCertificate(certificateFile.path(), certificate, alias, keyManager(alias, chain, key));
+            if (!read.problem().isEmpty()) {
+                log.error("{}; clients refuse it", read.problem());
+            }
+            return read;
         } catch (GeneralSecurityException | IOException failure) {
             throw certificateFile.unusable("cannot be used: " + failure.getMessage(), "a certificate chain in order");
+        }
+    }
+
+    /** Why the certificate is not valid now; empty if it is. */
+    @SuppressWarnings("JavaUtilDate") // The type of the JDK's certificates.
+    String problem() {
+        try {
+            certificate.checkValidity();
+            return "";
+        } catch (CertificateExpiredException late) {
+            return "tls-cert: " + file + " has expired at "
+                    + certificate.getNotAfter().toInstant();
+        } catch (CertificateNotYetValidException early) {
+            return "tls-cert: " + file + " is not valid before "
+                    + certificate.getNotBefore().toInstant();
         }
     }
 

@@ -93,6 +93,11 @@ public final class ServerTls {
         return keys;
     }
 
+    /** Why others refuse the certificate of this server now, as far as its time is concerned; empty if they do not. */
+    public String problem() {
+        return keys.problem();
+    }
+
     /** Checks the certificates of clients, in a cluster also those of other servers; null if clients need none. */
     public @Nullable X509ExtendedTrustManager trust() {
         return trust;

@@ -10,7 +10,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Credentials;

@@ -6,7 +6,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.WireFormat;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import java.io.IOException;
 
 /**
@@ -42,6 +42,37 @@ public final class ElementLimit {
         }
     }
 
+    /**
+     * Checks a message in JSON.
+     *
+     * @param json in UTF-8
+     * @throws RegistryException as {@link #check}; INVALID_ARGUMENT if it contains comments or other quotes, which the parser would
+     *     accept and which could hide elements
+     */
+    public static void checkJson(byte[] json) {
+        if (json.length < CHECKED_FROM_BYTES) {
+            return;
+        }
+        int elements = 0;
+        boolean isText = false;
+        for (int i = 0; i < json.length; i++) {
+            byte next = json[i];
+            if (next == '"') {
+                isText = !isText;
+            } else if (isText && next == '\\') {
+                i++;
+            } else if (!isText && "'#/;=".indexOf(next) >= 0) {
+                throw RegistryException.invalid("message", String.valueOf((char) next), "only JSON");
+            } else if (!isText && "[{,".indexOf(next) >= 0 && ++elements > MAX_ELEMENTS) {
+                throw tooMany();
+            }
+        }
+    }
+
+    private static RegistryException tooMany() {
+        return RegistryException.exhausted("elements of a message", MAX_ELEMENTS, "send smaller batches");
+    }
+
     private void count(CodedInputStream input, Descriptor type) throws IOException {
         for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
             FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
@@ -53,7 +84,7 @@ public final class ElementLimit {
                 continue;
             }
             if (++count > MAX_ELEMENTS) {
-                throw RegistryException.exhausted("elements of a message", MAX_ELEMENTS, "send smaller batches");
+                throw tooMany();
             }
             int former = input.pushLimit(input.readRawVarint32());
             count(input, field.getMessageType());

@@ -11,6 +11,8 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.roster.server.transport.UnreadResponses;
 import io.roster.server.transport.netty.Connections;
 import io.roster.server.transport.netty.NewConnections;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GrpcConnection extends ChannelInboundHandlerAdapter {
 
-    private static final Attributes.Key<GrpcConnection> KEY = Attributes.Key.create("grpc-connection");
+    static final Attributes.Key<GrpcConnection> KEY = Attributes.Key.create("grpc-connection");
 
     /** Needs less memory than an object for each connection. */
     private static final AtomicIntegerFieldUpdater<GrpcConnection> UNREAD =
@@ -54,7 +56,7 @@ public final class GrpcConnection extends ChannelInboundHandlerAdapter {
     /** Created with the first long response: most connections never have one. */
     private volatile UnreadResponses.@Nullable Connection responses;
 
-    private GrpcConnection(UnreadResponses unread, NewConnections fresh, @Nullable Channel channel) {
+    GrpcConnection(UnreadResponses unread, NewConnections fresh, @Nullable Channel channel) {
         this.unread = unread;
         this.fresh = fresh;
         this.channel = channel;
@@ -116,6 +118,30 @@ public final class GrpcConnection extends ChannelInboundHandlerAdapter {
                 fresh.onCall(channel.remoteAddress());
             }
         }
+    }
+
+    /**
+     * Closes the connection after a time, unless it has made an authorized call by then.
+     *
+     * @return can be cancelled
+     */
+    Future<?> closeUnlessUsed(long ms) {
+        return channel == null
+                ? CompletableFuture.completedFuture(null)
+                : channel.eventLoop()
+                        .schedule(
+                                () -> {
+                                    if (!isUsed) {
+                                        Connections.closeNow(channel);
+                                    }
+                                },
+                                ms,
+                                TimeUnit.MILLISECONDS);
+    }
+
+    /** Whether the connection has made an authorized call. */
+    boolean isUsed() {
+        return isUsed;
     }
 
     /** The connection has made an authorized call. */

@@ -12,6 +12,7 @@ import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.protobuf.services.ChannelzService;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.Permission;
+import io.roster.server.transport.PartialMessageBudget;
 import io.roster.server.transport.PortConfig;
 import io.roster.server.transport.netty.NettyEventLoops;
 import io.roster.server.transport.netty.NewConnections;
@@ -41,9 +42,6 @@ public final class GrpcEndpoint {
      * for each connection.
      */
     private static final long MAX_IDLE_S = 60;
-
-    /** Calls without credentials, such as logins, are short. */
-    private static final int MAX_PUBLIC_REQUEST_BYTES = 64 << 10;
 
     private static final long IDLE_CHECK_MS = 10_000;
 
@@ -133,9 +131,11 @@ public final class GrpcEndpoint {
     private static void add(
             NettyServerBuilder builder, AccessControl access, ProtectedService service, RequestLimits requests) {
         boolean isPublic = service.permission() == Permission.NONE;
-        ServerServiceDefinition checked = isPublic && requests.maxBytes() > MAX_PUBLIC_REQUEST_BYTES
+        ServerServiceDefinition checked = isPublic && requests.maxBytes() > PartialMessageBudget.PUBLIC_BYTES
                 ? CheckedRequests.of(
-                        service.definition(), "bytes of a request without credentials", MAX_PUBLIC_REQUEST_BYTES)
+                        service.definition(),
+                        "bytes of a request without credentials",
+                        PartialMessageBudget.PUBLIC_BYTES)
                 : CheckedRequests.of(service.definition(), "max-message-bytes", requests.maxBytes());
         // Services with a permission for each request report authorized calls themselves.
         boolean isAuthorized = !access.isOn() || !(isPublic || service.permission() == Permission.PER_REQUEST);

@@ -3,12 +3,22 @@
 package io.roster.server.transport.grpc;
 
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.transport.PartialMessageBudget;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
 
-/** Counts the bytes of incomplete messages on all calls of a port. Ends a call that exceeds the budget. */
+/**
+ * Counts the bytes of requests on all calls of a port: those of a unary call until it has ended, those of a stream until a
+ * message is complete, because streams handle their messages at once. Ends a call that exceeds the budget.
+ */
 final class PartialMessageTracer extends ServerStreamTracer.Factory {
+
+    /** The time for a long message of an unknown caller: all of these share little memory. */
+    private static final long UNKNOWN_MS = 30_000;
 
     private final PartialMessageBudget budget;
 
@@ -25,38 +35,115 @@ final class PartialMessageTracer extends ServerStreamTracer.Factory {
     private static final class Tracer extends ServerStreamTracer {
 
         private final PartialMessageBudget budget;
+
+        /** Null until the call has started. */
+        private @Nullable GrpcConnection connection;
+
+        private boolean isUnary;
         private long reserved;
+
+        /** The part of it that is reserved for an unknown caller. */
+        private long ofUnknown;
+
+        /** Closes the connection if a long message of an unknown caller does not arrive; null if there is none. */
+        private @Nullable Future<?> timeLimit;
+
+        /** Whether the present message is compressed. */
+        private boolean isCompressed;
+
+        /** How much of the present message was decoded. */
+        private long decoded;
 
         Tracer(PartialMessageBudget budget) {
             this.budget = budget;
         }
 
+        @Override
+        public void serverCallStarted(ServerCallInfo<?, ?> call) {
+            connection = GrpcConnection.of(call.getAttributes());
+            isUnary = call.getMethodDescriptor().getType() == MethodType.UNARY;
+        }
+
+        /** Nacos clients send their credentials within each message, so the first one on a connection is of an unknown caller. */
+        private boolean isKnown() {
+            return connection != null && connection.isUsed();
+        }
+
         /** An exception from here ends the call; the client receives its status. */
         @Override
         public void inboundWireSize(long bytes) {
-            if (!budget.reserve(bytes, reserved)) {
-                throw Status.RESOURCE_EXHAUSTED
-                        .withDescription(
-                                "max-partial-message-bytes: " + budget.maxBytes() + " reached; try again later")
-                        .asRuntimeException();
-            }
-            reserved += bytes;
+            reserve(bytes);
         }
 
-        /** A message is complete. */
+        private void reserve(long bytes) {
+            boolean isKnown = isKnown();
+            if (!budget.reserve(bytes, reserved, isKnown)) {
+                throw GrpcErrors.status(budget.refusal(isKnown));
+            }
+            reserved += bytes;
+            ofUnknown += isKnown ? 0 : bytes;
+            if (ofUnknown > PartialMessageBudget.SMALL_BYTES && timeLimit == null && connection != null) {
+                timeLimit = connection.closeUnlessUsed(UNKNOWN_MS);
+            }
+        }
+
+        private void endTimeLimit() {
+            if (timeLimit != null) {
+                timeLimit.cancel(false);
+                timeLimit = null;
+            }
+        }
+
+        /**
+         * A message is complete.
+         *
+         * @param bytes its size after decompression; -1 if it is compressed
+         */
         @Override
         public void inboundMessageRead(int number, long wireBytes, long bytes) {
-            release();
+            endTimeLimit();
+            isCompressed = bytes < 0;
+            decoded = 0;
+            if (!isUnary) {
+                release();
+            }
+        }
+
+        /**
+         * A part of a message is decoded.
+         *
+         * @throws RegistryException if it is compressed; its marshaller, which reads it, refuses the message
+         */
+        @Override
+        public void inboundUncompressedSize(long bytes) {
+            decoded += bytes;
+            if (isCompressed && decoded > PartialMessageBudget.PUBLIC_BYTES && !isKnown()) {
+                throw RegistryException.exhausted(
+                        "bytes of a compressed request without known credentials",
+                        PartialMessageBudget.PUBLIC_BYTES,
+                        "do not compress it");
+            }
+            if (!isUnary || decoded <= PartialMessageBudget.SMALL_BYTES || !isKnown()) {
+                return;
+            }
+            if (budget.reserve(bytes, reserved, true)) {
+                reserved += bytes;
+            } else {
+                RegistryException refusal = budget.refusal(true);
+                throw isCompressed ? refusal : GrpcErrors.status(refusal);
+            }
         }
 
         @Override
         public void streamClosed(Status status) {
+            endTimeLimit();
             release();
         }
 
         private void release() {
-            budget.release(reserved);
+            budget.release(reserved, ofUnknown);
             reserved = 0;
+            ofUnknown = 0;
         }
     }
 }

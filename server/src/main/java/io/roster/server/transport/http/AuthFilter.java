@@ -2,12 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.transport.http;
 
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.Caller;
 import io.roster.server.security.LoginService;
 import io.roster.server.security.Permission;
 import io.roster.server.security.Principal;
+import io.roster.server.transport.PartialMessageBudget;
 import java.security.cert.X509Certificate;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,44 @@ final class AuthFilter {
         this.access = access;
     }
 
-    /** Calls the route if the caller is authorized, else responds with the refusal. */
+    /** Whether callers must authenticate. */
+    boolean isOn() {
+        return access.isOn();
+    }
+
+    /** Whether a request has a valid token or certificate, as far as it was read. */
+    boolean isKnown(Exchange exchange) {
+        String token = exchange.api().token(exchange);
+        if (token == null) {
+            X509Certificate certificate = exchange.certificate();
+            return certificate != null && access.authenticateCertificate(certificate) != null;
+        }
+        try {
+            Principal unused = access.authenticateToken(token);
+            return true;
+        } catch (RegistryException invalid) {
+            return false;
+        }
+    }
+
+    /** The error for a request that is too long for a caller without valid credentials. */
+    HttpError refusal(Exchange exchange, Permission permission) {
+        try {
+            String token = exchange.api().token(exchange);
+            if (token != null && permission != Permission.NONE && permission != Permission.OPTIONAL) {
+                authenticateToken(exchange, token);
+            }
+            access.authorizeCall(access.caller(null, exchange.from()), permission, exchange.action());
+        } catch (RegistryException refusal) {
+            return exchange.api().error(refusal);
+        }
+        return RequestBody.tooLong(PartialMessageBudget.PUBLIC_BYTES);
+    }
+
+    /**
+     * Calls the route if the caller is authorized, else responds with the refusal. Until then only the parameters with
+     * credentials are decoded.
+     */
     void call(Exchange exchange, Router.Route route) {
         exchange.guard(() -> {
             if (access.isOn() && route.permission() == Permission.OPTIONAL) {
@@ -85,6 +123,7 @@ final class AuthFilter {
         Caller caller = access.caller(principal, exchange.from());
         exchange.authenticated(caller);
         access.authorizeCall(caller, route.permission(), exchange.action());
+        exchange.decode(route);
         route.call().answer(exchange);
     }
 }

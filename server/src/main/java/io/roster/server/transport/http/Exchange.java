@@ -9,15 +9,18 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.cookie.Cookie;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.cookie.ServerCookieDecoder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
-import io.roster.server.core.command.Ack;
-import io.roster.server.core.command.Outcome;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Principal;
+import io.roster.server.transport.PartialMessageBudget;
+import io.roster.server.transport.netty.Connections;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -35,6 +38,7 @@ public final class Exchange {
 
     private static final Logger log = LoggerFactory.getLogger(Exchange.class);
 
+    private static final String FORM = "application/x-www-form-urlencoded";
     private static final String JSON = "application/json;charset=UTF-8";
     private static final String TEXT = "text/plain;charset=UTF-8";
 
@@ -57,6 +61,7 @@ public final class Exchange {
     private volatile HttpApi api = PlainApi.INSTANCE;
     private volatile Parameters parameters = Parameters.NONE;
     private volatile byte[] body = NOTHING;
+    private volatile @Nullable RequestBody received;
     private volatile Executor executor;
     private volatile @Nullable Caller caller;
 
@@ -76,14 +81,57 @@ public final class Exchange {
         api = ofRoute;
     }
 
+    /** The request has arrived completely. Its body is not decoded yet. */
+    void received(RequestBody whole) {
+        received = whole;
+        body = whole.end();
+    }
+
+    boolean isForm() {
+        String type = header("Content-Type");
+        return type != null && type.regionMatches(true, 0, FORM, 0, FORM.length());
+    }
+
+    /** Reads the parameters that can contain credentials, of the query and of a form that has arrived. */
+    void decodeCredentials() {
+        parameters = FormDecoder.select(api.credentials(), target.query(), isForm() ? body : null);
+    }
+
     /**
-     * Sets what the request contains.
+     * Reads what the request contains. Its caller is authorized.
      *
-     * @param whole the body if it is not a form
+     * @throws HttpError if it is malformed, or too long to be decoded
      */
-    void content(Parameters read, byte[] whole) {
-        parameters = read;
-        body = whole;
+    void decode(Router.Route route) {
+        byte[] whole = body;
+        RequestBody reserved = received;
+        if (whole.length > PartialMessageBudget.PUBLIC_BYTES
+                && caller().principal().equals(Principal.ANONYMOUS)) {
+            throw RequestBody.tooLong(PartialMessageBudget.PUBLIC_BYTES);
+        } else if (reserved != null) {
+            reserved.decode();
+        }
+        boolean isForm = isForm();
+        Parameters read = FormDecoder.decode(
+                target.query(), isForm ? whole : null, route.api().hasCharsetParameter());
+        Map.Entry<String, String> fromPath = route.parameter();
+        parameters = fromPath == null ? read : read.with(fromPath.getKey(), fromPath.getValue());
+        body = isForm ? NOTHING : whole;
+    }
+
+    /** The request is answered, or its answer is held back: it needs no more memory. */
+    private void forget() {
+        parameters = Parameters.NONE;
+        body = NOTHING;
+        release();
+    }
+
+    /** Comes before the answer: the next request of the client must not be refused for the memory of this one. */
+    private void release() {
+        RequestBody reserved = received;
+        if (reserved != null) {
+            reserved.release();
+        }
     }
 
     /** The request is short: from now on, its answer continues on the loop of the connection. */
@@ -110,12 +158,6 @@ public final class Exchange {
         return target.path();
     }
 
-    /** The query string as it was sent, or null. */
-    @Nullable
-    String query() {
-        return target.query();
-    }
-
     public String method() {
         return head.method().name();
     }
@@ -123,6 +165,15 @@ public final class Exchange {
     /** The request for logs: its method and path. */
     public String action() {
         return method() + ' ' + path();
+    }
+
+    /** The characters of all headers. They stay in memory until the request is answered. */
+    public int headerLength() {
+        int length = 0;
+        for (Map.Entry<String, String> each : head.headers()) {
+            length += each.getKey().length() + each.getValue().length();
+        }
+        return length;
     }
 
     /** The first header with a name, or null. */
@@ -295,7 +346,7 @@ public final class Exchange {
      * @return answers the request earlier
      */
     public Held answerAfter(long ms, Consumer<Exchange> answer) {
-        content(Parameters.NONE, NOTHING);
+        forget();
         long waitMs = Math.min(ms, Math.min(MAX_WAIT_MS, handler.idleMs() / 2));
         Runnable timeIsUp = () -> continueLater(() -> answer.accept(this));
         Future<?> timer = connection.channel().eventLoop().schedule(timeIsUp, waitMs, TimeUnit.MILLISECONDS);
@@ -329,32 +380,49 @@ public final class Exchange {
     /** Runs a part of the answer; what it throws becomes the answer. */
     public void guard(Runnable part) {
         try {
+            refusable(part);
+        } catch (RuntimeException | Error failure) {
+            // Without an answer, the client would wait.
+            log.error("{} failed", action(), failure);
+            try {
+                fail(new HttpError(500, HttpError.Kind.OTHER, "the server failed; see its log", 0));
+            } catch (RuntimeException | Error again) {
+                log.error("{} gets no answer", action(), again);
+                Connections.closeNow(connection.channel());
+            }
+        }
+    }
+
+    private void refusable(Runnable part) {
+        try {
             part.run();
         } catch (HttpError error) {
             fail(error);
         } catch (RegistryException refusal) {
             fail(api.error(refusal));
-        } catch (RuntimeException | Error failure) {
-            // Without an answer, the client would wait.
-            log.error("{} failed", action(), failure);
-            fail(new HttpError(500, HttpError.Kind.OTHER, "the server failed; see its log", 0));
         }
     }
 
     /** Answers with events, from now on until the client leaves. */
     public EventStream events() {
-        return response.sendEvents();
+        EventStream events = response.sendEvents();
+        forget();
+        return events;
     }
 
     /** Answers without a body. */
     public void empty(int status) {
+        forget();
         response.sendEmpty(status);
     }
 
     /** Answers with bytes of any type. */
-    public void send(int status, String type, byte[] body) {
-        HttpError refusal = response.send(status, type, body, handler.unreadResponses(), this::from);
-        if (refusal != null) {
+    public void send(int status, String type, byte[] content) {
+        release();
+        HttpError refusal = response.send(status, type, content, handler.unreadResponses(), this::from);
+        if (refusal == null) {
+            forget();
+        } else {
             fail(refusal);
         }
     }

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.transport.http;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
@@ -13,6 +12,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,10 +21,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FormDecoder {
 
+    /** The parameter that names the charset of all values. */
+    public static final String ENCODING = "encoding";
+
     /** Three times as many as any API here has. */
     private static final int MAX_PAIRS = 64;
 
-    private final Map<String, byte[]> raw = new LinkedHashMap<>();
+    /** Three times as long as the longest token, which may be percent-encoded. */
+    private static final int MAX_SELECTED_BYTES = 12_288;
+
+    private static final char REPLACED = '\uFFFD';
+
+    /** The values without their percent-encoding, as parts of the arrays that they have arrived in. */
+    private final Map<String, ByteBuffer> raw = new LinkedHashMap<>();
 
     private FormDecoder() {}
 
@@ -32,7 +41,7 @@ public final class FormDecoder {
      * Reads the pairs of a request.
      *
      * @param query the undecoded query string of the URI, or null
-     * @param form the body if it is a form, or null
+     * @param form the body if it is a form, or null; changed, because the values are decoded in place
      * @throws HttpError if the pairs are malformed, or if a parameter has two different values
      */
     public static Parameters decode(@Nullable String query, byte @Nullable [] form) {
@@ -55,9 +64,33 @@ public final class FormDecoder {
         if (form != null) {
             decoder.take(form);
         }
-        Charset charset = hasCharset ? decoder.charset() : StandardCharsets.UTF_8;
+        return decoder.parameters(hasCharset);
+    }
+
+    /**
+     * Reads only some pairs of a request, whose names are written as they are. All others are skipped.
+     *
+     * @param form the body if it is a form, or null; not changed
+     * @throws HttpError as {@link #decode}, or if a value is longer than any valid one
+     */
+    static Parameters select(Set<String> names, @Nullable String query, byte @Nullable [] form) {
+        if (names.isEmpty()) {
+            return Parameters.NONE;
+        }
+        FormDecoder decoder = new FormDecoder();
+        if (query != null) {
+            decoder.select(names, query.getBytes(StandardCharsets.UTF_8));
+        }
+        if (form != null) {
+            decoder.select(names, form);
+        }
+        return decoder.raw.isEmpty() ? Parameters.NONE : decoder.parameters(true);
+    }
+
+    private Parameters parameters(boolean hasCharset) {
+        Charset charset = hasCharset ? charset() : StandardCharsets.UTF_8;
         Map<String, String> values = new HashMap<>();
-        decoder.raw.forEach((name, value) -> values.put(name, text(name, value, charset)));
+        raw.forEach((name, value) -> values.put(name, text(name, value, charset)));
         return new Parameters(Map.copyOf(values));
     }
 
@@ -65,16 +98,56 @@ public final class FormDecoder {
         return new HttpError(400, HttpError.Kind.INVALID_PARAMETER, message, 0);
     }
 
-    private void take(byte[] pairs) {
+    /** Reads a pair from its place in an array. */
+    @FunctionalInterface
+    private interface Pair {
+        void read(byte[] bytes, int start, int end);
+    }
+
+    private static void forEachPair(byte[] pairs, Pair pair) {
         int start = 0;
         for (int i = 0; i <= pairs.length; i++) {
             if (i == pairs.length || pairs[i] == '&') {
                 if (i > start) {
-                    takePair(pairs, start, i);
+                    pair.read(pairs, start, i);
                 }
                 start = i + 1;
             }
         }
+    }
+
+    private void take(byte[] pairs) {
+        forEachPair(pairs, this::takePair);
+    }
+
+    private void select(Set<String> names, byte[] pairs) {
+        forEachPair(pairs, (bytes, start, end) -> {
+            for (String name : names) {
+                if (isNamed(name, bytes, start, end)) {
+                    selectPair(name, bytes, start, end);
+                }
+            }
+        });
+    }
+
+    private static boolean isNamed(String name, byte[] bytes, int start, int end) {
+        int length = name.length();
+        if (end - start <= length || bytes[start + length] != '=') {
+            return false;
+        }
+        for (int i = 0; i < length; i++) {
+            if (bytes[start + i] != name.charAt(i)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void selectPair(String name, byte[] bytes, int start, int end) {
+        if (end - start > MAX_SELECTED_BYTES) {
+            throw HttpError.illegal(name, "it is too long.");
+        }
+        takePair(Arrays.copyOfRange(bytes, start, end), 0, end - start);
     }
 
     private void takePair(byte[] bytes, int start, int end) {
@@ -83,9 +156,9 @@ public final class FormDecoder {
             split++;
         }
         String name = text("name of a parameter", unescape(bytes, start, split), StandardCharsets.UTF_8);
-        byte[] value = unescape(bytes, Math.min(split + 1, end), end);
-        byte[] former = raw.putIfAbsent(name, value);
-        if (former != null && !Arrays.equals(former, value)) {
+        ByteBuffer value = unescape(bytes, Math.min(split + 1, end), end);
+        ByteBuffer former = raw.putIfAbsent(name, value);
+        if (former != null && !former.equals(value)) {
             throw HttpError.illegal(name, "it is given twice with different values.");
         }
         if (raw.size() > MAX_PAIRS) {
@@ -93,42 +166,56 @@ public final class FormDecoder {
         }
     }
 
-    private static byte[] unescape(byte[] bytes, int start, int end) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(end - start);
+    /** Decodes a part of an array in place, so that a long text is not copied. */
+    private static ByteBuffer unescape(byte[] bytes, int start, int end) {
+        int to = start;
         for (int i = start; i < end; i++) {
-            if (bytes[i] == '+') {
-                out.write(' ');
-            } else if (bytes[i] == '%') {
+            byte next = bytes[i];
+            if (next == '+') {
+                next = ' ';
+            } else if (next == '%') {
                 int high = i + 2 < end ? Character.digit(bytes[i + 1], 16) : -1;
                 int low = i + 2 < end ? Character.digit(bytes[i + 2], 16) : -1;
                 if (high < 0 || low < 0) {
                     throw invalid("a % in a parameter is not followed by two hex digits");
                 }
-                out.write(high << 4 | low);
+                next = (byte) (high << 4 | low);
                 i += 2;
-            } else {
-                out.write(bytes[i]);
             }
+            bytes[to++] = next;
         }
-        return out.toByteArray();
+        return ByteBuffer.wrap(bytes, start, to - start);
     }
 
     private Charset charset() {
-        byte[] named = raw.get("encoding");
-        String name = named == null ? "" : new String(named, StandardCharsets.ISO_8859_1).strip();
+        ByteBuffer named = raw.get(ENCODING);
+        String name = named == null
+                ? ""
+                : StandardCharsets.ISO_8859_1
+                        .decode(named.duplicate())
+                        .toString()
+                        .strip();
         if (name.isEmpty()) {
             return StandardCharsets.UTF_8;
         }
         try {
             return Charset.forName(name);
         } catch (IllegalCharsetNameException | UnsupportedCharsetException unknown) {
-            throw HttpError.illegal("encoding", "no such charset is known.");
+            throw HttpError.illegal(ENCODING, "no such charset is known.");
         }
     }
 
-    private static String text(String name, byte[] bytes, Charset charset) {
+    private static String text(String name, ByteBuffer bytes, Charset charset) {
+        if (charset.equals(StandardCharsets.UTF_8)) {
+            // Needs no memory besides the text. A malformed byte becomes this character, which may also be in the text
+            // itself.
+            String text = new String(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining(), charset);
+            if (text.indexOf(REPLACED) < 0) {
+                return text;
+            }
+        }
         try {
-            return charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+            return charset.newDecoder().decode(bytes.duplicate()).toString();
         } catch (CharacterCodingException malformed) {
             throw HttpError.illegal(name, "it is not encoded in " + charset + '.');
         }

@@ -2,8 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.transport.http;
 
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Credentials;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** How one API on the port reads credentials and writes answers. Stateless; thread: any. */
@@ -21,6 +22,11 @@ public interface HttpApi {
     /** Whether the parameter {@code encoding} of a request names the charset of the others. */
     default boolean hasCharsetParameter() {
         return true;
+    }
+
+    /** The parameters that credentials are read from, also those of a form. They are decoded before all others. */
+    default Set<String> credentials() {
+        return Set.of();
     }
 
     /** The token in a request, or null. */

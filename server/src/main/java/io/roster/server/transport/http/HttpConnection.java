@@ -18,10 +18,13 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
+import io.grpc.netty.shaded.io.netty.handler.ssl.NotSslRecordException;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 import io.roster.server.transport.netty.Connections;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -38,10 +41,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(HttpConnection.class);
 
     /**
-     * How long the rest of a refused request is ignored before the connection is closed. If it were closed at once, the client
-     * might lose the response.
+     * How long the rest of a refused request is ignored before the connection is closed. If it were closed while the client sends,
+     * the client would lose the response.
      */
-    private static final long REFUSED_MS = 1_000;
+    private static final long REFUSED_MS = 10_000;
 
     private final HttpConnections all;
     private final RequestHandler handler;
@@ -64,6 +67,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     /** Whether the rest of the input is ignored. */
     private boolean isRefused;
+
+    /** Whether a refused request has arrived completely. */
+    private boolean isRead;
+
+    /** Ends the present request if it does not arrive in time; null if it has as much time as it needs. */
+    private @Nullable Future<?> timeLimit;
 
     /**
      * What has arrived after the present request; null if nothing has. While something waits, the connection reads no more, so
@@ -120,7 +129,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         if (isRefused) {
             ReferenceCountUtil.release(part);
             if (part instanceof LastHttpContent) {
-                channel.close();
+                isRead = true;
+                if (!isWriting) {
+                    channel.close();
+                }
             }
         } else if (isAnswering || waiting != null) {
             readLater(part);
@@ -162,19 +174,41 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private void begin(Exchange begun, HttpRequest head) {
         begun.target(RequestTarget.of(head.uri()));
         handler.check(head);
+        RequestBody expected = handler.newBody(begun, head);
         if (HttpUtil.is100ContinueExpected(head)) {
             channel.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
         }
-        body = handler.newBody(head);
+        body = expected;
     }
 
     private void add(Exchange begun, RequestBody whole, HttpContent part) {
         whole.add(part.content());
         if (part instanceof LastHttpContent) {
+            endTimeLimit();
             body = null;
             progressAt = all.now();
             isAnswering = true;
-            handler.handle(begun, whole.end());
+            begun.received(whole);
+            handler.handle(begun);
+        } else if (timeLimit == null && !whole.isKnown()) {
+            // Its credentials may be in the body. All such requests share little memory.
+            timeLimit = channel.eventLoop().schedule(this::refuseLateBody, handler.idleMs() / 2, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void refuseLateBody() {
+        refuse(new HttpError(
+                408,
+                HttpError.Kind.OTHER,
+                "the body has not arrived within " + handler.idleMs() / 2
+                        + " ms; there is more time if the credentials are in a header",
+                0));
+    }
+
+    private void endTimeLimit() {
+        if (timeLimit != null) {
+            timeLimit.cancel(false);
+            timeLimit = null;
         }
     }
 
@@ -187,13 +221,15 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         if (exchange == null) {
             channel.close();
         } else {
-            exchange.fail(refusal);
+            Exchange refused = exchange;
+            refused.guard(() -> refused.fail(refusal));
         }
     }
 
     private void endBody() {
+        endTimeLimit();
         if (body != null) {
-            body.end();
+            body.release();
             body = null;
         }
     }
@@ -226,7 +262,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         if (failure instanceof Error) {
             log.error("a request of {} failed", channel.remoteAddress(), failure);
         } else {
-            log.debug("{} is disconnected", channel.remoteAddress(), failure);
+            // The text of this failure contains the request, which may contain a password.
+            boolean isPlainText = failure.getCause() instanceof NotSslRecordException;
+            String reason = isPlainText ? "it does not use TLS" : failure.toString();
+            log.debug("{} is disconnected: {}", channel.remoteAddress(), reason);
         }
         context.close();
     }
@@ -302,7 +341,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     /** The response is written: reads the next request, or closes the connection. */
     private void end() {
-        if (isRefused) {
+        if (isRefused && !isRead) {
+            if (channel.pipeline().get(SslHandler.class) == null) {
+                ((DuplexChannel) channel).shutdownOutput();
+            }
             channel.eventLoop().schedule((Runnable) channel::close, REFUSED_MS, TimeUnit.MILLISECONDS);
         } else if (isLast) {
             channel.close();

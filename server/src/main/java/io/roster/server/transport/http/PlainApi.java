@@ -3,7 +3,7 @@
 package io.roster.server.transport.http;
 
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;

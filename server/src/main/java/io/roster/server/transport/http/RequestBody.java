@@ -5,35 +5,66 @@ package io.roster.server.transport.http;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.roster.server.transport.PartialMessageBudget;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The body of one request. It reserves memory as the body arrives, so clients that announce long bodies and do not send them
- * use nothing up. Confined to the loop of the connection.
+ * The body of one request, and the memory that is reserved for it until the request is answered. It reserves memory as the
+ * body arrives, so clients that announce long bodies and do not send them use nothing up. Used by one thread after the other,
+ * except that any thread may release it.
  */
 final class RequestBody {
 
     private static final byte[] EMPTY = new byte[0];
 
-    private static final long RETRY_AFTER_MS = 1_000;
-
+    private final Exchange exchange;
+    private final RequestHandler handler;
     private final long announced;
     private final int maxBytes;
-    private final PartialMessageBudget partialMessages;
+    private final PartialMessageBudget budget;
 
-    /** Its whole length is reserved. */
     private byte[] buffer = EMPTY;
 
     private int length;
 
+    /** Null until it turns out that the body is not small: small ones are read whoever sends them. */
+    private @Nullable Sender sender;
+
+    /** The reserved memory. Guarded by this, like the next field. */
+    private long reserved;
+
+    /** The part of it that is reserved for an unknown caller. */
+    private long ofUnknown;
+
     /**
+     * @param handler knows the callers
      * @param announced the length that the client has announced, or -1
      * @param maxBytes the maximum length
-     * @param partialMessages the memory for incomplete bodies
+     * @throws HttpError if the announced length is too long for the caller
      */
-    RequestBody(long announced, int maxBytes, PartialMessageBudget partialMessages) {
+    RequestBody(Exchange exchange, RequestHandler handler, long announced, int maxBytes, PartialMessageBudget budget) {
+        this.exchange = exchange;
+        this.handler = handler;
         this.announced = announced;
         this.maxBytes = maxBytes;
-        this.partialMessages = partialMessages;
+        this.budget = budget;
+        checkSender(announced);
+    }
+
+    private void checkSender(long bytes) {
+        if (bytes <= PartialMessageBudget.SMALL_BYTES) {
+            return;
+        }
+        if (sender == null) {
+            sender = handler.sender(exchange);
+        }
+        if (bytes > sender.maxBytes()) {
+            throw handler.refusal(exchange);
+        }
+    }
+
+    /** Whether the caller is known, or the body is small so far. */
+    boolean isKnown() {
+        return sender == null || sender == Sender.KNOWN;
     }
 
     /**
@@ -46,12 +77,8 @@ final class RequestBody {
         if (more > maxBytes - length) {
             throw tooLong(maxBytes);
         }
-        if (length + more > buffer.length && !grow(length + more)) {
-            throw new HttpError(
-                    503,
-                    HttpError.Kind.OTHER,
-                    "max-partial-message-bytes: " + partialMessages.maxBytes() + " reached; try again later",
-                    RETRY_AFTER_MS);
+        if (length + more > buffer.length) {
+            grow(length + more);
         }
         part.readBytes(buffer, length, more);
         length += more;
@@ -63,21 +90,51 @@ final class RequestBody {
                 413, HttpError.Kind.OTHER, "the body is too long (expected: at most " + maxBytes + " bytes)", 0);
     }
 
-    /** Makes the buffer at least as long as needed; returns false if the memory is used up. */
-    private boolean grow(int needed) {
+    /** Makes the buffer at least as long as needed. */
+    private void grow(int needed) {
+        checkSender(needed);
         int step = Math.max(PartialMessageBudget.SMALL_BYTES, 2 * buffer.length);
         int longest = announced < 0 ? maxBytes : (int) Math.min(announced, maxBytes);
         int size = Math.max(needed, Math.min(step, longest));
-        if (!partialMessages.reserve(size - buffer.length, buffer.length)) {
-            return false;
-        }
+        reserve(size - buffer.length);
         buffer = Arrays.copyOf(buffer, size);
-        return true;
     }
 
-    /** Ends the reservation and returns what has arrived. Called once. */
+    private synchronized void reserve(int bytes) {
+        if (!budget.reserve(bytes, reserved, isKnown())) {
+            throw PlainApi.INSTANCE.error(budget.refusal(isKnown()));
+        }
+        reserved += bytes;
+        ofUnknown += isKnown() ? 0 : bytes;
+    }
+
+    /** What has arrived. Called once; the memory stays reserved. */
     byte[] end() {
-        partialMessages.release(buffer.length);
-        return length == buffer.length ? buffer : Arrays.copyOf(buffer, length);
+        byte[] whole = length == buffer.length ? buffer : Arrays.copyOf(buffer, length);
+        buffer = EMPTY;
+        return whole;
+    }
+
+    /**
+     * The body may be decoded now: its caller is known, or it is short. Reserves as much memory again for the decoded form.
+     *
+     * @throws HttpError if the memory is used up
+     */
+    synchronized void decode() {
+        budget.becomeKnown(ofUnknown);
+        ofUnknown = 0;
+        sender = Sender.KNOWN;
+        if (length > PartialMessageBudget.SMALL_BYTES) {
+            reserve(length);
+        }
+    }
+
+    /** Ends the reservation: the request is answered, or has ended. Calling it again has no effect. */
+    synchronized void release() {
+        if (reserved > 0) {
+            budget.release(reserved, ofUnknown);
+            reserved = 0;
+            ofUnknown = 0;
+        }
     }
 }

@@ -9,7 +9,7 @@ public interface RequestCall {
     /**
      * Responds to the request, before or after this method returns.
      *
-     * @throws RuntimeException an {@link HttpError} or {@link io.roster.server.core.model.RegistryException} becomes
+     * @throws RuntimeException an {@link HttpError} or {@link io.roster.server.outcome.RegistryException} becomes
      *     the answer
      */
     void answer(Exchange exchange);

@@ -9,17 +9,15 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.TooLongHttpLineException;
+import io.roster.server.security.Permission;
 import io.roster.server.transport.PortLimits;
 import io.roster.server.transport.UnreadResponses;
-import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Checks each request and calls its route. Thread: any. */
 final class RequestHandler {
-
-    private static final String FORM = "application/x-www-form-urlencoded";
 
     /** A request with a longer body is never short. */
     private static final int MAX_SHORT_BYTES = 8_192;
@@ -106,9 +104,40 @@ final class RequestHandler {
         return new HttpError(status, HttpError.Kind.OTHER, text, 0);
     }
 
-    /** Receives the body of a request. */
-    RequestBody newBody(HttpRequest head) {
-        return new RequestBody(HttpUtil.getContentLength(head, -1L), limits.bodyBytes(), portLimits.partialMessages());
+    /**
+     * Receives the body of a request.
+     *
+     * @throws HttpError if the client has announced one that is too long for its caller
+     */
+    RequestBody newBody(Exchange exchange, HttpRequest head) {
+        return new RequestBody(
+                exchange, this, HttpUtil.getContentLength(head, -1L), limits.bodyBytes(), portLimits.partialMessages());
+    }
+
+    /** Finds out who sends a request whose body has not arrived: from its line, its headers and its certificate. */
+    Sender sender(Exchange exchange) {
+        if (!filter.isOn()) {
+            return Sender.KNOWN;
+        }
+        Router.Route route = router().find(exchange.method(), exchange.path());
+        exchange.api(route.api());
+        exchange.decodeCredentials();
+        if (filter.isKnown(exchange)) {
+            return Sender.KNOWN;
+        }
+        boolean mayFollow = exchange.isForm() && !route.api().credentials().isEmpty();
+        return route.permission() != Permission.NONE
+                        && (mayFollow || route.api().userPassword(exchange) != null)
+                ? Sender.UNKNOWN
+                : Sender.WITHOUT_CREDENTIALS;
+    }
+
+    /** The error for a body that is too long for its sender. */
+    HttpError refusal(Exchange exchange) {
+        // Pages of allowed origins can read it.
+        browsers.allowOrigin(exchange);
+        return filter.refusal(
+                exchange, router().find(exchange.method(), exchange.path()).permission());
     }
 
     /** Sets the routes while the server starts, or ends this with null. */
@@ -131,19 +160,19 @@ final class RequestHandler {
     }
 
     /** Answers a complete request: on its loop if it is short, else on another thread. Called on the loop. */
-    void handle(Exchange exchange, byte[] body) {
+    void handle(Exchange exchange) {
         Router known = starting == null ? router : null;
         Router.Route route = known == null ? null : known.find(exchange.method(), exchange.path());
-        if (route != null && route.isShort() && body.length <= MAX_SHORT_BYTES) {
+        if (route != null && route.isShort() && exchange.body().length <= MAX_SHORT_BYTES) {
             exchange.continueOnLoop();
-            exchange.guard(() -> call(exchange, route, body));
+            exchange.guard(() -> call(exchange, route));
         } else {
-            exchange.continueLater(() ->
-                    call(exchange, route == null ? router().find(exchange.method(), exchange.path()) : route, body));
+            exchange.continueLater(
+                    () -> call(exchange, route == null ? router().find(exchange.method(), exchange.path()) : route));
         }
     }
 
-    private void call(Exchange exchange, Router.Route route, byte[] body) {
+    private void call(Exchange exchange, Router.Route route) {
         browsers.allowOrigin(exchange);
         browsers.check(exchange);
         if (browsers.allowPreflight(exchange)) {
@@ -151,18 +180,9 @@ final class RequestHandler {
             return;
         }
         exchange.api(route.api());
-        boolean isForm = isForm(exchange);
-        Parameters parameters = FormDecoder.decode(
-                exchange.query(), isForm ? body : null, route.api().hasCharsetParameter());
-        Map.Entry<String, String> fromPath = route.parameter();
-        exchange.content(
-                fromPath == null ? parameters : parameters.with(fromPath.getKey(), fromPath.getValue()),
-                isForm ? new byte[0] : body);
+        if (filter.isOn()) {
+            exchange.decodeCredentials();
+        }
         filter.call(exchange, route);
-    }
-
-    private static boolean isForm(Exchange exchange) {
-        String type = exchange.header("Content-Type");
-        return type != null && type.regionMatches(true, 0, FORM, 0, FORM.length());
     }
 }

@@ -4,6 +4,7 @@ package io.roster.server.transport.http;
 
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpResponse;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpResponse;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
@@ -15,15 +16,13 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import io.roster.server.transport.UnreadResponses;
 import io.roster.server.transport.netty.Connections;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the response to one request. If there are several responses, only the first one is sent. Used by one thread after the
- * other.
+ * Writes the response to one request. If there are several responses, only the first one is sent. A response that cannot be
+ * written counts as none, so that an error can follow. Used by one thread after the other.
  */
 final class ResponseWriter {
 
@@ -36,25 +35,45 @@ final class ResponseWriter {
     private final HttpConnection connection;
     private final AtomicBoolean isAnswered = new AtomicBoolean();
 
+    /** Whether the response consists of events, which have no end of their own. */
+    private volatile boolean isStream;
+
     /** The headers that the response has beside the usual ones. */
-    private @Nullable Map<String, String> headers;
+    private @Nullable HttpHeaders headers;
 
     ResponseWriter(HttpConnection connection) {
         this.connection = connection;
     }
 
+    /**
+     * Sets a header of the response.
+     *
+     * @throws IllegalArgumentException if the value has a character that no header can have, such as a line end
+     */
     void setHeader(String name, String value) {
         if (headers == null) {
-            headers = new HashMap<>();
+            headers = new DefaultHttpHeaders();
         }
-        headers.put(name, value);
+        headers.set(name, value);
     }
 
     /** Sends a response without a body. */
     void sendEmpty(int status) {
-        if (isAnswered.compareAndSet(false, true)) {
-            write(response(status, NOTHING), () -> {});
+        FullHttpResponse response = response(status, NOTHING);
+        if (begin()) {
+            connection.begin(response, () -> {});
         }
+    }
+
+    /** Whether no response has begun before. After an error among events, the connection ends. */
+    private boolean begin() {
+        if (isAnswered.compareAndSet(false, true)) {
+            return true;
+        }
+        if (isStream) {
+            Connections.closeNow(connection.channel());
+        }
+        return false;
     }
 
     /**
@@ -73,20 +92,21 @@ final class ResponseWriter {
             return new HttpError(
                     503, HttpError.Kind.OTHER, String.valueOf(counted.refusal().getMessage()), RETRY_AFTER_MS);
         }
-        if (isAnswered.compareAndSet(false, true)) {
-            FullHttpResponse response = response(status, body);
-            // Browsers must not take a text with names from clients for a script or a page.
-            response.headers().set(HttpHeaderNames.CONTENT_TYPE, type).set(SNIFFING, "nosniff");
-            if (counted == null) {
-                write(response, () -> {});
-            } else {
-                counted.add(body.length);
-                write(response, () -> {
-                    counted.remove(body.length);
-                    // The next response has an object of its own.
-                    counted.forgetIfEmpty();
-                });
-            }
+        FullHttpResponse response = response(status, body);
+        // Browsers must not take a text with names from clients for a script or a page.
+        response.headers().set(HttpHeaderNames.CONTENT_TYPE, type).set(SNIFFING, "nosniff");
+        if (!begin()) {
+            return null;
+        }
+        if (counted == null) {
+            connection.begin(response, () -> {});
+        } else {
+            counted.add(body.length);
+            connection.begin(response, () -> {
+                counted.remove(body.length);
+                // The next response has an object of its own.
+                counted.forgetIfEmpty();
+            });
         }
         return null;
     }
@@ -97,34 +117,31 @@ final class ResponseWriter {
      * @throws IllegalStateException if the request has its response
      */
     EventStream sendEvents() {
-        if (!isAnswered.compareAndSet(false, true)) {
-            throw new IllegalStateException("the request has its answer already");
-        }
         HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
         addTo(response.headers());
         response.headers()
                 .set(HttpHeaderNames.CONTENT_TYPE, "text/event-stream")
                 .set(HttpHeaderNames.CACHE_CONTROL, "no-store");
         HttpUtil.setTransferEncodingChunked(response, true);
+        if (!isAnswered.compareAndSet(false, true)) {
+            throw new IllegalStateException("the request has its answer already");
+        }
+        isStream = true;
         connection.begin(response, () -> {});
         return new EventStream(connection);
     }
 
-    private static FullHttpResponse response(int status, byte[] body) {
-        return new DefaultFullHttpResponse(
+    private FullHttpResponse response(int status, byte[] body) {
+        FullHttpResponse response = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status), Unpooled.wrappedBuffer(body));
-    }
-
-    private void write(FullHttpResponse response, Runnable whenWritten) {
         addTo(response.headers());
-        response.headers()
-                .set(HttpHeaderNames.CONTENT_LENGTH, response.content().readableBytes());
-        connection.begin(response, whenWritten);
+        response.headers().set(HttpHeaderNames.CONTENT_LENGTH, body.length);
+        return response;
     }
 
     private void addTo(HttpHeaders all) {
         if (headers != null) {
-            headers.forEach(all::set);
+            all.set(headers);
         }
     }
 }

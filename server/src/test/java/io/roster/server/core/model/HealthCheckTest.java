@@ -5,8 +5,8 @@ package io.roster.server.core.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.roster.server.outcome.RegistryException;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -137,11 +137,39 @@ class HealthCheckTest {
         "fd00:ec2::254, false",
         "100.100.100.200, false",
         "224.0.0.1, false",
+        "::127.0.0.1, false",
+        "::ffff:0:127.0.0.1, false",
+        "64:ff9b::169.254.169.254, false",
+        "64:ff9b:1::168.63.129.16, false",
+        "2002:a9fe:a9fe::1, false",
+        "64:ff9b::10.0.0.1, true",
+        "2002:a00:1::1, true",
+        "2001:db8::127.0.0.1, true",
         "database.example.com, true"
     })
     void someAddressesAreForbiddenUnlessAnOperatorAllowsThem(String ip, boolean isAllowed) {
-        CheckedNetworks networks = new CheckedNetworks(List.of(), false);
-        assertThat(networks.allows(new InstanceKey(ip, 80, "a"))).isEqualTo(isAllowed);
+        assertThat(CheckedNetworks.REMOTE.allows(ip)).isEqualTo(isAllowed);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "127.0.0.1, true",
+        "127.8.9.10, true",
+        "::1, true",
+        "::ffff:127.0.0.1, true",
+        "localhost, true",
+        "10.0.0.1, false",
+        "192.168.1.7, false",
+        "8.8.8.8, false",
+        "0.0.0.0, false",
+        "::, false",
+        "169.254.169.254, false",
+        "::127.0.0.1, false",
+        "2001:db8::1, false",
+        "database.example.com, false"
+    })
+    void aServerThatOnlyItsOwnMachineReachesConnectsOnlyToLoopbackAddresses(String ip, boolean isAllowed) {
+        assertThat(CheckedNetworks.LOOPBACK.allows(ip)).isEqualTo(isAllowed);
     }
 
     @ParameterizedTest

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.roster.server.fixture.InstanceText;
+import io.roster.server.outcome.RegistryException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class HeartbeatLimitsTest {
@@ -29,34 +31,60 @@ class HeartbeatLimitsTest {
         assertThat(own).isEqualTo(new HeartbeatLimits(1_000, 3_000, 9_000, false));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"", "0", "-1", "1.5", "1e3", " 1", "١", "9999999999999"})
-    void aLimitThatIsNotAPositiveNumberIsRefused(String text) {
-        assertThatExceptionOfType(RegistryException.class)
-                .isThrownBy(() -> heartbeatsOf(Map.of("preserved.heart.beat.timeout", text)))
-                .satisfies(refusal -> assertThat(refusal.field()).isEqualTo("metadata[preserved.heart.beat.timeout]"));
-    }
-
     private static HeartbeatLimits heartbeatsOf(Map<String, String> metadata) {
         return Limits.DEFAULT.heartbeatsOf(InstanceText.at("10.0.0.1:80", metadata));
     }
 
-    /** Such an instance would become unhealthy and healthy again between any two heartbeats. */
-    @Test
-    void aTimeoutBelowTheHeartbeatIntervalIsRefused() {
+    /** As in Nacos. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "-1", "1.5", "1e3", " 1", "5s", "never"})
+    void aTextThatIsNoTimeCountsAsNotSet(String text) {
+        assertThat(checked(Map.of(
+                        "preserved.heart.beat.interval", text,
+                        "preserved.heart.beat.timeout", text,
+                        "preserved.ip.delete.timeout", text)))
+                .isEqualTo(HeartbeatLimits.DEFAULT);
+    }
+
+    /** The limits of an instance that a request may register. */
+    private static HeartbeatLimits checked(Map<String, String> metadata) {
+        Instance instance = InstanceText.at("10.0.0.1:80", metadata);
+        Limits.DEFAULT.checkHeartbeats(instance);
+        return Limits.DEFAULT.heartbeatsOf(instance);
+    }
+
+    /** Otherwise the instance would become unhealthy and healthy again between any two heartbeats. */
+    @ParameterizedTest
+    @CsvSource({"3000, 1000", "5000, 1666", "2, 1", "1, 1"})
+    void aShortTimeoutShortensTheInterval(String timeout, long intervalMs) {
+        long timeoutMs = Long.parseLong(timeout);
+        assertThat(checked(Map.of("preserved.heart.beat.timeout", timeout)))
+                .isEqualTo(new HeartbeatLimits(intervalMs, timeoutMs, 30_000, true));
+        assertThat(checked(Map.of("preserved.ip.delete.timeout", timeout)))
+                .isEqualTo(new HeartbeatLimits(intervalMs, 15_000, timeoutMs, true));
+        assertThat(new HeartbeatLimits(5_000, timeoutMs, timeoutMs + 1, true).intervalMs())
+                .as("settings of the server")
+                .isEqualTo(intervalMs);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"86400001", "999999999999", "9223372036854775807", "99999999999999999999999"})
+    void aTimeoutOfMoreThanADayIsADay(String text) {
+        assertThat(checked(Map.of("preserved.ip.delete.timeout", text)).deleteMs())
+                .isEqualTo(86_400_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"preserved.heart.beat.timeout", "preserved.ip.delete.timeout"})
+    void aTimeoutOfZeroIsRefusedInRequestsAndNotSetInSavedData(String key) {
         assertThatExceptionOfType(RegistryException.class)
-                .isThrownBy(() -> heartbeatsOf(
-                        Map.of("preserved.heart.beat.interval", "10000", "preserved.heart.beat.timeout", "5000")))
-                .withMessage(
-                        "metadata[preserved.heart.beat.timeout]: 5000 (expected: more than the heartbeat interval of"
-                                + " 10000 ms)");
-        assertThatExceptionOfType(RegistryException.class)
-                .isThrownBy(() -> heartbeatsOf(Map.of("preserved.ip.delete.timeout", "5000")));
+                .isThrownBy(() -> checked(Map.of(key, "0")))
+                .withMessage("metadata[" + key + "]: \"0\" (expected: at least 1 ms)");
+        assertThat(heartbeatsOf(Map.of(key, "0"))).isEqualTo(HeartbeatLimits.DEFAULT);
     }
 
     @Test
-    void aTimeoutOfMoreThanADayIsRefused() {
-        assertThatExceptionOfType(RegistryException.class)
-                .isThrownBy(() -> heartbeatsOf(Map.of("preserved.ip.delete.timeout", "999999999999")));
+    void anIntervalOfZeroCountsAsNotSet() {
+        assertThat(checked(Map.of("preserved.heart.beat.interval", "0"))).isEqualTo(HeartbeatLimits.DEFAULT);
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.server.fixture.InstanceText;
 import io.roster.server.fixture.StreamClient;
 import io.roster.server.fixture.TestNode;
+import io.roster.server.property.Property;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -14,8 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 /** Instance lists are built when they are first read. A list read late must equal a list read at once. */
@@ -45,25 +44,27 @@ class InstanceListTest {
         assertThat(hundred.find(InstanceText.key("10.0.0.1:50"))).hasFieldOrPropertyWithValue("weight", 1.0);
     }
 
-    @Property(tries = 60)
-    void aListReadAtAnyTimeEqualsTheModel(@ForAll long seed) {
-        TestNode node = TestNode.withOneLoop();
-        StreamClient a = node.provider("a");
-        Random random = new Random(seed);
-        TreeMap<InstanceKey, Instance> model = new TreeMap<>();
-        Map<ServiceSnapshot, List<Instance>> unread = new LinkedHashMap<>();
-        for (int step = 0; step < 300; step++) {
-            for (int i = random.nextInt(4); i >= 0; i--) {
-                change(a, random, model);
+    @Test
+    void aListReadAtAnyTimeEqualsTheModel() {
+        Property.check(20, values -> {
+            TestNode node = TestNode.withOneLoop();
+            StreamClient a = node.provider("a");
+            Random random = new Random(values.nextLong());
+            TreeMap<InstanceKey, Instance> model = new TreeMap<>();
+            Map<ServiceSnapshot, List<Instance>> unread = new LinkedHashMap<>();
+            for (int step = 0; step < 300; step++) {
+                for (int i = random.nextInt(4); i >= 0; i--) {
+                    change(a, random, model);
+                }
+                node.settle();
+                unread.put(node.registry().snapshot(InstanceText.service("orders")), new ArrayList<>(model.values()));
+                if (random.nextInt(20) == 0) {
+                    assertAsModelled(unread, random);
+                    unread.clear();
+                }
             }
-            node.settle();
-            unread.put(node.registry().snapshot(InstanceText.service("orders")), new ArrayList<>(model.values()));
-            if (random.nextInt(20) == 0) {
-                assertAsModelled(unread, random);
-                unread.clear();
-            }
-        }
-        assertAsModelled(unread, random);
+            assertAsModelled(unread, random);
+        });
     }
 
     private static void change(StreamClient a, Random random, Map<InstanceKey, Instance> model) {

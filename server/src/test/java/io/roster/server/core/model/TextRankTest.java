@@ -4,14 +4,12 @@ package io.roster.server.core.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
+import io.roster.server.property.Property;
 import org.junit.jupiter.api.Test;
 
 class TextRankTest {
+
+    private static final String CHARACTERS = "019.:/-_aefgzAZ~\u00e9";
 
     @Test
     void ranksDifferForDifferentAddresses() {
@@ -28,18 +26,17 @@ class TextRankTest {
         assertThat(TextRank.isWhole(TextRank.of("2001:db8::1"))).isFalse();
     }
 
-    @Property
-    void ranksAreConsistentWithTheOrderOfTexts(@ForAll("texts") String a, @ForAll("texts") String b) {
-        int ranks = Long.compare(TextRank.of(a), TextRank.of(b));
-        if (ranks != 0) {
-            assertThat(Integer.signum(a.compareTo(b))).isEqualTo(ranks);
-        } else if (TextRank.isWhole(TextRank.of(a))) {
-            assertThat(a).isEqualTo(b);
-        }
-    }
-
-    @Provide
-    Arbitrary<String> texts() {
-        return Arbitraries.strings().withChars("019.:/-_aefgzAZ~\u00e9").ofMaxLength(16);
+    @Test
+    void ranksAreConsistentWithTheOrderOfTexts() {
+        Property.check(1_000, values -> {
+            String a = values.text(CHARACTERS, 0, 16);
+            String b = a.substring(0, values.nextInt(a.length() + 1)) + values.text(CHARACTERS, 0, 4);
+            int ranks = Long.compare(TextRank.of(a), TextRank.of(b));
+            if (ranks != 0) {
+                assertThat(Integer.signum(a.compareTo(b))).isEqualTo(ranks);
+            } else if (TextRank.isWhole(TextRank.of(a))) {
+                assertThat(a).isEqualTo(b);
+            }
+        });
     }
 }

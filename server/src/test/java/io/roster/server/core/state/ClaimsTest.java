@@ -4,11 +4,11 @@ package io.roster.server.core.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.fixture.InstanceText;
 import io.roster.server.fixture.RecordedAck;
 import io.roster.server.fixture.StreamClient;
 import io.roster.server.fixture.TestNode;
+import io.roster.server.outcome.RegistryException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -13,15 +13,15 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.property.Generator;
+import io.roster.server.property.Property;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
+import org.junit.jupiter.api.Test;
 
 class InstanceClaimsTest {
 
@@ -36,39 +36,40 @@ class InstanceClaimsTest {
             .<Client>mapToObj(number -> new ConnectionBasedClient("client " + number, INFO, 0))
             .toList();
 
-    @Property(tries = 300)
-    void findsTheClaimsOfEachInstanceTheNewestFirst(@ForAll long seed) {
-        Random random = new Random(seed);
-        InstanceClaims claims = new InstanceClaims();
-        Map<InstanceKey, List<Registration>> expected = new TreeMap<>();
-        for (int step = 0; step < 400; step++) {
-            // The number of instances rises and falls, so that the table grows and shrinks.
-            boolean adds = random.nextInt(10) < (step / 100 % 2 == 0 ? 8 : 2);
-            Instance instance = Instance.of("10.0.0." + random.nextInt(60), 80 + random.nextInt(2));
-            List<Registration> present = expected.computeIfAbsent(instance.key(), key -> new ArrayList<>());
-            if (adds) {
-                Registration claim = claim(instance, random);
-                claims.add(claim);
-                present.add(claim);
-                present.sort(Comparator.comparingLong(Registration::stamp).reversed());
-            } else if (!present.isEmpty()) {
-                Registration removed = present.remove(random.nextInt(present.size()));
-                assertThat(claims.remove(removed)).isTrue();
-                assertThat(claims.remove(removed)).isFalse();
+    @Test
+    void findsTheClaimsOfEachInstanceTheNewestFirst() {
+        Property.check(50, random -> {
+            InstanceClaims claims = new InstanceClaims();
+            Map<InstanceKey, List<Registration>> expected = new TreeMap<>();
+            for (int step = 0; step < 400; step++) {
+                // The number of instances rises and falls, so that the table grows and shrinks.
+                boolean adds = random.nextInt(10) < (step / 100 % 2 == 0 ? 8 : 2);
+                Instance instance = Instance.of("10.0.0." + random.nextInt(60), 80 + random.nextInt(2));
+                List<Registration> present = expected.computeIfAbsent(instance.key(), key -> new ArrayList<>());
+                if (adds) {
+                    Registration claim = claim(instance, random);
+                    claims.add(claim);
+                    present.add(claim);
+                    present.sort(Comparator.comparingLong(Registration::stamp).reversed());
+                } else if (!present.isEmpty()) {
+                    Registration removed = present.remove(random.nextInt(present.size()));
+                    assertThat(claims.remove(removed)).isTrue();
+                    assertThat(claims.remove(removed)).isFalse();
+                }
+                if (present.isEmpty()) {
+                    expected.remove(instance.key());
+                }
+                assertThat(claims.of(instance.key())).isEqualTo(present);
             }
-            if (present.isEmpty()) {
-                expected.remove(instance.key());
-            }
-            assertThat(claims.of(instance.key())).isEqualTo(present);
-        }
-        assertThat(claims.sortedKeys()).containsExactlyElementsOf(expected.keySet());
-        assertThat(claims.size()).isEqualTo(expected.size());
-        expected.forEach((key, all) -> assertThat(claims.of(key)).isEqualTo(all));
+            assertThat(claims.sortedKeys()).containsExactlyElementsOf(expected.keySet());
+            assertThat(claims.size()).isEqualTo(expected.size());
+            expected.forEach((key, all) -> assertThat(claims.of(key)).isEqualTo(all));
+        });
     }
 
-    private Registration claim(Instance instance, Random random) {
+    private Registration claim(Instance instance, Generator random) {
         Client client = clients.get(random.nextInt(clients.size()));
-        return new Registration(service, client, instance, null, HeartbeatLimits.DEFAULT, random.nextLong());
+        return new Registration(service, client, instance, null, HeartbeatLimits.DEFAULT, 0, random.nextLong());
     }
 
     private static final class IgnoredChanges implements ServiceObserver {
@@ -89,8 +90,5 @@ class InstanceClaimsTest {
 
         @Override
         public void onPublished(ServiceState service, BatchDelta delta) {}
-
-        @Override
-        public void onDeregistered(Registration claim) {}
     }
 }

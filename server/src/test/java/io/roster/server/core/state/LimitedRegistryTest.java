@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
-import static io.roster.server.core.model.RegistryException.Code.RESOURCE_EXHAUSTED;
+import static io.roster.server.outcome.RegistryException.Code.RESOURCE_EXHAUSTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.core.model.CheckedNetworks;
@@ -36,7 +36,7 @@ class LimitedRegistryTest {
             MemoryLimits.NONE,
             SelfPreservationLimits.DEFAULT,
             HeartbeatLimits.DEFAULT,
-            CheckedNetworks.DEFAULT);
+            CheckedNetworks.REMOTE);
 
     private final TestNode node = new TestNode(1, SMALL);
 

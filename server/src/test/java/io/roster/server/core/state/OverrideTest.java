@@ -5,12 +5,12 @@ package io.roster.server.core.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.core.model.InstanceOverride;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.fixture.InstanceText;
 import io.roster.server.fixture.Operator;
 import io.roster.server.fixture.RecordedAck;
 import io.roster.server.fixture.StreamClient;
 import io.roster.server.fixture.TestNode;
+import io.roster.server.outcome.RegistryException;
 import org.junit.jupiter.api.Test;
 
 /** The values of an operator are stored separately from the registered ones and take precedence. */

@@ -28,6 +28,11 @@ final class Commands implements CommandLog.Applier {
         return List.copyOf(all);
     }
 
+    /** Loses a command, as a server does that has skipped it. */
+    synchronized void lose(String command) {
+        all.remove(command);
+    }
+
     /** The commands that were applied one by one, by their places in the log. */
     synchronized Map<Long, String> byIndex() {
         return Map.copyOf(byIndex);
@@ -44,6 +49,25 @@ final class Commands implements CommandLog.Applier {
         all.add(text);
         byIndex.put(index, text);
         return CompletableFuture.completedFuture(null);
+    }
+
+    /** Only texts are commands. */
+    @Override
+    public void check(byte[] command) throws IOException {
+        if (command[0] < ' ') {
+            throw new IOException("it is no text");
+        }
+    }
+
+    /** A command that begins with {@code new} needs version 2. */
+    @Override
+    public int version(byte[] command) {
+        return new String(command, StandardCharsets.UTF_8).startsWith("new") ? 2 : 1;
+    }
+
+    @Override
+    public synchronized long digest() {
+        return all.hashCode();
     }
 
     /** Each command is saved as the name of a namespace. */

@@ -26,8 +26,8 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -37,8 +37,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * 8 in the paper "In Search of an Understandable Consensus Algorithm" (Ongaro and Ousterhout, 2014): even an entry that
  * most servers have may be replaced later if an earlier leader has written it, so no server may apply it yet.
  */
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
-@Timeout(240)
 class CompetingLeadersTest {
 
     private static final String OLD = "written by the first leader";

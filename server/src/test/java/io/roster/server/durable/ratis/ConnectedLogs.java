@@ -7,6 +7,7 @@ import io.roster.proto.cluster.v1.LogCall;
 import io.roster.server.durable.CommandLog;
 import io.roster.server.durable.LogPeers;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -63,6 +64,16 @@ final class ConnectedLogs implements AutoCloseable {
 
         boolean isOpen() {
             return log != null;
+        }
+
+        /** Closes the log and opens it again, as a server does if it cannot be used. */
+        void reopen() {
+            try {
+                closeLog();
+                openPatiently(this);
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
         }
 
         /** Opens the log as a server does that is not in a cluster. */
@@ -174,13 +185,18 @@ final class ConnectedLogs implements AutoCloseable {
 
     /** Opens the logs of all members at the same time, as a cluster does. */
     void openAll() {
-        List<CompletableFuture<Void>> opened = members.stream()
+        open(members);
+    }
+
+    /** Opens the logs of some members at the same time. */
+    static void open(List<Member> together) {
+        List<CompletableFuture<Void>> opened = together.stream()
                 .map(member -> CompletableFuture.runAsync(
                         () -> {
                             try {
                                 openPatiently(member);
                             } catch (IOException failure) {
-                                throw new java.io.UncheckedIOException(failure);
+                                throw new UncheckedIOException(failure);
                             }
                         },
                         // The common pool may have only one thread.

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.roster.server.storage.NewerVersionException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -197,15 +198,37 @@ class LogFilesTest {
         }
     }
 
-    @Test
-    void oneDamagedByteOfASnapshotIsFoundAnywhere() throws Exception {
-        RatisLog.open(directory, new Commands()).close();
-        Path snapshot;
+    private Path snapshot() throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
-            snapshot = files.filter(file -> file.getFileName().toString().matches("snapshot[.][0-9_]+"))
+            return files.filter(file -> file.getFileName().toString().matches("snapshot[.][0-9_]+"))
                     .findAny()
                     .orElseThrow();
         }
+    }
+
+    @Test
+    void aSnapshotOfANewerServerIsNeitherDamagedNorReplaced() throws Exception {
+        RatisLog.open(directory, new Commands()).close();
+        ByteBuffer newer = ByteBuffer.wrap(Files.readAllBytes(snapshot())).putInt(8, 3);
+        CRC32C crc = new CRC32C();
+        crc.update(newer.array(), 24, newer.capacity() - 24);
+        crc.update(newer.array(), 0, 20);
+        Files.write(snapshot(), newer.putInt(20, (int) crc.getValue()).array());
+
+        assertThatThrownBy(() -> RatisLog.open(directory, new Commands()))
+                .isInstanceOf(NewerVersionException.class)
+                .hasMessage(
+                        snapshot() + " has version 3 (expected: at most 2): a newer server has written it, so update"
+                                + " this one");
+        assertThatThrownBy(() -> LogFiles.in(directory).read(new Commands(), true))
+                .as("recover")
+                .isInstanceOf(NewerVersionException.class);
+    }
+
+    @Test
+    void oneDamagedByteOfASnapshotIsFoundAnywhere() throws Exception {
+        RatisLog.open(directory, new Commands()).close();
+        Path snapshot = snapshot();
         byte[] whole = Files.readAllBytes(snapshot);
         for (int i = 0; i < whole.length; i++) {
             byte[] damaged = whole.clone();

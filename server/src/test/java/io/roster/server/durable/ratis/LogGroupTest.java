@@ -25,15 +25,15 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Several servers with one durable log. */
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
-@Timeout(120)
 class LogGroupTest {
 
     /** Together more than the bytes after which a snapshot is taken, and more than two files of the log. */
@@ -272,6 +272,41 @@ class LogGroupTest {
         assertThatThrownBy(third::open).isInstanceOf(CommandLog.UnreachableException.class);
         assertThat(third.applied()).isEmpty();
         first.open();
+        third.open();
+        assertThat(third.applied()).containsOnly("acknowledged");
+    }
+
+    /** The copy takes longer than a member waits for its first part. */
+    @Test
+    void aSlowCopyGoesOnWhileItMakesProgress() throws Exception {
+        logs.openAll();
+        String text = "x".repeat(COMMAND_BYTES);
+        for (int i = 0; i < COMMANDS; i++) {
+            append(first, i + text);
+        }
+        third.closeLog();
+        Files.move(third.directory(), folder.resolve("lost"));
+        logs.use((from, to, call, deliver) -> call.hasSnapshot()
+                ? CompletableFuture.supplyAsync(() -> call, CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS))
+                        .thenCompose(deliver)
+                : deliver.apply(call));
+
+        ConnectedLogs.openPatiently(third);
+
+        assertThat(third.commands().isLoaded()).isTrue();
+        assertThat(third.applied()).hasSizeGreaterThanOrEqualTo(COMMANDS);
+    }
+
+    @Test
+    void aMemberWithoutItsFormerFilesWaitsForABusyLeader() throws Exception {
+        logs.openAll();
+        append(first, "acknowledged");
+        third.closeLog();
+        Files.move(third.directory(), folder.resolve("lost"));
+        long busyUntil = System.nanoTime() + TimeUnit.SECONDS.toNanos(6);
+        logs.use((from, to, call, deliver) -> call.hasJoin() && System.nanoTime() - busyUntil < 0
+                ? CompletableFuture.failedFuture(new IOException("the leader is busy"))
+                : deliver.apply(call));
         third.open();
         assertThat(third.applied()).containsOnly("acknowledged");
     }

@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Four servers: three count for the majority, the fourth one only has a copy. */
+@Tag("long")
 class LogVotersTest {
 
     private ConnectedLogs logs;
@@ -52,27 +54,78 @@ class LogVotersTest {
         eventually(() -> listener.applied().equals(List.of("a", "b")));
     }
 
+    /** A server that leads the log, or one that does not. */
+    private Member voter(boolean isLeader) {
+        return logs.members().stream()
+                .filter(Member::isOpen)
+                .filter(member -> voters(member).contains(member.self())
+                        && isLeader == member.log().view().leader().equals(member.self()))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void leave(Member leaving) throws IOException {
+        leaving.closeLog();
+        logs.retire(leaving);
+    }
+
+    /** Waits until a copy is a voter in place of another one. The log is opened again when a server would do so. */
+    private static void awaitVote(Member listener, Member left) throws Exception {
+        eventually(() -> {
+            if (!listener.log().isUsable()) {
+                listener.reopen();
+            }
+            return voters(listener).contains(listener.self())
+                    && !voters(listener).contains(left.self());
+        });
+    }
+
+    /** Two of the three voters are left, so they need the new one to elect a leader. */
+    private void checkVote(Member listener) throws Exception {
+        // The group is still changing when the first one is written, but not when the second one is.
+        append(listener, "b");
+        append(listener, "c");
+        logs.disconnect(voter(true));
+        append(listener, "d");
+        eventually(() -> listener.applied().equals(List.of("a", "b", "c", "d")));
+    }
+
     @Test
     void itCountsForTheMajorityWhenAnotherServerHasLeft() throws Exception {
         Member listener = listener();
         append(listener, "a");
-        Member leaving = logs.members().stream()
-                .filter(member -> member != listener)
-                .findFirst()
-                .orElseThrow();
-        leaving.closeLog();
-        logs.retire(leaving);
-        eventually(() ->
-                voters(listener).contains(listener.self()) && !voters(listener).contains(leaving.self()));
-        eventually(() -> !listener.log().isUsable());
-        listener.closeLog();
-        ConnectedLogs.openPatiently(listener);
-        // Two of three: they need it to elect a leader.
-        logs.members().stream()
-                .filter(member -> member != listener && member != leaving)
-                .findFirst()
-                .ifPresent(logs::disconnect);
-        append(listener, "b");
-        eventually(() -> listener.applied().equals(List.of("a", "b")));
+        Member leaving = voter(true);
+        leave(leaving);
+        awaitVote(listener, leaving);
+        checkVote(listener);
+    }
+
+    /** The leader that has given it a copy also makes it a voter. */
+    @Test
+    void itCountsForTheMajorityWhenAServerHasLeftThatDidNotLead() throws Exception {
+        Member listener = listener();
+        append(listener, "a");
+        Member leaving = voter(false);
+        leave(leaving);
+        awaitVote(listener, leaving);
+        checkVote(listener);
+    }
+
+    /** It was started as a server that does not vote, and receives the whole change at once. */
+    @Test
+    void itCountsForTheMajorityIfItWasRestartedAndMissedTheChange() throws Exception {
+        Member listener = listener();
+        append(listener, "a");
+        listener.reopen();
+        Member leaving = voter(true);
+        logs.disconnect(listener);
+        leave(leaving);
+        eventually(() -> logs.members().stream()
+                .filter(member -> member != listener && member.isOpen())
+                .allMatch(member -> voters(member).contains(listener.self())
+                        && !voters(member).contains(leaving.self())));
+        logs.reconnect();
+        awaitVote(listener, leaving);
+        checkVote(listener);
     }
 }

@@ -15,6 +15,7 @@ import io.roster.server.core.model.InstanceKey;
 import io.roster.server.fixture.StreamClient;
 import io.roster.server.fixture.TestNode;
 import io.roster.server.health.probe.ProbeResult.Outcome;
+import io.roster.server.settings.ServerConfig;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -120,6 +121,26 @@ class EffectiveCheckTest {
         assertThat(prober.probes()).isEmpty();
         assertThat(node.checks("db").get(0).skipped()).contains("checked-networks");
         assertThat(node.list("db")).containsExactly("169.254.169.254:80");
+    }
+
+    /** Only this machine reaches the server, so somebody may just try it out, with addresses that belong to others. */
+    @Test
+    void aServerWithDefaultSettingsConnectsOnlyToItsOwnMachine() {
+        TestNode local = new TestNode(1, ServerConfig.defaults().limits());
+        FakeProber localProber = new FakeProber(local);
+        PersistentInstances databases = new PersistentInstances(local);
+        localProber.start(databases, CheckPeers.NONE);
+        databases.register("db", A);
+        databases.register("db", "database.example.com:80");
+        databases.register("db", "127.0.0.2:80");
+        local.provider("p").registers("orders", A);
+        local.advance(60_000);
+        assertThat(localProber.probes()).isNotEmpty().containsOnly("127.0.0.2:80");
+        assertThat(local.list("db")).contains(A, "database.example.com:80");
+        assertThat(local.checks("db"))
+                .filteredOn(check -> !check.instance().ip().equals("127.0.0.2"))
+                .hasSize(2)
+                .allSatisfy(check -> assertThat(check.skipped()).startsWith("not checked, because checked-networks"));
     }
 
     @Test

@@ -7,16 +7,15 @@ import static io.roster.server.fixture.InstanceText.key;
 import static io.roster.server.fixture.InstanceText.service;
 
 import io.roster.server.client.IpPortBasedClient;
-import io.roster.server.core.command.Ack;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.command.DurableChange;
-import io.roster.server.core.command.RegistrationRequest;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.command.SetHealth;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.fixture.TestNode;
+import io.roster.server.outcome.Ack;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,12 +45,7 @@ final class PersistentInstances implements CommandExecutor {
         node.registry()
                 .applyDurable(
                         service,
-                        new DurableChange(
-                                null,
-                                List.of(new RegistrationRequest(owner, instance, null)),
-                                List.of(),
-                                Map.of(),
-                                Set.of()),
+                        new DurableChange(null, List.of(instance), unused -> owner, List.of(), Map.of(), Set.of()),
                         done);
     }
 

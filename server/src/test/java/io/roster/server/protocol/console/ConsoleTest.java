@@ -5,6 +5,7 @@ package io.roster.server.protocol.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.RosterServer;
+import io.roster.server.security.UsersText;
 import io.roster.server.settings.Setting;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -102,6 +104,40 @@ class ConsoleTest {
             strings = {"/ui/x", "/ui/../ui/x.js", "/ui/%2e%2e/application", "/ui/%2Fetc%2Fpasswd", "/ui/ui/app.js"})
     void thereAreNoOtherFiles(String path) throws Exception {
         assertThat(get(path).statusCode()).isBetween(400, 404);
+    }
+
+    @Test
+    void aLogoutEndsTheCookieOnTheServer(@TempDir Path folder) throws Exception {
+        Path users = new UsersText().user("alice", "read *").in(folder.resolve("users.json"));
+        try (RosterServer secured = RosterServer.builder()
+                .port(0)
+                .set(Setting.SHUTDOWN_GRACE, 0)
+                .set(Setting.USERS, users)
+                .set(Setting.DATA_DIR, folder.resolve("data"))
+                .start()) {
+            HttpResponse<String> login = post(secured, "/ui/login", "", "user=alice&password=secret");
+            String cookie =
+                    login.headers().firstValue("Set-Cookie").orElseThrow().split(";", 2)[0];
+            assertThat(session(secured, cookie)).isEqualTo(200);
+            assertThat(post(secured, "/ui/logout", cookie, "").statusCode()).isEqualTo(200);
+            assertThat(session(secured, cookie)).isEqualTo(403);
+        }
+    }
+
+    private HttpResponse<String> post(RosterServer to, String path, String cookie, String form) throws Exception {
+        return client.send(
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + to.port() + path))
+                        .header("Content-Type", "application/x-www-form-urlencoded")
+                        .header("Cookie", cookie)
+                        .POST(HttpRequest.BodyPublishers.ofString(form))
+                        .build(),
+                BodyHandlers.ofString());
+    }
+
+    private int session(RosterServer of, String cookie) throws Exception {
+        URI uri = URI.create("http://127.0.0.1:" + of.port() + "/ui/session");
+        return client.send(HttpRequest.newBuilder(uri).header("Cookie", cookie).build(), BodyHandlers.ofString())
+                .statusCode();
     }
 
     @Test

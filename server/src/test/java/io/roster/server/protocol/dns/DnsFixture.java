@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.dns;
 
-import io.roster.server.core.command.Ack;
 import io.roster.server.core.command.RegisterInstances;
 import io.roster.server.core.command.RegistrationRequest;
 import io.roster.server.core.model.Instance;
@@ -11,6 +10,7 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.fixture.InstanceText;
 import io.roster.server.fixture.StreamClient;
 import io.roster.server.fixture.TestNode;
+import io.roster.server.outcome.Ack;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;

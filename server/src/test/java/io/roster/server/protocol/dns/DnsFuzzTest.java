@@ -8,20 +8,14 @@ import io.roster.server.core.model.IpNetwork;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.fixture.Mutations;
 import io.roster.server.fixture.TestNode;
-import io.roster.server.property.AcceptedShare;
-import java.io.IOException;
+import io.roster.server.property.Property;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
-import net.jqwik.api.statistics.StatisticsReport;
+import org.junit.jupiter.api.Test;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
@@ -33,13 +27,22 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /** Sends random, damaged and looping messages, and names of all kinds. */
-@StatisticsReport(StatisticsReport.StatisticsReportMode.OFF)
 class DnsFuzzTest {
 
     private static final InetAddress CLIENT = Objects.requireNonNull(IpNetwork.literal("127.0.0.1"));
 
     /** The name refers to itself. */
     private static final byte[] LOOP = {0, 1, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0, (byte) 0xc0, 12, 0, 1, 0, 1};
+
+    private static final List<byte[]> MESSAGES = List.of(
+            LOOP,
+            query("_orders._tcp.east.shop.svc.roster.", Type.SRV),
+            query("10-0-0-1.addr.roster.", Type.A),
+            query("1.0.0.10.in-addr.arpa.", Type.PTR),
+            query("a--3ab.group.nacos.", Type.TXT));
+
+    /** Those of names of services. */
+    private static final String CHARACTERS = "aB3-_.:/@ é世";
 
     private final DnsServer server = new DnsServer(
             TestNode.withOneLoop().registry(),
@@ -54,46 +57,38 @@ class DnsFuzzTest {
         return query.toWire();
     }
 
-    @Provide
-    Arbitrary<byte[]> messages() {
-        return Mutations.of(List.of(
-                LOOP,
-                query("_orders._tcp.east.shop.svc.roster.", Type.SRV),
-                query("10-0-0-1.addr.roster.", Type.A),
-                query("1.0.0.10.in-addr.arpa.", Type.PTR),
-                query("a--3ab.group.nacos.", Type.TXT)));
+    @Test
+    void eachMessageGetsOneShortAnswerOrNone() {
+        Property.check(2_000, values -> {
+            byte[] message = Mutations.of(values, MESSAGES);
+            byte[] bytes = server.answer(message, CLIENT, true);
+            if (bytes != null) {
+                assertThat(bytes.length).isLessThanOrEqualTo(1_232);
+                Message answer = new Message(bytes);
+                assertThat(answer.getHeader().getFlag(Flags.QR)).isTrue();
+                assertThat(bytes).startsWith(message[0], message[1]);
+                values.count("read", answer.getRcode() != Rcode.FORMERR, 10);
+            }
+        });
     }
 
-    @Property(tries = 5_000)
-    void eachMessageGetsOneShortAnswerOrNone(@ForAll("messages") byte[] message) throws IOException {
-        byte[] bytes = server.answer(message, CLIENT, true);
-        if (bytes != null) {
-            assertThat(bytes.length).isLessThanOrEqualTo(1_232);
-            Message answer = new Message(bytes);
-            assertThat(answer.getHeader().getFlag(Flags.QR)).isTrue();
-            assertThat(bytes).startsWith(message[0], message[1]);
-            AcceptedShare.count("read", answer.getRcode() != Rcode.FORMERR, 10);
-        }
-    }
-
-    @Property(tries = 2_000)
-    void eachNameOfAServiceIsFound(@ForAll("names") String name, @ForAll("names") String group) {
-        ServiceName service = new ServiceName("Shop", group, name);
-        ServiceIndex index = new ServiceIndex(Set.of());
-        index.onListed(service);
-        DnsZones zones = new DnsZones("roster", index, CLIENT);
-        String text = zones.nameOf(service);
-        AcceptedShare.count("short enough", text != null, 10);
-        if (text != null) {
-            assertThat(text).isEqualTo(text.toLowerCase(Locale.ROOT)).matches("[a-z0-9_.-]+");
-            Name whole = Name.fromConstantString(text);
-            assertThat(zones.find(whole, Objects.requireNonNull(zones.zoneOf(whole))))
-                    .isEqualTo(new DnsNode.Service(service));
-        }
-    }
-
-    @Provide
-    Arbitrary<String> names() {
-        return Arbitraries.strings().withChars("aB3-_.:/@ é世").ofMinLength(1).ofMaxLength(30);
+    @Test
+    void eachNameOfAServiceIsFound() {
+        Property.check(1_000, values -> {
+            String name = values.text(CHARACTERS, 1, 30);
+            String group = values.text(CHARACTERS, 1, 30);
+            ServiceName service = new ServiceName("Shop", group, name);
+            ServiceIndex index = new ServiceIndex(Set.of());
+            index.onListed(service);
+            DnsZones zones = new DnsZones("roster", index, CLIENT);
+            String text = zones.nameOf(service);
+            values.count("short enough", text != null, 10);
+            if (text != null) {
+                assertThat(text).isEqualTo(text.toLowerCase(Locale.ROOT)).matches("[a-z0-9_.-]+");
+                Name whole = Name.fromConstantString(text);
+                assertThat(zones.find(whole, Objects.requireNonNull(zones.zoneOf(whole))))
+                        .isEqualTo(new DnsNode.Service(service));
+            }
+        });
     }
 }

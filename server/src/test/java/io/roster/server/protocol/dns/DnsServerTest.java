@@ -4,13 +4,14 @@ package io.roster.server.protocol.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.server.core.command.Ack;
 import io.roster.server.core.command.ConfigureService;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.fixture.InstanceText;
+import io.roster.server.outcome.Ack;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -180,6 +181,28 @@ class DnsServerTest {
         dns.register("orders", "10.0.0.2:80");
         assertThat(dns.records("orders.svc.roster", Type.TXT))
                 .containsExactly("address=10.0.0.1:80 gr\\195\\182\\195\\159e=\\\\1", "address=10.0.0.2:80");
+    }
+
+    @Test
+    void anAddressThatIsNoHostNameLeavesTheOthersAlone() {
+        dns.configure(0, true);
+        dns.register("orders", "a\\999:80", "ü".repeat(128) + ":80", "10.0.0.2:80");
+        assertThat(dns.records("orders.svc.roster", Type.TXT))
+                .containsExactlyInAnyOrder("address=10.0.0.2:80", "address=a\\\\999:80");
+    }
+
+    @Test
+    void metadataThatAreTooLongForDnsAreCut() {
+        dns.configure(0, true);
+        Map<String, String> metadata = new TreeMap<>();
+        for (int i = 0; i < 300; i++) {
+            metadata.put("key" + i, "x".repeat(240));
+        }
+        dns.register(InstanceText.service("orders"), InstanceText.at("10.0.0.1:80", metadata));
+        Message overTcp = dns.answer(DnsFixture.query("orders.svc.roster", Type.TXT), false);
+        assertThat(DnsFixture.data(overTcp, Section.ANSWER))
+                .singleElement()
+                .satisfies(texts -> assertThat(texts).startsWith("address=10.0.0.1:80 key"));
     }
 
     @Test

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.roster.proto.v1.Reply;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.transport.grpc.GrpcErrors;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;

@@ -13,23 +13,16 @@ import io.roster.proto.v1.ClientMessage;
 import io.roster.proto.v1.Reply;
 import io.roster.server.fixture.Mutations;
 import io.roster.server.fixture.TestNode;
-import io.roster.server.property.AcceptedShare;
+import io.roster.server.property.Generator;
+import io.roster.server.property.Property;
 import java.io.ByteArrayInputStream;
 import java.util.List;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.EdgeCasesMode;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
-import net.jqwik.api.ShrinkingMode;
-import net.jqwik.api.statistics.StatisticsReport;
+import org.junit.jupiter.api.Test;
 
 /**
  * Sends random and mutated messages. The server answers each of them once, a refused message changes nothing, and the
  * stream stays open.
  */
-@StatisticsReport(StatisticsReport.StatisticsReportMode.OFF)
 class NativeFuzzTest {
 
     private static final ClientMessage.Builder FULL = ClientMessages.register(
@@ -58,20 +51,28 @@ class NativeFuzzTest {
         return message.setRequestId(300).build().toByteArray();
     }
 
-    @Property(tries = 1_000, edgeCases = EdgeCasesMode.MIXIN)
-    void anyBytesAreDecodedOrMalformed(@ForAll("messages") byte[] bytes) {
-        InboundMessage message =
-                new InboundMarshaller(NativeWireServer.MAX_MESSAGE_BYTES).parse(new ByteArrayInputStream(bytes));
-        assertThat(message).isInstanceOfAny(InboundMessage.Decoded.class, InboundMessage.Malformed.class);
-        AcceptedShare.count("decoded", message instanceof InboundMessage.Decoded, 15);
-        assertThat(new InboundMarshaller(10).parse(new ByteArrayInputStream(bytes)))
-                .isInstanceOfAny(InboundMessage.Decoded.class, InboundMessage.Malformed.class);
+    @Test
+    void anyBytesAreDecodedOrMalformed() {
+        Property.check(1_000, values -> {
+            byte[] bytes = Mutations.any(values, 300, GOOD);
+            InboundMessage message =
+                    new InboundMarshaller(NativeWireServer.MAX_MESSAGE_BYTES).parse(new ByteArrayInputStream(bytes));
+            assertThat(message).isInstanceOfAny(InboundMessage.Decoded.class, InboundMessage.Malformed.class);
+            values.count("decoded", message instanceof InboundMessage.Decoded, 15);
+            assertThat(new InboundMarshaller(10).parse(new ByteArrayInputStream(bytes)))
+                    .isInstanceOfAny(InboundMessage.Decoded.class, InboundMessage.Malformed.class);
+        });
     }
 
-    @Property(tries = 100, edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.BOUNDED)
-    void eachMessageIsAnsweredOnceAndARefusedOneChangesNothing(
-            @ForAll("conversations") List<byte[]> messages, @ForAll boolean heartbeats) {
+    @Test
+    void eachMessageIsAnsweredOnceAndARefusedOneChangesNothing() {
+        Property.check(100, NativeFuzzTest::converse);
+    }
+
+    private static void converse(Generator values) {
+        boolean heartbeats = values.show(values.nextBoolean());
         ClientKind kind = heartbeats ? CLIENT_KIND_IP_PORT : CLIENT_KIND_CONNECTION;
+        List<byte[]> messages = values.list(1, 12, () -> Mutations.any(values, 300, GOOD));
         TestNode node;
         try (NativeWireServer wire = new NativeWireServer()) {
             node = wire.node();
@@ -88,7 +89,7 @@ class NativeFuzzTest {
                     assertThat(state(node)).as("state after %s", reply).isEqualTo(before);
                 }
                 assertThat(reply.getCode()).isNotEqualTo(Reply.Code.CODE_INTERNAL);
-                AcceptedShare.count("accepted", isAccepted, 1);
+                values.count("accepted", isAccepted, 1);
             }
             stream.send(bytes(ClientMessages.heartbeat()));
             assertThat(stream.replies()).hasSize(messages.size() + 2);
@@ -106,15 +107,5 @@ class NativeFuzzTest {
                 + node.registry().stats().heldServices() + " services, "
                 + node.clients().count() + " clients, "
                 + node.fanouts().subscriptionCount() + " subscriptions";
-    }
-
-    @Provide
-    Arbitrary<byte[]> messages() {
-        return Arbitraries.oneOf(Mutations.bytes(300), Mutations.of(GOOD));
-    }
-
-    @Provide
-    Arbitrary<List<byte[]>> conversations() {
-        return messages().list().ofMinSize(1).ofMaxSize(12);
     }
 }

@@ -11,6 +11,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
 import io.roster.proto.v1.ClientKind;
 import io.roster.proto.v1.GoAway;
 import io.roster.proto.v1.RegistryGrpc;
@@ -32,8 +33,10 @@ import io.roster.server.transport.grpc.ConnectRateLimiter;
 import io.roster.server.transport.grpc.StreamLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A server for the native protocol on manual event loops. A call returns when all commands that follow from it have
@@ -60,7 +63,7 @@ final class NativeWireServer implements AutoCloseable {
             MemoryLimits.NONE,
             SelfPreservationLimits.DEFAULT,
             HeartbeatLimits.DEFAULT,
-            CheckedNetworks.DEFAULT);
+            CheckedNetworks.REMOTE);
 
     private final TestNode node;
     private final NativeServices services;
@@ -84,6 +87,11 @@ final class NativeWireServer implements AutoCloseable {
     /** A server with access control. */
     static NativeWireServer secured(AccessControl access) {
         return new NativeWireServer(2, 0, access);
+    }
+
+    /** A server with access control on an existing node. */
+    static NativeWireServer secured(TestNode node, AccessControl access) {
+        return new NativeWireServer(node, access);
     }
 
     private NativeWireServer(int loops, long startupGraceMs, AccessControl access) {
@@ -173,9 +181,17 @@ final class NativeWireServer implements AutoCloseable {
     }
 
     private ReceivedMessages<ServerMessage> watches(Channel as, WatchRequest request) {
-        ReceivedMessages<ServerMessage> received = new ReceivedMessages<>(ReceivedMessages.EVERYTHING);
-        ClientCalls.asyncServerStreamingCall(
-                as.newCall(RegistryGrpc.getWatchMethod(), CallOptions.DEFAULT), request, received);
+        return receives(as, RegistryGrpc.getWatchMethod(), request);
+    }
+
+    /** Makes a call with one request and any number of messages. */
+    <Q, R> ReceivedMessages<R> receives(MethodDescriptor<Q, R> method, Q request) {
+        return receives(channel, method, request);
+    }
+
+    private <Q, R> ReceivedMessages<R> receives(Channel as, MethodDescriptor<Q, R> method, Q request) {
+        ReceivedMessages<R> received = new ReceivedMessages<>(ReceivedMessages.EVERYTHING);
+        ClientCalls.asyncServerStreamingCall(as.newCall(method, CallOptions.DEFAULT), request, received);
         node.settle();
         return received;
     }
@@ -185,9 +201,37 @@ final class NativeWireServer implements AutoCloseable {
         return answer(start(method, request));
     }
 
+    /** Makes a unary call and returns the thread that has answered it. */
+    <Q, R> String answeringThread(MethodDescriptor<Q, R> method, Q request) {
+        CompletableFuture<String> thread = new CompletableFuture<>();
+        ClientCalls.asyncUnaryCall(channel.newCall(method, CallOptions.DEFAULT), request, new StreamObserver<R>() {
+            @Override
+            public void onNext(R answer) {
+                thread.complete(Thread.currentThread().getName());
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                thread.completeExceptionally(failure);
+            }
+
+            @Override
+            public void onCompleted() {}
+        });
+        return thread.orTimeout(20, TimeUnit.SECONDS).join();
+    }
+
     /** Makes a unary call that the server may answer later. */
     <Q, R> Future<R> start(MethodDescriptor<Q, R> method, Q request) {
-        Future<R> answer = ClientCalls.futureUnaryCall(channel.newCall(method, CallOptions.DEFAULT), request);
+        return start(channel, method, request);
+    }
+
+    <Q, R> Future<R> start(ApiToken token, MethodDescriptor<Q, R> method, Q request) {
+        return start(BearerToken.of(token, channel), method, request);
+    }
+
+    private <Q, R> Future<R> start(Channel as, MethodDescriptor<Q, R> method, Q request) {
+        Future<R> answer = ClientCalls.futureUnaryCall(as.newCall(method, CallOptions.DEFAULT), request);
         node.settle();
         return answer;
     }

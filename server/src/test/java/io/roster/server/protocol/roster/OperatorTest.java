@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Status;
 import io.roster.proto.v1.Claim;
 import io.roster.proto.v1.ClientDetail;
+import io.roster.proto.v1.ClientMessage;
 import io.roster.proto.v1.ClientSummary;
 import io.roster.proto.v1.GetClientRequest;
 import io.roster.proto.v1.GetServerRequest;
@@ -22,6 +23,7 @@ import io.roster.proto.v1.ListClaimsRequest;
 import io.roster.proto.v1.ListClientsRequest;
 import io.roster.proto.v1.ListClientsResponse;
 import io.roster.proto.v1.ListHeldRemovalsRequest;
+import io.roster.proto.v1.ListHeldRemovalsResponse;
 import io.roster.proto.v1.ListInstancesAtRequest;
 import io.roster.proto.v1.ListOverridesRequest;
 import io.roster.proto.v1.ListSubscribersRequest;
@@ -207,6 +209,36 @@ class OperatorTest {
                 () -> resolve("orders", ResolveHeldRemovalsRequest.Decision.DECISION_UNSPECIFIED),
                 "decision",
                 "DECISION_REMOVE or DECISION_KEEP");
+    }
+
+    /** They came with the first version of the protocol. */
+    @Test
+    void theFormerMethodsForHeldRemovalsWork() {
+        assertThat(wire.call(OperatorGrpc.getListHeldLossesMethod(), ListHeldRemovalsRequest.getDefaultInstance()))
+                .isEqualTo(ListHeldRemovalsResponse.getDefaultInstance());
+        RejectedStream.by(
+                () -> wire.call(
+                        OperatorGrpc.getResolveHeldLossMethod(),
+                        ResolveHeldRemovalsRequest.newBuilder()
+                                .setService(ClientMessages.service("orders"))
+                                .setDecision(ResolveHeldRemovalsRequest.Decision.DECISION_KEEP)
+                                .build()),
+                Status.Code.NOT_FOUND,
+                "",
+                "no removals of");
+    }
+
+    @Test
+    void aClientOfAnotherNamespaceIsAlsoFoundByItsShortId() {
+        ClientMessage.Builder register = ClientMessages.register("orders", instance("10.0.0.1", 80));
+        register.getRegisterBuilder().getServiceBuilder().setNamespace("n1");
+        wire.greets(CLIENT_KIND_IP_PORT).requestOk(register);
+        for (String id : List.of("10.0.0.1:80#true", "10.0.0.1:80#true@n1")) {
+            ClientDetail detail = wire.call(
+                    OperatorGrpc.getGetClientMethod(),
+                    GetClientRequest.newBuilder().setClientId(id).build());
+            assertThat(detail.getClient().getClientId()).isEqualTo("10.0.0.1:80#true@n1");
+        }
     }
 
     private List<HeldRemovals> heldRemovals(String service) {

@@ -59,6 +59,13 @@ class UnaryTest {
     }
 
     @Test
+    void anInstanceWithAShortTimeoutIsAskedForMoreHeartbeats() {
+        Instance.Builder quick = instance("10.0.0.1", 80).putMetadata("preserved.heart.beat.timeout", "3000");
+        assertThat(register("orders", quick).getHeartbeatIntervalMs()).isEqualTo(1_000);
+        assertThat(beat("orders")).isEqualTo(1_000);
+    }
+
+    @Test
     void anInstanceCanBeDeregisteredOnce() {
         register("orders", instance("10.0.0.1", 80));
         DeregisterInstanceRequest request = DeregisterInstanceRequest.newBuilder()

@@ -88,6 +88,17 @@ class ServerTlsTest {
     }
 
     @Test
+    void aServerKnowsThatItsCertificateHasExpired() throws IOException {
+        ServerTls tls = open();
+        assertThat(tls.problem()).isEmpty();
+        TestCertificates.Issued late = authority.issue("CN=late", Duration.ofHours(-1));
+        late.certificateIn(certificate);
+        late.keyIn(key);
+        FileWatching.at(watch);
+        assertThat(tls.problem()).startsWith("tls-cert: " + certificate + " has expired at 20");
+    }
+
+    @Test
     void aKeyOfAnotherCertificateIsRefusedAtStartup() {
         authority.issue("CN=other").keyIn(key);
         refused("tls-key", "server.key does not match the certificate");

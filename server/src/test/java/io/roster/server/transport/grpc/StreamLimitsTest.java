@@ -5,7 +5,7 @@ package io.roster.server.transport.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.net.URLEncoder;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -34,6 +36,26 @@ class FormDecoderTest {
         assertThat(FormDecoder.decode("metadata=" + chinese + "&encoding=GBK", null)
                         .find("metadata"))
                 .isEqualTo("region=华东");
+    }
+
+    @Test
+    void onlyTheSelectedParametersAreReadAndTheFormStaysAsItIs() {
+        byte[] form = "ip=%zz&password=a%3Db&pass=x&content=%FF".getBytes(StandardCharsets.UTF_8);
+        byte[] before = form.clone();
+
+        Parameters selected = FormDecoder.select(Set.of("username", "password"), "username=li%20&x=%", form);
+
+        assertThat(selected.values()).isEqualTo(Map.of("username", "li ", "password", "a=b"));
+        assertThat(form).isEqualTo(before);
+        assertThatThrownBy(() -> FormDecoder.select(
+                        Set.of("password"), null, ("password=" + "x".repeat(20_000)).getBytes(StandardCharsets.UTF_8)))
+                .hasMessage("Param 'password' is illegal, it is too long.");
+    }
+
+    /** Java writes it in place of malformed bytes. */
+    @Test
+    void theReplacementCharacterItselfIsAccepted() {
+        assertThat(FormDecoder.decode("a=%EF%BF%BD", null).find("a")).isEqualTo("\uFFFD");
     }
 
     @Test

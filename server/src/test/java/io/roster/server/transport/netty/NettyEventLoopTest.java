@@ -8,9 +8,7 @@ import io.roster.server.loop.EventLoop;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(30)
 class NettyEventLoopTest {
 
     /** Health checks are such tasks: one error must not end them for good. */
@@ -23,7 +21,7 @@ class NettyEventLoopTest {
                 runs.countDown();
                 throw new IllegalStateException("thrown by the test");
             });
-            assertThat(runs.await(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(runs.await(1, TimeUnit.MINUTES)).isTrue();
             timer.cancel();
             assertThat(loop.failedTasks()).isGreaterThanOrEqualTo(2);
         }

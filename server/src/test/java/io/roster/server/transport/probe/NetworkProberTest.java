@@ -43,7 +43,7 @@ class NetworkProberTest {
     private static final String LOOPBACK = "127.0.0.1";
 
     private final NettyEventLoops loops = new NettyEventLoops(1, 100);
-    private final NetworkProber prober = new NetworkProber(loops, CheckedNetworks.DEFAULT);
+    private final NetworkProber prober = new NetworkProber(loops, CheckedNetworks.LOOPBACK);
     private final List<AutoCloseable> opened = new ArrayList<>();
 
     @AfterEach
@@ -131,7 +131,7 @@ class NetworkProberTest {
     @Test
     void theServerDoesNotConnectToForbiddenAddresses() throws Exception {
         ServerSocket listener = listener(50);
-        try (NetworkProber strict = new NetworkProber(loops, new CheckedNetworks(List.of(), false))) {
+        try (NetworkProber strict = new NetworkProber(loops, CheckedNetworks.REMOTE)) {
             for (String host : List.of(LOOPBACK, "localhost")) {
                 CompletableFuture<ProbeResult> result = new CompletableFuture<>();
                 strict.probe(host, listener.getLocalPort(), HealthCheck.TCP, result::complete);

@@ -36,6 +36,13 @@ final class ConfigBody {
      */
     record Listened(String dataId, String group, String tenant, String md5) {
 
+        private static final int MD5_LENGTH = 32;
+
+        /** A longer text is no MD5, so it differs from each content. It would be kept as long as the client listens. */
+        Listened {
+            md5 = md5.length() > MD5_LENGTH ? "?" : md5;
+        }
+
         /** The key under which the client keeps the configuration. */
         String groupKey() {
             return dataId + '+' + group + (tenant.isEmpty() ? "" : '+' + tenant);

@@ -5,10 +5,11 @@ package io.roster.server.protocol.nacos.grpc;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.operator.ConfigOperations;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.OutboundStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,9 @@ final class ConfigFuzzyWatches {
     private static final int MAX_MATCHES = 500;
     private static final int BATCH = 20;
 
+    /** Configurations visited in one slice: well under a millisecond. */
+    private static final int SLICE = 5_000;
+
     private final NacosContext context;
     private final ConfigOperations configs;
     private final EventLoop loop;
@@ -45,8 +50,9 @@ final class ConfigFuzzyWatches {
      * One watch.
      *
      * @param known the names that the client knows
+     * @param memory counts the memory of these
      */
-    private record Watch(Predicate<ConfigKey> readable, Set<ConfigKey> known) {}
+    private record Watch(Predicate<ConfigKey> readable, Set<ConfigKey> known, Budget.Reservation memory) {}
 
     /** A configuration that began or ceased to exist. */
     private record Change(ConfigKey key, boolean exists) {}
@@ -63,7 +69,7 @@ final class ConfigFuzzyWatches {
         ConfigBody body = request.body().config;
         FuzzyPattern pattern = FuzzyPattern.parse(body.pattern);
         if (body.watchType.equals("CANCEL_WATCH")) {
-            remove(pattern);
+            remove(pattern, watches.get(pattern));
             request.response().ok(json -> {});
             return;
         }
@@ -77,32 +83,61 @@ final class ConfigFuzzyWatches {
                             "fuzzy watch pattern count is over limit: " + MAX_PATTERNS);
             return;
         }
-        Predicate<ConfigKey> readable = configs.readable(request.caller());
-        Set<ConfigKey> matching = matching(pattern, readable);
-        if (matching.size() > MAX_MATCHES) {
-            request.response()
-                    .refuse(
-                            GrpcErrorCode.TOO_MANY_MATCHES,
-                            "fuzzy watch pattern matched config count is over limit: " + MAX_MATCHES);
-            return;
-        }
-        if (watches.isEmpty()) {
-            context.configs().add(this);
-        }
-        Watch watch = new Watch(readable, new HashSet<>());
+        boolean isNew = !watches.containsKey(pattern);
+
+        Watch watch = new Watch(
+                configs.readable(request.caller()),
+                new HashSet<>(),
+                context.shared().listening(request.caller()));
         body.receivedKeys.stream().map(ConfigFuzzyWatches::key).forEach(key -> {
             if (key != null && pattern.matches(service(key))) {
                 watch.known().add(key);
             }
         });
-        watches.put(pattern, watch);
-        request.response().ok(json -> {});
-        sendBatches(pattern, differences(watch, matching), body.initializing);
+        // Before the search, so that no change is missed.
+        if (watches.isEmpty()) {
+            context.configs().add(this);
+        }
+        end(watches.put(pattern, watch));
+        search(
+                pattern,
+                watch,
+                matching -> request.response().guard(() -> {
+                    if (matching.size() > MAX_MATCHES) {
+                        if (isNew) {
+                            remove(pattern, watch);
+                        }
+                        request.response()
+                                .refuse(
+                                        GrpcErrorCode.TOO_MANY_MATCHES,
+                                        "fuzzy watch pattern matched config count is over limit: " + MAX_MATCHES);
+                        return;
+                    }
+                    try {
+                        watch.memory().add(bytes(matching) + bytes(watch.known()));
+                    } catch (RegistryException full) {
+                        remove(pattern, watch);
+                        throw full;
+                    }
+                    request.response().ok(json -> {});
+                    sendDifferences(pattern, watch, matching, body.initializing);
+                }));
     }
 
-    private void remove(FuzzyPattern pattern) {
-        if (watches.remove(pattern) != null && watches.isEmpty()) {
+    private void remove(FuzzyPattern pattern, @Nullable Watch watch) {
+        end(watch);
+        if (watch != null && watches.remove(pattern, watch) && watches.isEmpty()) {
             context.configs().remove(this);
+        }
+    }
+
+    private static long bytes(Set<ConfigKey> keys) {
+        return Budget.bytes() + keys.stream().mapToLong(ConfigKey::bytes).sum();
+    }
+
+    private static void end(@Nullable Watch watch) {
+        if (watch != null) {
+            watch.memory().end();
         }
     }
 
@@ -111,34 +146,48 @@ final class ConfigFuzzyWatches {
         return new ServiceName(key.namespace(), key.group(), key.dataId());
     }
 
-    private Set<ConfigKey> matching(FuzzyPattern pattern, Predicate<ConfigKey> readable) {
+    /** Finds the configurations that a client should know; more than {@link #MAX_MATCHES} if there are too many. */
+    private void search(FuzzyPattern pattern, Watch watch, Consumer<Set<ConfigKey>> done) {
         Set<ConfigKey> matching = new HashSet<>();
-        for (ConfigEntry entry : configs.all().after(new ConfigKey(pattern.namespace(), "", ""))) {
-            if (!entry.key().namespace().equals(pattern.namespace()) || matching.size() > MAX_MATCHES) {
-                break;
-            }
-            if (entry.current() != null && pattern.matches(service(entry.key())) && readable.test(entry.key())) {
-                matching.add(entry.key());
-            }
-        }
-        return matching;
+        loop.inSlices(
+                configs.all().ofNamespace(pattern.namespace()).iterator(),
+                SLICE,
+                entry -> {
+                    if (matching.size() <= MAX_MATCHES
+                            && pattern.matches(service(entry.key()))
+                            && exists(entry.key(), watch)) {
+                        matching.add(entry.key());
+                    }
+                    return 1;
+                },
+                () -> done.accept(matching));
     }
 
-    /** What the client does not know yet; it counts as known from now on. */
-    private static List<Change> differences(Watch watch, Set<ConfigKey> matching) {
+    /** Whether there is a configuration that the client may read. */
+    private boolean exists(ConfigKey key, Watch watch) {
+        ConfigEntry entry = configs.all().find(key);
+        return entry != null && entry.current() != null && watch.readable().test(key);
+    }
+
+    /** Sends what the client does not know yet; it counts as known from now on. */
+    private void sendDifferences(FuzzyPattern pattern, Watch watch, Set<ConfigKey> matching, boolean isInitializing) {
+        if (!watch.equals(watches.get(pattern))) {
+            return;
+        }
         List<Change> differences = new ArrayList<>();
+        // Some may have changed since they were found.
         for (ConfigKey key : List.copyOf(watch.known())) {
-            if (!matching.contains(key)) {
+            if (!exists(key, watch)) {
                 watch.known().remove(key);
                 differences.add(new Change(key, false));
             }
         }
         for (ConfigKey key : matching) {
-            if (watch.known().add(key)) {
+            if (exists(key, watch) && watch.known().add(key)) {
                 differences.add(new Change(key, true));
             }
         }
-        return differences;
+        sendBatches(pattern, differences, isInitializing);
     }
 
     private void sendBatches(FuzzyPattern pattern, List<Change> changes, boolean isInitializing) {
@@ -188,9 +237,8 @@ final class ConfigFuzzyWatches {
     }
 
     private void update(Watch watch, ConfigKey key) {
-        ConfigEntry entry = configs.all().find(key);
-        boolean exists = entry != null && entry.current() != null;
-        if (exists == watch.known().contains(key)) {
+        boolean exists = exists(key, watch);
+        if (exists == watch.known().contains(key) || (exists && watch.known().size() >= MAX_MATCHES)) {
             return;
         }
         if (!out.isReady()) {
@@ -213,13 +261,15 @@ final class ConfigFuzzyWatches {
     void onWritable() {
         if (isBehind) {
             isBehind = false;
-            watches.forEach((pattern, watch) ->
-                    sendBatches(pattern, differences(watch, matching(pattern, watch.readable())), false));
+            Map.copyOf(watches)
+                    .forEach((pattern, watch) ->
+                            search(pattern, watch, matching -> sendDifferences(pattern, watch, matching, false)));
         }
     }
 
     void close() {
         if (!watches.isEmpty()) {
+            watches.values().forEach(ConfigFuzzyWatches::end);
             watches.clear();
             context.configs().remove(this);
         }

@@ -12,14 +12,16 @@ import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
 import io.roster.server.config.GrayVersion;
-import io.roster.server.core.command.Ack;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.operator.ConfigOperations;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.grpc.RequestHandlers.Handler;
 import io.roster.server.protocol.nacos.grpc.RequestHandlers.Request;
 import io.roster.server.protocol.nacos.model.ConfigNames;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,35 +73,37 @@ final class ConfigHandlers {
             onRead(request, body, "");
             return;
         }
-        var unused = configs.content(version).whenComplete((content, failure) -> {
-            if (failure != null) {
-                request.response().refuse(GrpcErrorCode.SERVER_ERROR, "the content cannot be read");
-                return;
-            }
-            if (isTooLong(content)) {
-                String md5 = version.digest().md5Text();
-                ConfigListening listening = request.session().configs();
-                listening.loop().run(() -> listening.onTooLong(key, md5));
-                request.response()
-                        .refuse(
-                                GrpcErrorCode.SERVER_ERROR,
-                                String.valueOf(tooLong(content).getMessage()));
-                return;
-            }
-            request.response().ok(json -> {
-                json.writeFieldName("content");
-                json.writeUTF8String(content, 0, content.length);
-                json.writeStringField("encryptedDataKey", version.attributes().encryptedDataKey());
-                json.writeStringField("contentType", version.attributes().type());
-                json.writeStringField("md5", version.digest().md5Text());
-                json.writeNumberField("lastModified", version.change().atMs());
-                json.writeBooleanField("beta", version.gray().equals(GrayRule.BETA));
-                if (version.gray().startsWith(ConfigNames.TAG)) {
-                    json.writeStringField("tag", version.gray().substring(ConfigNames.TAG.length()));
-                }
-            });
-            onRead(request, body, version.digest().md5Text());
-        });
+        var unused = configs.content(version)
+                .whenComplete((content, failure) -> request.response().guard(() -> {
+                    if (failure != null) {
+                        throw new CompletionException(failure);
+                    }
+                    if (isTooLong(content)) {
+                        String md5 = version.digest().md5Text();
+                        ConfigListening listening = request.session().configs();
+                        listening.loop().run(() -> listening.onTooLong(key, md5));
+                        request.response()
+                                .refuse(
+                                        GrpcErrorCode.SERVER_ERROR,
+                                        String.valueOf(tooLong(content).getMessage()));
+                        return;
+                    }
+                    request.response().ok(json -> {
+                        json.writeFieldName("content");
+                        json.writeUTF8String(content, 0, content.length);
+                        json.writeStringField(
+                                "encryptedDataKey", version.attributes().encryptedDataKey());
+                        json.writeStringField(
+                                "contentType", version.attributes().type());
+                        json.writeStringField("md5", version.digest().md5Text());
+                        json.writeNumberField("lastModified", version.change().atMs());
+                        json.writeBooleanField("beta", version.gray().equals(GrayRule.BETA));
+                        if (version.gray().startsWith(ConfigNames.TAG)) {
+                            json.writeStringField("tag", version.gray().substring(ConfigNames.TAG.length()));
+                        }
+                    });
+                    onRead(request, body, version.digest().md5Text());
+                }));
     }
 
     private static RegistryException tooLong(byte[] content) {
@@ -206,7 +210,20 @@ final class ConfigHandlers {
     private void listen(Request request) {
         ConfigBody body = request.body().config;
         ConfigListening listening = request.session().configs();
-        var changed = listening.update(body.listened, body.isListening, request.caller(), request.clientIp());
+        listening.update(
+                body.listened,
+                body.isListening,
+                request.caller(),
+                request.clientIp(),
+                (refusal, changed) -> request.response().guard(() -> {
+                    if (refusal != null) {
+                        throw refusal;
+                    }
+                    answer(request, changed);
+                }));
+    }
+
+    private static void answer(Request request, List<ConfigBody.Listened> changed) {
         request.response().ok(json -> {
             json.writeArrayFieldStart("changedConfigs");
             for (ConfigBody.Listened each : changed) {

@@ -6,9 +6,10 @@ import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ListeningClient;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.core.model.Budget;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.operator.ConfigOperations;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.ConfigNames;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Principal;
@@ -18,6 +19,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +37,9 @@ final class ConfigListening {
     /** A client that has read a configuration, and does not listen again within this time, is notified of the next change. */
     private static final long LISTEN_TIME_MS = 1_000;
 
+    /** Configurations of one request that are compared in one slice: about a millisecond. */
+    private static final int SLICE = 1_000;
+
     /** The label with the name of the client's application. */
     private static final String APP_LABEL = "AppName";
 
@@ -47,11 +53,16 @@ final class ConfigListening {
     private final Map<String, String> labels;
     private final Map<ConfigKey, Listener> listeners = new HashMap<>(0);
 
+    /** Counts the memory of the listeners; null before the first one. */
+    private Budget.@Nullable Reservation memory;
+
     /** Who has listened last; its permissions may change. */
     private Caller caller = new Caller(Principal.ANONYMOUS, "");
 
     /** Null until an operator asks for a report. */
     private @Nullable ClientReports reports;
+
+    private boolean isClosed;
 
     /** The address that the client has sent as its own; it may be wrong. Written by the loop. */
     private volatile String clientIp = "";
@@ -119,30 +130,41 @@ final class ConfigListening {
     /**
      * Adds or removes listeners.
      *
-     * @return the configurations whose content differs from what the client has
+     * @param done receives the refusal if the client listens to too many, and the configurations whose content differs from what
+     *     the client has
      */
-    List<ConfigBody.Listened> update(List<ConfigBody.Listened> named, boolean isListening, Caller caller, String ip) {
+    void update(
+            List<ConfigBody.Listened> named,
+            boolean isListening,
+            Caller caller,
+            String ip,
+            BiConsumer<@Nullable RegistryException, List<ConfigBody.Listened>> done) {
         clientIp = ip;
         this.caller = caller;
         Predicate<ConfigKey> readable = configs.readable(caller);
         List<ConfigBody.Listened> changed = new ArrayList<>();
-        for (ConfigBody.Listened each : named) {
-            ConfigKey key = key(each);
-            if (key == null) {
-                continue;
-            }
-            if (!isListening) {
-                remove(key);
-            } else if (readable.test(key)) {
-                add(key, each);
-                Listener listener = listeners.get(key);
-                if (listener != null && hasChanged(key, listener)) {
-                    listener.knowsOfChange = true;
-                    changed.add(each);
-                }
-            }
-        }
-        return changed;
+        AtomicReference<@Nullable RegistryException> refusal = new AtomicReference<>();
+        loop.inSlices(
+                named.iterator(),
+                SLICE,
+                each -> {
+                    ConfigKey key = isClosed || refusal.get() != null ? null : key(each);
+                    if (key != null && !isListening) {
+                        remove(key);
+                    } else if (key != null && readable.test(key)) {
+                        try {
+                            Listener listener = add(key, each);
+                            if (hasChanged(key, listener)) {
+                                listener.knowsOfChange = true;
+                                changed.add(each);
+                            }
+                        } catch (RegistryException full) {
+                            refusal.set(full);
+                        }
+                    }
+                    return 1;
+                },
+                () -> done.accept(refusal.get(), changed));
     }
 
     /** The key of a configuration; null if the name is invalid. The other names of the request still count. */
@@ -154,28 +176,38 @@ final class ConfigListening {
         }
     }
 
-    private void add(ConfigKey key, ConfigBody.Listened name) {
-        Listener present = listeners.get(key);
-        if (present != null) {
-            present.name = name;
-            present.md5 = name.md5();
-            present.earliestMs = 0;
-            present.knowsOfChange = false;
-            context.configs().add(key, this, name.md5());
-            return;
+    /** Adds a listener, or replaces what it has. */
+    private Listener add(ConfigKey key, ConfigBody.Listened name) {
+        Listener listener = listeners.get(key);
+        if (listener == null) {
+            int most = context.shared().registry().limits().subscriptionsPerClient();
+            if (listeners.size() >= most) {
+                throw RegistryException.exhausted("subscriptions-per-client", most, "listen to fewer configurations");
+            }
+            Budget.Reservation counted = memory == null ? context.shared().listening(caller) : memory;
+            memory = counted;
+            counted.add(bytes(key));
+            listener = new Listener(name);
+            listeners.put(key, listener);
         }
-        int most = context.shared().registry().limits().subscriptionsPerClient();
-        if (listeners.size() >= most) {
-            throw RegistryException.exhausted("subscriptions-per-client", most, "listen to fewer configurations");
-        }
-        listeners.put(key, new Listener(name));
+        listener.name = name;
+        listener.md5 = name.md5();
+        listener.earliestMs = 0;
+        listener.knowsOfChange = false;
         context.configs().add(key, this, name.md5());
+        return listener;
     }
 
     private void remove(ConfigKey key) {
-        if (listeners.remove(key) != null) {
+        if (listeners.remove(key) != null && memory != null) {
+            memory.remove(bytes(key));
             context.configs().remove(key, this);
         }
+    }
+
+    /** The client's texts are kept as well as the key. */
+    private static long bytes(ConfigKey key) {
+        return 3 * key.bytes();
     }
 
     /** Whether the client must read a configuration again. */
@@ -305,7 +337,11 @@ final class ConfigListening {
 
     /** The connection has ended. */
     void close() {
+        isClosed = true;
         listeners.keySet().forEach(key -> context.configs().remove(key, this));
         listeners.clear();
+        if (memory != null) {
+            memory.end();
+        }
     }
 }

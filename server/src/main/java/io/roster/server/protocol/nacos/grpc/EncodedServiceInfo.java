@@ -3,9 +3,9 @@
 package io.roster.server.protocol.nacos.grpc;
 
 import io.roster.server.core.model.LargeValue;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.NacosJson;
 import io.roster.server.transport.grpc.EncodedMessage;
 import java.nio.charset.StandardCharsets;

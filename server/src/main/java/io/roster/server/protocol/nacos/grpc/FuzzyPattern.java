@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.grpc;
 
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.outcome.RegistryException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +55,7 @@ record FuzzyPattern(String namespace, String group, String service) {
 
     /** Parses the key of a service; null if it is not one. */
     static @Nullable ServiceName parseKey(String key) {
-        String[] parts = key.split(KEY_SEPARATOR, -1);
+        String[] parts = key.length() > MAX_LENGTH ? new String[0] : key.split(KEY_SEPARATOR, -1);
         return parts.length == 3 ? new ServiceName(parts[0], parts[1], parts[2]) : null;
     }
 

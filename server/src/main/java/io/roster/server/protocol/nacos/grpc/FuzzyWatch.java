@@ -3,9 +3,11 @@
 package io.roster.server.protocol.nacos.grpc;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.OutboundStream;
 import io.roster.server.transport.grpc.EncodedMessage;
 import java.io.IOException;
@@ -35,6 +37,9 @@ final class FuzzyWatch {
     /** The most services that a client is sent. Nacos has the same limit. */
     static final int MAX_MATCHES = 500;
 
+    /** The memory for names that the client does not know yet, by estimate: few watches match as many as they may. */
+    private static final long SHARED_NAMES_BYTES = 10_000;
+
     /** If more changes than this are queued, it is cheaper to compare all names again. */
     private static final int MAX_CHANGES = 2 * MAX_MATCHES;
 
@@ -54,6 +59,9 @@ final class FuzzyWatch {
 
     /** The names that the client knows, or will know when the batches are sent. */
     private final Set<ServiceName> sent = new HashSet<>();
+
+    /** Counts the memory of these names. */
+    private Budget.Reservation memory;
 
     private final Queue<EncodedMessage> batches = new ArrayDeque<>();
     private final Set<ServiceName> changed = new LinkedHashSet<>();
@@ -75,6 +83,26 @@ final class FuzzyWatch {
         this.loop = loop;
         this.out = out;
         this.pattern = pattern;
+        this.memory = newReservation();
+    }
+
+    private Budget.Reservation newReservation() {
+        return context.shared().operator().server().listening().reservation(principal);
+    }
+
+    /**
+     * Reserves the memory that this watch needs.
+     *
+     * @param known the names that the client has sent; others are shared with the registry
+     * @throws RegistryException RESOURCE_EXHAUSTED if there is not enough
+     */
+    void reserve(List<ServiceName> known) {
+        memory.end();
+        memory = newReservation();
+        memory.add(SHARED_NAMES_BYTES
+                + known.stream()
+                        .mapToLong(name -> Budget.bytes(name.namespace(), name.group(), name.name()))
+                        .sum());
     }
 
     FuzzyPattern pattern() {
@@ -221,6 +249,7 @@ final class FuzzyWatch {
 
     void close() {
         isClosed = true;
+        memory.end();
         context.watches().remove(this);
     }
 

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.grpc;
 
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.OutboundStream;
 import java.util.HashMap;
 import java.util.List;
@@ -43,7 +43,14 @@ final class FuzzyWatches {
                                     + FuzzyWatchIndex.MAX_PATTERNS_PER_CLIENT + " for one client");
                     return;
                 }
-                watch(Objects.requireNonNull(watches.get(pattern)), readable, body, response);
+                FuzzyWatch watch = Objects.requireNonNull(watches.get(pattern));
+                try {
+                    watch(watch, readable, body, response);
+                } catch (RegistryException refusal) {
+                    watches.remove(pattern);
+                    watch.close();
+                    throw refusal;
+                }
             }
             case "CANCEL_WATCH" -> {
                 FuzzyWatch watch = watches.remove(pattern);
@@ -72,6 +79,7 @@ final class FuzzyWatches {
         List<ServiceName> known = known(watch.pattern(), body.receivedKeys).stream()
                 .filter(readable)
                 .toList();
+        watch.reserve(known);
         watch.synchronize(
                 readable,
                 known,

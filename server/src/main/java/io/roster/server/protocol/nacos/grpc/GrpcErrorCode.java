@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.grpc;
 
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 
 /** The error codes of Nacos's gRPC protocol, and the table from {@link RegistryException.Code} to them. */
 final class GrpcErrorCode {

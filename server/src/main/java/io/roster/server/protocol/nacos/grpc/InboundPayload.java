@@ -7,7 +7,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import io.roster.proto.nacos.Metadata;
 import io.roster.proto.nacos.Payload;
+import io.roster.server.outcome.RegistryException;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of a {@link Payload} that the server needs. Everything else is skipped without being stored: until the caller
@@ -18,12 +20,16 @@ import java.io.IOException;
  * @param clientIp what the client believes to be its address; it may be anything
  * @param body JSON in UTF-8, not parsed yet
  * @param isTooLong whether the payload exceeds the size limit; then the body is empty
+ * @param refusal why the payload was not read, or null; then everything else is empty
  */
 @SuppressWarnings("ArrayRecordComponent")
-record InboundPayload(String type, String accessToken, String clientIp, byte[] body, boolean isTooLong) {
-
-    /** The longest body of a request that needs no credentials: parsing it must cost little. */
-    static final int MAX_PUBLIC_BYTES = 64 << 10;
+record InboundPayload(
+        String type,
+        String accessToken,
+        String clientIp,
+        byte[] body,
+        boolean isTooLong,
+        @Nullable RegistryException refusal) {
 
     private static final byte[] NONE = new byte[0];
     private static final String TOKEN = "accessToken";
@@ -35,12 +41,17 @@ record InboundPayload(String type, String accessToken, String clientIp, byte[] b
     private static final int ENTRY_VALUE = 2;
 
     /** A payload that cannot be read. The server refuses it like any payload of an unknown type. */
-    static final InboundPayload MALFORMED = new InboundPayload("", "", "", NONE, false);
+    static final InboundPayload MALFORMED = new InboundPayload("", "", "", NONE, false, null);
+
+    /** A payload for which there is no memory. */
+    static InboundPayload refused(RegistryException refusal) {
+        return new InboundPayload("", "", "", NONE, false, refusal);
+    }
 
     static InboundPayload parse(byte[] bytes) throws IOException {
         Parser parser = new Parser();
         parser.payload(CodedInputStream.newInstance(bytes));
-        return new InboundPayload(parser.type, parser.token, parser.clientIp, parser.body, false);
+        return new InboundPayload(parser.type, parser.token, parser.clientIp, parser.body, false, null);
     }
 
     /** Reads the type of a payload from its beginning. */
@@ -51,7 +62,7 @@ record InboundPayload(String type, String accessToken, String clientIp, byte[] b
         } catch (IOException incomplete) {
             // The payload ends within its body; the type comes before.
         }
-        return new InboundPayload(parser.type, "", "", NONE, true);
+        return new InboundPayload(parser.type, "", "", NONE, true, null);
     }
 
     /** Reads one field; the tag was read. */

@@ -15,6 +15,7 @@ import io.roster.server.protocol.nacos.model.InstanceKinds;
 import io.roster.server.protocol.nacos.model.NacosDecoder;
 import io.roster.server.push.Fanout;
 import io.roster.server.security.Permission;
+import io.roster.server.transport.PartialMessageBudget;
 import io.roster.server.transport.grpc.GrpcServiceBuilder;
 import io.roster.server.transport.grpc.OutboundMarshaller;
 import io.roster.server.transport.grpc.ProtectedService;
@@ -72,7 +73,7 @@ public final class NacosServices {
                         new PayloadMarshaller(maxMessageBytes), responses)
                 .build();
         MethodDescriptor<InboundPayload, Object> stream = BiRequestStreamGrpc.getRequestBiStreamMethod().toBuilder(
-                        new PayloadMarshaller(maxMessageBytes), responses)
+                        new PayloadMarshaller(PartialMessageBudget.PUBLIC_BYTES), responses)
                 .build();
         ServerServiceDefinition requests = new GrpcServiceBuilder(RequestGrpc.getServiceDescriptor())
                 .add(

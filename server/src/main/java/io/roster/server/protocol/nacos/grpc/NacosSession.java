@@ -6,12 +6,12 @@ import io.grpc.Status;
 import io.roster.server.client.ClientNetwork;
 import io.roster.server.client.CloseReason;
 import io.roster.server.client.ConnectionBasedClient;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.operator.MemberView;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.grpc.NacosSubscriptions.Subscription;
 import io.roster.server.protocol.nacos.model.NacosJson;
 import io.roster.server.push.Fanout;
@@ -316,9 +316,10 @@ final class NacosSession implements OutboundStream {
         connection.close(this);
         if (isReplaced) {
             context.shared().clients().onStreamReplaced(client, loop, REDO_MS, message);
-        } else if (reason == CloseReason.GRACEFUL) {
+        } else if (reason == CloseReason.GRACEFUL && !context.shared().clients().isAfterPause(loop)) {
             context.shared().clients().close(client, reason, message);
         } else {
+            // A client that leaves a paused server for another one closes its stream in order, too.
             context.shared().clients().onStreamLost(client, null, loop, message);
         }
         onLoop(() -> cleanUp(isReplaced ? CloseReason.GRACEFUL : reason));

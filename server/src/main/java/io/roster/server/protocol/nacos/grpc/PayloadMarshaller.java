@@ -3,6 +3,7 @@
 package io.roster.server.protocol.nacos.grpc;
 
 import io.grpc.MethodDescriptor;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.transport.grpc.RequestBytes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,6 +28,8 @@ final class PayloadMarshaller implements MethodDescriptor.Marshaller<InboundPayl
         try {
             byte[] bytes = RequestBytes.read(stream, maxBytes);
             return bytes.length > maxBytes ? InboundPayload.tooLong(bytes) : InboundPayload.parse(bytes);
+        } catch (RegistryException refusal) {
+            return InboundPayload.refused(refusal);
         } catch (IOException unreadable) {
             return InboundPayload.MALFORMED;
         }

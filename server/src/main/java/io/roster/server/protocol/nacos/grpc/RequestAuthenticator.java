@@ -3,7 +3,7 @@
 package io.roster.server.protocol.nacos.grpc;
 
 import io.grpc.Attributes;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.Caller;
 import io.roster.server.transport.grpc.CallerAttributes;

@@ -4,11 +4,13 @@ package io.roster.server.protocol.nacos.grpc;
 
 import io.grpc.Attributes;
 import io.grpc.stub.StreamObserver;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.grpc.RequestHandlers.Handler;
 import io.roster.server.protocol.nacos.grpc.RequestHandlers.Request;
 import io.roster.server.protocol.nacos.model.JsonReader;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import io.roster.server.transport.PartialMessageBudget;
 import io.roster.server.transport.grpc.GrpcConnection;
 import java.io.IOException;
 import java.util.Set;
@@ -42,6 +44,11 @@ final class RequestDispatcher {
      * @param call the attributes of the call
      */
     void dispatch(Attributes call, InboundPayload payload, StreamObserver<Object> response) {
+        RegistryException refusal = payload.refusal();
+        if (refusal != null) {
+            refuse(response, GrpcErrorCode.OVER_THRESHOLD, String.valueOf(refusal.getMessage()));
+            return;
+        }
         NacosConnection connection = NacosConnection.of(call);
         String type = payload.type();
         if (CLUSTER_ONLY.contains(type)) {
@@ -73,7 +80,7 @@ final class RequestDispatcher {
         Caller caller = authenticator.caller(call, payload);
         session.touch();
         context.shared().clients().identify(session.client(), caller.authenticatedName());
-        int maxBytes = handler.isPublic() ? InboundPayload.MAX_PUBLIC_BYTES : maxMessageBytes;
+        int maxBytes = handler.isPublic() ? PartialMessageBudget.PUBLIC_BYTES : maxMessageBytes;
         if (!handler.isPublic()) {
             context.shared().access().authorizeAny(caller, Role.READ, payload.type());
             GrpcConnection.onAuthorized(call);

@@ -4,8 +4,8 @@ package io.roster.server.protocol.nacos.grpc;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.grpc.stub.StreamObserver;
-import io.roster.server.core.command.Ack;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.NacosJson;
 import io.roster.server.transport.grpc.EncodedMessage;
 import java.io.IOException;
@@ -104,7 +104,8 @@ final class ResponseWriter {
             step.run();
         } catch (RegistryException refusal) {
             refuse(refusal);
-        } catch (RuntimeException failure) {
+        } catch (RuntimeException | Error failure) {
+            // A future would keep an error to itself, and the caller would get no answer.
             log.error("a request with the response type {} failed", type, failure);
             send(error(GrpcErrorCode.SERVER_ERROR, "the server failed; see its log"));
         }

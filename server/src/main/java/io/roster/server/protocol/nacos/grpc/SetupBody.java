@@ -6,14 +6,10 @@ import io.roster.server.client.ClientInfo;
 import io.roster.server.protocol.nacos.model.JsonReader;
 import io.roster.server.transport.grpc.PeerAddress;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.Map;
 
 /** The body of a ConnectionSetupRequest. Does not change after {@link #read}. */
 final class SetupBody {
-
-    private static final int MAX_LABELS = 32;
-    private static final int LABEL_LENGTH = 128;
 
     private String sdk = "";
     private Map<String, String> labels = Map.of();
@@ -42,26 +38,9 @@ final class SetupBody {
         return isAwaitingAbilities;
     }
 
-    /** The client as operators see it; long texts are cut, surplus labels are left out. */
+    /** The client as operators see it. */
     ClientInfo info(PeerAddress peer) {
-        Map<String, String> shown = new HashMap<>();
-        labels.entrySet().stream()
-                .limit(MAX_LABELS)
-                .forEach(label -> shown.put(printable(label.getKey()), printable(label.getValue())));
         return new ClientInfo(
-                "nacos",
-                peer.address(),
-                shown.getOrDefault("AppName", ""),
-                printable(sdk),
-                shown,
-                System.currentTimeMillis());
-    }
-
-    private static String printable(String text) {
-        StringBuilder shown = new StringBuilder(text.length());
-        text.codePoints()
-                .limit(LABEL_LENGTH)
-                .forEach(point -> shown.appendCodePoint(Character.isISOControl(point) ? '?' : point));
-        return shown.toString();
+                "nacos", peer.address(), labels.getOrDefault("AppName", ""), sdk, labels, System.currentTimeMillis());
     }
 }

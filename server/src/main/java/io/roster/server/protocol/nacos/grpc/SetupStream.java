@@ -6,9 +6,10 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.roster.server.client.CloseReason;
 import io.roster.server.client.ConnectionBasedClient;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.JsonReader;
 import io.roster.server.push.Fanout;
+import io.roster.server.transport.PartialMessageBudget;
 import io.roster.server.transport.grpc.StreamCall;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -38,9 +39,9 @@ final class SetupStream extends StreamCall<InboundPayload> {
     @Override
     protected void handle(InboundPayload message) {
         try {
-            if (message.body().length > InboundPayload.MAX_PUBLIC_BYTES) {
+            if (message.isTooLong() || message.refusal() != null) {
                 throw new IOException(
-                        message.body().length + " bytes (expected: at most " + InboundPayload.MAX_PUBLIC_BYTES + ")");
+                        "the message is too long (expected: at most " + PartialMessageBudget.PUBLIC_BYTES + " bytes)");
             }
             if (message.type().equals(SETUP)) {
                 setUp(SetupBody.read(message.body()));

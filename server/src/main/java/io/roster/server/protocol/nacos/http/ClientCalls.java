@@ -4,11 +4,11 @@ package io.roster.server.protocol.nacos.http;
 
 import io.roster.server.client.Client;
 import io.roster.server.client.IpPortBasedClient;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registration;
 import io.roster.server.operator.OperatorService;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.push.SubscriptionView;
 import io.roster.server.transport.http.Exchange;

@@ -16,12 +16,7 @@ enum ClientFormat {
         @Override
         Object registration(Registration claim) {
             ServiceName service = claim.service();
-            InstanceKey key = claim.instance().key();
-            return new Published2(
-                    service.namespace(),
-                    service.group(),
-                    service.name(),
-                    new Address2(key.ip(), key.port(), key.cluster()));
+            return new Published2(service.namespace(), service.group(), service.name(), Address2.of(claim));
         }
 
         @Override
@@ -54,12 +49,12 @@ enum ClientFormat {
     VERSION_3 {
         @Override
         Object registration(Registration claim) {
-            return new Service3(claim.service(), Publisher3.of(null, claim), null);
+            return new Service3(claim.service(), Publisher3.of(null, claim), Address2.of(claim), null);
         }
 
         @Override
         Object subscription(SubscriptionView subscription) {
-            return new Service3(subscription.service(), null, Subscriber3.of(null, subscription.client()));
+            return new Service3(subscription.service(), null, null, Subscriber3.of(null, subscription.client()));
         }
 
         @Override
@@ -73,7 +68,13 @@ enum ClientFormat {
         }
     };
 
-    private record Address2(String ip, int port, String cluster) {}
+    private record Address2(String ip, int port, String cluster) {
+
+        static Address2 of(Registration claim) {
+            InstanceKey key = claim.instance().key();
+            return new Address2(key.ip(), key.port(), key.cluster());
+        }
+    }
 
     private record Published2(String namespace, String group, String serviceName, Address2 registeredInstance) {}
 
@@ -83,16 +84,32 @@ enum ClientFormat {
 
     private record Client2(String clientId, String ip, int port) {}
 
+    /** A service of one client. Roster's first version had the names of version 2 here, so that both are sent. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     private record Service3(
             String namespaceId,
             String groupName,
             String serviceName,
             @Nullable Publisher3 publisherInfo,
-            @Nullable Subscriber3 subscriberInfo) {
+            @Nullable Subscriber3 subscriberInfo,
+            String namespace,
+            String group,
+            @Nullable Address2 registeredInstance) {
 
-        Service3(ServiceName service, @Nullable Publisher3 publisher, @Nullable Subscriber3 subscriber) {
-            this(service.namespace(), service.group(), service.name(), publisher, subscriber);
+        Service3(
+                ServiceName service,
+                @Nullable Publisher3 publisher,
+                @Nullable Address2 registered,
+                @Nullable Subscriber3 subscriber) {
+            this(
+                    service.namespace(),
+                    service.group(),
+                    service.name(),
+                    publisher,
+                    subscriber,
+                    service.namespace(),
+                    service.group(),
+                    registered);
         }
     }
 
@@ -111,19 +128,33 @@ enum ClientFormat {
     }
 
     /**
-     * A subscriber.
+     * A subscriber, with the names of both versions.
      *
      * @param clientId null in the answers about one client
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
-    private record Subscriber3(@Nullable String clientId, String appName, String agent, String address) {
+    private record Subscriber3(
+            @Nullable String clientId,
+            String appName,
+            String agent,
+            String address,
+            String app,
+            String addr,
+            String ip,
+            int port) {
 
         static Subscriber3 of(@Nullable String clientId, Client client) {
+            ClientAddress address = ClientAddress.ofSubscriber(client);
+            String app = client.info().app();
             return new Subscriber3(
                     clientId,
-                    client.info().app(),
+                    app,
                     client.info().sdk(),
-                    ClientAddress.ofSubscriber(client).text());
+                    address.text(),
+                    app,
+                    address.text(),
+                    address.ip(),
+                    address.port());
         }
     }
 

@@ -197,11 +197,8 @@ final class ConfigAdminCalls {
             List<Item> items = new ArrayList<>();
             int total = 0;
             long from = (page.number() - 1L) * page.size();
-            for (ConfigEntry entry : configs.all().after(new ConfigKey(namespace, "", ""))) {
+            for (ConfigEntry entry : configs.all().ofNamespace(namespace)) {
                 ConfigVersion current = entry.current();
-                if (!entry.key().namespace().equals(namespace)) {
-                    break;
-                }
                 if (current == null || !readable.test(entry.key()) || !search.finds(entry, current)) {
                     continue;
                 }
@@ -309,11 +306,8 @@ final class ConfigAdminCalls {
         Predicate<ConfigKey> readable = configs.readable(exchange.caller());
         exchange.continueLater(() -> {
             List<Item> items = new ArrayList<>();
-            for (ConfigEntry entry : configs.all().after(new ConfigKey(namespace, "", ""))) {
+            for (ConfigEntry entry : configs.all().ofNamespace(namespace)) {
                 ConfigVersion current = entry.current();
-                if (!entry.key().namespace().equals(namespace)) {
-                    break;
-                }
                 if (current != null && readable.test(entry.key())) {
                     items.add(item(entry, current, null));
                 }

@@ -10,8 +10,8 @@ import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
 import io.roster.server.config.GrayVersion;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.operator.ConfigOperations;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.ConfigNames;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpDate;
@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 final class ConfigCalls {
 
     /**
-     * How long a refusal is held back if the server stores no configurations. The npm client repeats a refused request for 6 s
-     * without a pause; without this time, it would send thousands.
+     * How long a refusal is held back if the server stores no configurations or has no memory for a long poll. The npm client
+     * repeats a refused request for 6 s without a pause; without this time, it would send thousands.
      */
     private static final long REFUSAL_MS = 500;
 
@@ -56,7 +56,7 @@ final class ConfigCalls {
     ConfigCalls(HttpContext context) {
         this.configs = context.shared().operator().configs();
         this.reader = context.reader();
-        this.polls = new ConfigPolls(configs);
+        this.polls = new ConfigPolls(context.shared());
         configs.listen(polls);
         configs.clients().add(polls);
     }
@@ -99,9 +99,12 @@ final class ConfigCalls {
             throw notFound();
         }
         exchange.answerWhen(configs.content(version), content -> {
-            exchange.setHeader("Config-Type", version.attributes().type());
+            exchange.setHeader(
+                    "Config-Type", ConfigRules.inOneLine(version.attributes().type()));
             exchange.setHeader("Content-MD5", version.digest().md5Text());
-            exchange.setHeader("Encrypted-Data-Key", version.attributes().encryptedDataKey());
+            exchange.setHeader(
+                    "Encrypted-Data-Key",
+                    ConfigRules.inOneLine(version.attributes().encryptedDataKey()));
             exchange.setHeader(
                     "Last-Modified",
                     HttpDate.format(Instant.ofEpochMilli(version.change().atMs())));
@@ -266,10 +269,18 @@ final class ConfigCalls {
             exchange.text(200, changed.toString());
             return;
         }
-        ConfigPolls.Poll poll = polls.add(exchange.host(), labels(exchange), listened);
+        ConfigPolls.Poll poll;
+        try {
+            poll = polls.add(exchange, labels(exchange), listened);
+        } catch (RegistryException full) {
+            exchange.answerAfter(REFUSAL_MS, held -> {
+                throw full;
+            });
+            return;
+        }
         poll.holdBack(
                 exchange.answerAfter(waitMs, held -> {
-                    if (poll.end()) {
+                    if (poll.endUnchanged()) {
                         held.text(200, "");
                     }
                 }),

@@ -8,7 +8,10 @@ import io.roster.server.config.ConfigListener;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
+import io.roster.server.core.model.Budget;
 import io.roster.server.operator.ConfigOperations;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.transport.http.Exchange;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,10 +29,14 @@ import org.jspecify.annotations.Nullable;
 /** The long polls that wait for a change of a configuration. Thread: any. */
 final class ConfigPolls implements ConfigListener, ListeningClients.Source {
 
-    private final ConfigOperations configs;
+    /** The memory of one configuration of a poll in {@link #waiting}, by estimate. */
+    private static final long PLACE_BYTES = 200;
+
     /** How long a client is shown that has learned of a change and has not polled again. */
     private static final long ABSENT_NS = TimeUnit.MINUTES.toNanos(1);
 
+    private final ProtocolContext shared;
+    private final ConfigOperations configs;
     private final ConcurrentMap<ConfigKey, Set<Poll>> waiting = new ConcurrentHashMap<>();
 
     /** The last polls of such clients. */
@@ -47,17 +54,32 @@ final class ConfigPolls implements ConfigListener, ListeningClients.Source {
         }
     }
 
+    ConfigPolls(ProtocolContext shared) {
+        this.shared = shared;
+        this.configs = shared.operator().configs();
+    }
+
     private void addAbsent(Poll poll) {
         long nowNs = System.nanoTime();
         if (nowNs - cleanedNs > ABSENT_NS) {
             cleanedNs = nowNs;
-            absent.values().removeIf(each -> each.isOver(nowNs));
+            forgetAbsent(each -> each.isOver(nowNs));
         }
-        absent.put(poll.sender(), new Absent(poll, nowNs));
+        forget(absent.put(poll.sender(), new Absent(poll, nowNs)));
     }
 
-    ConfigPolls(ConfigOperations configs) {
-        this.configs = configs;
+    private void forgetAbsent(Predicate<Absent> condition) {
+        absent.forEach((sender, each) -> {
+            if (condition.test(each) && absent.remove(sender, each)) {
+                forget(each);
+            }
+        });
+    }
+
+    private static void forget(@Nullable Absent former) {
+        if (former != null) {
+            former.poll().memory.end();
+        }
     }
 
     /**
@@ -74,10 +96,18 @@ final class ConfigPolls implements ConfigListener, ListeningClients.Source {
         private final String address;
         private final Map<String, String> labels;
         private final Map<ConfigKey, Listened> listened;
+        private final Budget.Reservation memory;
         private final AtomicBoolean hasEnded = new AtomicBoolean();
-        private volatile Exchange.Held held = unused -> {};
 
-        private Poll(String address, Map<String, String> labels, Map<ConfigKey, Listened> listened) {
+        /** Null until the request is held back; changes before that are found then. */
+        private volatile Exchange.@Nullable Held held;
+
+        private Poll(
+                String address,
+                Map<String, String> labels,
+                Map<ConfigKey, Listened> listened,
+                Budget.Reservation memory) {
+            this.memory = memory;
             this.address = address;
             this.labels = labels;
             this.listened = listened;
@@ -109,15 +139,26 @@ final class ConfigPolls implements ConfigListener, ListeningClients.Source {
         }
 
         private void answer(ConfigKey key) {
-            if (end()) {
+            Exchange.Held heldBack = held;
+            if (heldBack != null && end()) {
                 addAbsent(this);
+                // Ended polls do not need their requests.
+                held = null;
                 Listened changed = listened.get(key);
-                held.answerNow(exchange -> exchange.text(200, changed == null ? "" : changed.answer()));
+                heldBack.answerNow(exchange -> exchange.text(200, changed == null ? "" : changed.answer()));
             }
         }
 
         /** Nothing has changed in time; returns false if a change is being answered. */
-        boolean end() {
+        boolean endUnchanged() {
+            boolean isFirst = end();
+            if (isFirst) {
+                memory.end();
+            }
+            return isFirst;
+        }
+
+        private boolean end() {
             boolean isFirst = hasEnded.compareAndSet(false, true);
             if (isFirst) {
                 listened.keySet()
@@ -133,12 +174,25 @@ final class ConfigPolls implements ConfigListener, ListeningClients.Source {
     /**
      * Adds a request.
      *
-     * @param address the client's address without the port
      * @param labels the labels that the client has sent
+     * @throws RegistryException RESOURCE_EXHAUSTED if the polls of its caller or of all callers need too much memory
      */
-    Poll add(String address, Map<String, String> labels, Map<ConfigKey, Listened> listened) {
-        Poll poll = new Poll(address, labels, listened);
-        absent.remove(poll.sender());
+    Poll add(Exchange exchange, Map<String, String> labels, Map<ConfigKey, Listened> listened) {
+        Poll poll = new Poll(exchange.host(), labels, listened, shared.listening(exchange.caller()));
+        forget(absent.remove(poll.sender()));
+        long bytes = Budget.bytes(labels) + 2L * exchange.headerLength();
+        for (Map.Entry<ConfigKey, Listened> each : listened.entrySet()) {
+            bytes += PLACE_BYTES
+                    + each.getKey().bytes()
+                    + Budget.bytes(each.getValue().answer(), each.getValue().md5());
+        }
+        try {
+            poll.memory.add(bytes);
+        } catch (RegistryException full) {
+            // Those that have ended are only shown to operators.
+            forgetAbsent(any -> true);
+            poll.memory.add(bytes);
+        }
         for (ConfigKey key : listened.keySet()) {
             waiting.compute(key, (same, present) -> {
                 Set<Poll> polls = present == null ? ConcurrentHashMap.newKeySet(2) : present;

@@ -4,8 +4,8 @@ package io.roster.server.protocol.nacos.http;
 
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigVersion;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.operator.ConfigOperations;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.NamePattern;
 import io.roster.server.transport.http.Parameters;
 import java.nio.charset.StandardCharsets;

@@ -9,12 +9,12 @@ import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigVersion;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.operator.ConfigOperations;
 import io.roster.server.operator.ConfigTransfers;
 import io.roster.server.operator.ConfigTransfers.Effect;
 import io.roster.server.operator.ConfigTransfers.Existing;
 import io.roster.server.operator.ConfigTransfers.Imported;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.JsonReader;
 import io.roster.server.security.Role;
 import io.roster.server.transport.http.Exchange;
@@ -33,6 +33,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The calls of consoles and tools that copy, change or remove several configurations. Thread: any. */
@@ -58,11 +59,17 @@ final class ConfigTransferCalls {
         return ids == null ? null : Set.of(ids.replace(" ", "").split(",", -1));
     }
 
-    /** The configurations with some ids that the caller has a role on. */
+    /**
+     * The configurations with some ids. One that the caller may not read is left out, as if it did not exist: ids are easy to guess,
+     * and a refusal would contain its name.
+     *
+     * @throws RegistryException with PERMISSION_DENIED if the caller may read one of them, but lacks the role
+     */
     private List<ConfigEntry> withIds(Exchange exchange, Set<String> ids, Role role) {
+        Predicate<ConfigKey> readable = configs.readable(exchange.caller());
         List<ConfigEntry> found = new ArrayList<>();
         for (ConfigEntry entry : configs.all().all()) {
-            if (entry.current() != null && ids.contains(Long.toString(entry.created()))) {
+            if (entry.current() != null && ids.contains(Long.toString(entry.created())) && readable.test(entry.key())) {
                 configs.authorize(exchange.caller(), role, entry.key(), exchange.action());
                 found.add(entry);
             }
@@ -81,15 +88,13 @@ final class ConfigTransferCalls {
             String namespace = reader.namespace(parameters, "tenant");
             String group = parameters.text("groupName", parameters.text("group", ""));
             String dataId = parameters.text("dataId", "");
-            for (ConfigEntry entry : configs.all().after(new ConfigKey(namespace, "", ""))) {
+            Predicate<ConfigKey> readable = configs.readable(exchange.caller());
+            for (ConfigEntry entry : configs.all().ofNamespace(namespace)) {
                 ConfigKey key = entry.key();
-                if (!key.namespace().equals(namespace)) {
-                    break;
-                }
                 if (entry.current() != null
                         && (group.isEmpty() || group.equals(key.group()))
                         && (dataId.isEmpty() || dataId.equals(key.dataId()))
-                        && configs.readable(exchange.caller()).test(key)) {
+                        && readable.test(key)) {
                     entries.add(entry);
                 }
             }

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http;
 
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.operator.ServerState;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.LoginService;

@@ -30,7 +30,7 @@ final class HealthCalls {
     /**
      * An answer.
      *
-     * @param durable why durable data cannot be written; the server still serves everything else
+     * @param durable what is wrong with the durable data; the server still serves everything else
      * @param cluster what a starting server waits for, or why it is cut off from the others
      */
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -44,7 +44,7 @@ final class HealthCalls {
         ServerState now = state.get();
         exchange.json(
                 now == ServerState.READY ? 200 : 503,
-                new Health(now.text(), durableLog.get().problem(), members.problem()));
+                new Health(now.text(), durableLog.get().trouble(), members.problem()));
     }
 
     /** Any other request to a server that starts. */

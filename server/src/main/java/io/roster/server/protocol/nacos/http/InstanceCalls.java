@@ -15,10 +15,10 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Lease;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.AddressClients;
 import io.roster.server.core.state.ClaimView;
-import io.roster.server.protocol.AddressClients;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.protocol.nacos.model.GroupedName;
 import io.roster.server.protocol.nacos.model.Host;
@@ -100,12 +100,12 @@ final class InstanceCalls {
         }
         Client client = shared.clients().find(AddressClients.id(service, key.ip(), key.port()));
         if (client == null) {
-            refuseDeregistration(exchange, service, key);
+            answerWithoutRemoval(exchange, service, key);
             return;
         }
         shared.execute(exchange.caller(), new DeregisterAll(service, client), exchange.whenDone(outcome -> {
             if (outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)) {
-                refuseDeregistration(exchange, service, key);
+                answerWithoutRemoval(exchange, service, key);
             } else {
                 outcome.result();
                 exchange.data("ok");
@@ -119,7 +119,7 @@ final class InstanceCalls {
                 new DeregisterPersistentInstances(service, List.of(key), InstanceMatch.ADDRESS),
                 exchange.whenDone(outcome -> {
                     if (outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)) {
-                        refuseDeregistration(exchange, service, key);
+                        answerWithoutRemoval(exchange, service, key);
                     } else {
                         outcome.result();
                         exchange.data("ok");
@@ -127,12 +127,16 @@ final class InstanceCalls {
                 }));
     }
 
-    /** Answers that nothing was removed. The instance may exist all the same: clients on other protocols own theirs. */
-    private void refuseDeregistration(Exchange exchange, ServiceName service, InstanceKey key) {
+    /**
+     * Answers when nothing was removed. An instance that does not exist is no error, as with Nacos: a program may
+     * deregister twice. An instance that stays is one: clients on other protocols own theirs.
+     */
+    private void answerWithoutRemoval(Exchange exchange, ServiceName service, InstanceKey key) {
         exchange.answerWhen(shared.registry().claimsAt(service, key.ip(), key.port()), claims -> {
             ClaimView found = InstanceSearch.find(claims, key, false);
             if (found == null) {
-                throw InstanceSearch.notRegistered(service, key, false);
+                exchange.data("ok");
+                return;
             }
             throw NacosError.of(
                     404,
@@ -144,7 +148,10 @@ final class InstanceCalls {
         });
     }
 
-    /** Overrides all values of an instance: absent ones become the default. */
+    /**
+     * Overrides all values of an instance: absent ones become the default. As with Nacos, the instance need not be
+     * registered yet.
+     */
     void replace(Exchange exchange, ServiceName service) {
         Instance instance = reader.instance(exchange.parameters());
         if (!shared.registry().exists(service)) {
@@ -153,36 +160,46 @@ final class InstanceCalls {
                     "service not found, namespace: " + service.namespace() + ", service: " + GroupedName.of(service)
                             + "; " + InstanceSearch.text(service, instance.key()) + " is not registered");
         }
-        override(exchange, service, new InstanceOverride(instance.isEnabled(), instance.weight(), instance.metadata()));
+        boolean hasCluster = reader.hasCluster(exchange.parameters());
+        InstanceKey key = instance.key();
+        exchange.answerWhen(shared.registry().claimsAt(service, key.ip(), key.port()), claims -> {
+            ClaimView found = InstanceSearch.find(claims, key, hasCluster);
+            override(
+                    exchange,
+                    new SetOverride(
+                            service,
+                            found == null
+                                    ? key
+                                    : found.registration().instance().key(),
+                            new InstanceOverride(instance.isEnabled(), instance.weight(), instance.metadata()),
+                            SetOverride.Condition.ALWAYS));
+        });
     }
 
     /** Overrides the given values of an instance. */
     void patch(Exchange exchange, ServiceName service) {
         Parameters parameters = exchange.parameters();
         boolean hasEnabled = parameters.has("enabled") || parameters.has("enable");
-        override(
-                exchange,
-                service,
-                new InstanceOverride(
-                        hasEnabled ? (Boolean) parameters.flag("enabled", "enable", true) : null,
-                        reader.weight(parameters),
-                        reader.metadata(parameters)));
-    }
-
-    private void override(Exchange exchange, ServiceName service, InstanceOverride patch) {
+        InstanceOverride patch = new InstanceOverride(
+                hasEnabled ? (Boolean) parameters.flag("enabled", "enable", true) : null,
+                reader.weight(parameters),
+                reader.metadata(parameters));
         search.find(
                 exchange,
                 service,
-                instance -> shared.execute(
-                        exchange.caller(),
-                        new SetOverride(service, instance.key(), patch, SetOverride.Condition.INSTANCE_REGISTERED),
-                        exchange.whenDone(outcome -> {
-                            if (outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)) {
-                                throw InstanceSearch.notRegistered(service, instance.key(), true);
-                            }
-                            outcome.result();
-                            exchange.data("ok");
-                        })));
+                instance -> override(
+                        exchange,
+                        new SetOverride(service, instance.key(), patch, SetOverride.Condition.INSTANCE_REGISTERED)));
+    }
+
+    private void override(Exchange exchange, SetOverride command) {
+        shared.execute(exchange.caller(), command, exchange.whenDone(outcome -> {
+            if (outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)) {
+                throw InstanceSearch.notRegistered(command.service(), command.key(), true);
+            }
+            outcome.result();
+            exchange.data("ok");
+        }));
     }
 
     /** One instance, disabled or not. */

@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http;
 
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.protocol.nacos.model.ServiceInfo;
 import io.roster.server.protocol.nacos.model.Switches;

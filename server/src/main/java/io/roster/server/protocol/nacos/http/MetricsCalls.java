@@ -68,8 +68,11 @@ final class MetricsCalls {
     /** An instance in the format of Prometheus's HTTP service discovery. */
     private record Target(List<String> targets, Map<String, String> labels) {
 
+        /** The labels with this prefix have an effect only if the configuration of Prometheus uses them. */
+        private static final String METADATA = "__meta_roster_metadata_";
+
         static Target of(ServiceName service, Instance instance) {
-            Map<String, String> labels = metadata("__meta_roster_metadata_", instance);
+            Map<String, String> labels = metadata(METADATA, instance);
             labels.put("__meta_roster_namespace", service.namespace());
             labels.put("__meta_roster_group", service.group());
             labels.put("__meta_roster_service", service.name());
@@ -79,9 +82,19 @@ final class MetricsCalls {
         }
 
         static Target ofNacos(Instance instance) {
-            Map<String, String> labels = metadata("", instance);
+            Map<String, String> labels = new TreeMap<>();
+            metadata("", instance)
+                    .forEach((name, value) -> labels.put(isReserved(name) ? METADATA + name : name, value));
             labels.put("__meta_clusterName", instance.key().cluster());
             return new Target(List.of(address(instance)), labels);
+        }
+
+        /**
+         * Whether Prometheus takes the address, the path or the identity of a target from this label. Nacos lets everybody who
+         * may register an instance set them.
+         */
+        private static boolean isReserved(String name) {
+            return name.startsWith("__") || name.equals("job") || name.equals("instance");
         }
 
         private static String address(Instance instance) {

@@ -2,11 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http;
 
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.transport.http.Exchange;
+import io.roster.server.transport.http.FormDecoder;
 import io.roster.server.transport.http.HttpApi;
 import io.roster.server.transport.http.HttpError;
 import io.roster.server.transport.http.PlainApi;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The response formats of Nacos's HTTP APIs, and the places where requests contain credentials. */
@@ -52,6 +54,9 @@ enum NacosApi implements HttpApi {
     };
 
     private static final String TOKEN = "accessToken";
+    private static final String USER = "username";
+    private static final String PASSWORD = "password";
+    private static final Set<String> CREDENTIALS = Set.of(TOKEN, USER, PASSWORD, FormDecoder.ENCODING);
 
     abstract void write(Exchange exchange, HttpError error);
 
@@ -70,6 +75,11 @@ enum NacosApi implements HttpApi {
         return NacosError.of(refusal);
     }
 
+    @Override
+    public final Set<String> credentials() {
+        return CREDENTIALS;
+    }
+
     /**
      * The token from the first place that has one: the Authorization header, a header or a parameter of Nacos's own.
      */
@@ -85,9 +95,9 @@ enum NacosApi implements HttpApi {
     /** Some clients send their password with each request, for example the npm client. */
     @Override
     public final @Nullable UserPassword userPassword(Exchange exchange) {
-        String user = exchange.parameters().find("username");
+        String user = exchange.parameters().find(USER);
         return user == null
                 ? null
-                : new UserPassword(user, exchange.parameters().values().getOrDefault("password", ""));
+                : new UserPassword(user, exchange.parameters().values().getOrDefault(PASSWORD, ""));
     }
 }

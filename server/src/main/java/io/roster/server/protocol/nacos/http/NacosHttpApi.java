@@ -32,7 +32,12 @@ public final class NacosHttpApi implements AutoCloseable {
             int maxUdpSubscribers) {
         this.contextPath = contextPath;
         UdpPush udp = new UdpPush(
-                shared.fanouts().all().get(0), shared.registry().limits(), switches, udpSource, maxUdpSubscribers);
+                shared.fanouts().all().get(0),
+                shared.registry().limits(),
+                switches,
+                udpSource,
+                maxUdpSubscribers,
+                shared.operator().server().listening());
         shared.access().onChange(udp::endAll);
         this.context = new HttpContext(
                 shared,

@@ -4,11 +4,11 @@ package io.roster.server.protocol.nacos.http;
 
 import io.roster.server.core.command.DeclareService;
 import io.roster.server.core.command.NamespaceCommand;
-import io.roster.server.core.command.Outcome;
 import io.roster.server.core.model.Namespace;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.operator.OperatorService;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;
 import io.roster.server.transport.http.Parameters;

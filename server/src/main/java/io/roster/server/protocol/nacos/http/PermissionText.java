@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http;
 
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Grant;
 import io.roster.server.security.Role;
 
@@ -29,7 +29,7 @@ record PermissionText(String resource, String action) {
             case CONFIGS -> {
                 int slash = grant.prefix().indexOf('/');
                 yield slash < 0
-                        ? "*:" + CONFIGS + ANY
+                        ? grant.prefix() + ANY + ':' + CONFIGS + ANY
                         : grant.prefix().substring(0, slash)
                                 + ':'
                                 + CONFIGS
@@ -61,10 +61,15 @@ record PermissionText(String resource, String action) {
         String names = parts[2];
         if (names.startsWith(CONFIGS) && endsWithStar(names)) {
             String prefix = names.substring(CONFIGS.length(), names.length() - 1);
-            if (group.equals(ANY) && !prefix.isEmpty()) {
+            boolean isAnyGroup = endsWithStar(group);
+            if (isAnyGroup && !prefix.isEmpty()) {
                 throw RegistryException.invalid("resource", resource, EXPECTED);
             }
-            return new Grant(role, namespace, Grant.Scope.CONFIGS, group.equals(ANY) ? "" : group + '/' + prefix);
+            return new Grant(
+                    role,
+                    namespace,
+                    Grant.Scope.CONFIGS,
+                    isAnyGroup ? group.substring(0, group.length() - 1) : group + '/' + prefix);
         }
         if (group.equals(ANY) && names.equals(ANY)) {
             return new Grant(role, namespace, "");
@@ -75,7 +80,12 @@ record PermissionText(String resource, String action) {
         return new Grant(role, namespace, Grant.Scope.SERVICES, names.substring(SERVICES.length(), names.length() - 1));
     }
 
+    /** Whether a grant is listed with this text. Nacos has no action for operators: their grants are listed as {@code rw}, too. */
+    boolean describes(Grant grant) {
+        return of(grant).equals(of(grant()));
+    }
+
     private static boolean endsWithStar(String text) {
-        return text.indexOf('*') == text.length() - 1;
+        return text.endsWith(ANY) && text.indexOf('*') == text.length() - 1;
     }
 }

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http;
 
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.operator.AccessOperations;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.http.CatalogCalls.PageOf;
 import io.roster.server.protocol.nacos.model.NamePattern;
 import io.roster.server.security.Account;
@@ -17,6 +17,7 @@ import io.roster.server.transport.http.Parameters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -140,7 +141,9 @@ final class UserCalls {
                 "delete role of user " + user + " ok!",
                 editor -> editor.editUser(user, account -> {
                     List<String> left = new ArrayList<>(account.roles());
-                    left.remove(role);
+                    if (!left.remove(role)) {
+                        throw notFound("role " + role + " of user " + user);
+                    }
                     return account.withRoles(left);
                 }));
     }
@@ -172,7 +175,8 @@ final class UserCalls {
     }
 
     void addPermission(Exchange exchange) {
-        changePermission(exchange, "add permission ok!", (grants, grant) -> {
+        changePermission(exchange, "add permission ok!", (grants, permission) -> {
+            Grant grant = permission.grant();
             if (!grants.contains(grant)) {
                 grants.add(grant);
             }
@@ -180,27 +184,31 @@ final class UserCalls {
     }
 
     void removePermission(Exchange exchange) {
-        changePermission(exchange, "delete permission ok!", List::remove);
+        changePermission(exchange, "delete permission ok!", (grants, permission) -> {
+            if (!grants.removeIf(permission::describes)) {
+                throw notFound("permission " + permission.action() + " on " + permission.resource());
+            }
+        });
     }
 
-    private interface GrantChange {
-        void apply(List<Grant> grants, Grant grant);
-    }
-
-    private void changePermission(Exchange exchange, String message, GrantChange change) {
+    private void changePermission(Exchange exchange, String message, BiConsumer<List<Grant>, PermissionText> change) {
         Parameters parameters = exchange.parameters();
         String role = parameters.required(ROLE);
-        Grant grant = new PermissionText(parameters.required("resource"), parameters.required("action")).grant();
+        PermissionText permission = new PermissionText(parameters.required("resource"), parameters.required("action"));
         change(exchange, role, message, editor -> {
             if (editor.accounts().role(role) == null) {
-                throw RegistryException.of(RegistryException.Code.NOT_FOUND, "role " + role + " not found!");
+                throw notFound("role " + role);
             }
             return editor.editRole(role, present -> {
                 List<Grant> grants = new ArrayList<>(present);
-                change.apply(grants, grant);
+                change.accept(grants, permission);
                 return grants;
             });
         });
+    }
+
+    private static RegistryException notFound(String what) {
+        return RegistryException.of(RegistryException.Code.NOT_FOUND, what + " not found!");
     }
 
     void listPermissions(Exchange exchange) {

@@ -10,7 +10,6 @@ import io.roster.server.core.model.HeartbeatLimits;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import java.io.IOException;
 import java.util.Map;
@@ -27,16 +26,7 @@ public record Host(ServiceName service, Instance instance, boolean isHealthy, He
     private static final String ID_GENERATOR = "preserved.instance.id.generator";
 
     public static Host of(ServiceName service, Instance instance, boolean isHealthy, Limits limits) {
-        return new Host(service, instance, isHealthy, heartbeats(instance, limits));
-    }
-
-    /** An invalid value in the metadata of an override has no effect, because overrides are not checked for it. */
-    private static HeartbeatLimits heartbeats(Instance instance, Limits limits) {
-        try {
-            return limits.heartbeatsOf(instance);
-        } catch (RegistryException unusable) {
-            return limits.heartbeats();
-        }
+        return new Host(service, instance, isHealthy, limits.heartbeatsOf(instance));
     }
 
     /** The id of an instance: {@code ip#port#cluster#group@@service}. */

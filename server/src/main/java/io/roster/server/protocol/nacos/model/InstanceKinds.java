@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.model;
 
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
+import io.roster.server.outcome.RegistryException;
 
 /**
  * Which kinds of instances a service may have. Nacos has the rule that all instances of one service are ephemeral or all

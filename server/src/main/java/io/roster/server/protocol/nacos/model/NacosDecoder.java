@@ -5,9 +5,9 @@ package io.roster.server.protocol.nacos.model;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
+import io.roster.server.outcome.RegistryException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,6 +28,9 @@ public record NacosDecoder(Limits limits) {
     public static final String NULL = "null";
 
     private static final int MAX_CLUSTERS = 64;
+
+    /** The shortest pair of metadata in a list, {@code k=,}, so that longer texts need not be split. */
+    private static final int LETTERS_OF_PAIR = 3;
 
     // The names of the parameters in Nacos's refusals.
     private static final String NAMESPACE = "namespaceId/tenant";
@@ -87,7 +90,7 @@ public record NacosDecoder(Limits limits) {
         InstanceKey key = key(body.ip, body.port, body.cluster);
         Instance instance =
                 limits.instance(key, weight(body.weight), body.enabled, body.healthy, metadata(body.metadata));
-        limits.heartbeatsOf(instance);
+        limits.checkHeartbeats(instance);
         limits.checkHealthCheck(instance);
         return body.ephemeral ? instance : instance.asPersistent();
     }
@@ -107,6 +110,8 @@ public record NacosDecoder(Limits limits) {
             } catch (IOException unreadable) {
                 throw unreadableMetadata(text);
             }
+        } else if (text.length() > LETTERS_OF_PAIR * (limits.metadataLength() + 1L)) {
+            throw illegal("metadata", "the param length should not exceed " + limits.metadataLength() + '.');
         } else {
             for (String pair : text.split(",", 0)) {
                 int split = pair.indexOf('=');
@@ -135,6 +140,10 @@ public record NacosDecoder(Limits limits) {
     public View view(String clusters, boolean healthyOnly) {
         if (clusters.isEmpty()) {
             return View.of(List.of(), healthyOnly);
+        }
+        if (clusters.length() > MAX_CLUSTERS * (limits.clusterLength() + 2)) {
+            // Lists are kept together with the text that has selected them.
+            throw outOfRange("clusters", 0, MAX_CLUSTERS);
         }
         List<String> names = new ArrayList<>();
         for (String part : clusters.split(",", -1)) {

@@ -47,7 +47,7 @@ public final class NamePattern {
      * A pattern for whole names.
      *
      * @param parameter the name of the parameter, for the refusal
-     * @throws io.roster.server.core.model.RegistryException INVALID_ARGUMENT if the pattern is longer than
+     * @throws io.roster.server.outcome.RegistryException INVALID_ARGUMENT if the pattern is longer than
      *     {@value #MAX_LENGTH} characters
      */
     public static NamePattern of(String parameter, String pattern) {
@@ -60,7 +60,7 @@ public final class NamePattern {
     /**
      * A pattern as Nacos's search fields use it: without a star, it matches all names that contain it.
      *
-     * @throws io.roster.server.core.model.RegistryException as {@link #of}
+     * @throws io.roster.server.outcome.RegistryException as {@link #of}
      */
     public static NamePattern search(String parameter, String pattern) {
         NamePattern whole = of(parameter, pattern);

@@ -73,7 +73,7 @@ public final class Switches {
     /**
      * Changes a switch.
      *
-     * @throws io.roster.server.core.model.RegistryException INVALID_ARGUMENT if there is no such switch or value
+     * @throws io.roster.server.outcome.RegistryException INVALID_ARGUMENT if there is no such switch or value
      */
     public void set(String entry, String value) {
         switch (entry) {

@@ -5,11 +5,13 @@ package io.roster.server.protocol.nacos.udp;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.client.ClientManager;
+import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
+import io.roster.server.core.state.AddressClients;
 import io.roster.server.loop.EventLoop;
-import io.roster.server.protocol.AddressClients;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.JsonReader;
 import io.roster.server.protocol.nacos.model.Switches;
 import io.roster.server.push.Fanout;
@@ -50,10 +52,17 @@ public final class UdpPush implements AutoCloseable {
 
     private static final int MAX_ACK_BYTES = 512;
 
+    /** The memory of a subscription, by estimate. */
+    private static final long SUBSCRIPTION_BYTES = 1_500;
+
+    /** The memory of a datagram that is not acknowledged yet. Subscribers that select no clusters share theirs. */
+    private static final long DATAGRAM_BYTES = 10_000;
+
     private final Fanout fanout;
     private final EventLoop loop;
     private final InetSocketAddress source;
     private final int maxSubscriptions;
+    private final Budget memory;
     private final Limits limits;
     private final Switches switches;
 
@@ -75,8 +84,16 @@ public final class UdpPush implements AutoCloseable {
     /**
      * @param source the address to send from
      * @param maxSubscriptions the most subscriptions; further clients get no pushes and only poll
+     * @param memory the limits for their memory, with the same effect
      */
-    public UdpPush(Fanout fanout, Limits limits, Switches switches, InetSocketAddress source, int maxSubscriptions) {
+    public UdpPush(
+            Fanout fanout,
+            Limits limits,
+            Switches switches,
+            InetSocketAddress source,
+            int maxSubscriptions,
+            Budget memory) {
+        this.memory = memory;
         this.fanout = fanout;
         this.loop = fanout.loop();
         this.limits = limits;
@@ -94,10 +111,10 @@ public final class UdpPush implements AutoCloseable {
         Client client = AddressClients.of(
                 clients, target.service(), target.address().getHostAddress(), target.port(), info, loop.nowMs());
         // An overloaded loop drops the subscription; the client subscribes again with its next poll.
-        boolean unused = loop.offer(() -> subscribe(target, client, have));
+        boolean unused = loop.offer(() -> subscribe(target, client, info.principal(), have));
     }
 
-    private void subscribe(Target target, Client client, long have) {
+    private void subscribe(Target target, Client client, String principal, long have) {
         UdpSubscription present = subscriptions.get(target);
         if (present != null) {
             present.renew(loop.nowMs(), have);
@@ -107,8 +124,17 @@ public final class UdpPush implements AutoCloseable {
             log.debug("{} is not subscribed: max-udp-subscribers {} reached", target, maxSubscriptions);
             return;
         }
+        Budget.Reservation reserved = memory.reservation(principal);
+        try {
+            reserved.add(SUBSCRIPTION_BYTES
+                    + 2 * Budget.bytes(target.clusters())
+                    + (target.clusters().isEmpty() ? 0 : DATAGRAM_BYTES));
+        } catch (RegistryException full) {
+            log.debug("{} is not subscribed: {}", target, full.getMessage());
+            return;
+        }
         InetSocketAddress address = new InetSocketAddress(target.address(), target.port());
-        UdpSubscription subscription = new UdpSubscription(this, address, loop.nowMs());
+        UdpSubscription subscription = new UdpSubscription(this, address, loop.nowMs(), reserved);
         UdpEncoder encoder = new UdpEncoder(
                 target.clusters(), target.view().healthyOnly(), switches.cacheMs(), limits, serial::incrementAndGet);
         subscription.start(

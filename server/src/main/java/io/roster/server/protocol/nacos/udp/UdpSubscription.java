@@ -3,6 +3,7 @@
 package io.roster.server.protocol.nacos.udp;
 
 import io.roster.server.client.CloseReason;
+import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
 import io.roster.server.push.OutboundStream;
@@ -21,6 +22,7 @@ final class UdpSubscription implements OutboundStream {
 
     private final UdpPush push;
     private final InetSocketAddress address;
+    private final Budget.Reservation memory;
     private @Nullable Outbox outbox;
     private long renewedAtMs;
     private @Nullable UdpDatagram pending;
@@ -35,7 +37,8 @@ final class UdpSubscription implements OutboundStream {
     /** The client has this datagram or a later list. */
     private long receivedId;
 
-    UdpSubscription(UdpPush push, InetSocketAddress address, long nowMs) {
+    UdpSubscription(UdpPush push, InetSocketAddress address, long nowMs, Budget.Reservation memory) {
+        this.memory = memory;
         this.push = push;
         this.address = address;
         this.renewedAtMs = nowMs;
@@ -67,6 +70,7 @@ final class UdpSubscription implements OutboundStream {
     }
 
     void end() {
+        memory.end();
         if (outbox != null) {
             outbox.close(CloseReason.GRACEFUL);
         }

@@ -14,11 +14,15 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.roster.proto.v1.ConfigGrpc;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.transport.grpc.CallerAttributes;
+import io.roster.server.transport.grpc.ElementLimit;
 import io.roster.server.transport.http.Exchange;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -41,6 +45,11 @@ final class HttpMethod<Q, R> {
     /** The port itself limits requests that contain configurations. */
     private static final Set<MethodDescriptor<?, ?>> WITH_CONTENTS =
             Set.of(ConfigGrpc.getPublishMethod(), ConfigGrpc.getImportMethod());
+
+    private static final int LONG_JSON_BYTES = 1 << 20;
+
+    /** Held by the thread that reads a long message. */
+    private static final Object LONG_JSON = new Object();
 
     private static final String JSON = "application/json";
     private static final String PROTO = "application/proto";
@@ -125,11 +134,13 @@ final class HttpMethod<Q, R> {
         }
         try {
             if (!isJson) {
+                ElementLimit.check(body, schema.getInputType());
                 return (Q) requestType.getParserForType().parseFrom(body);
             }
             Message.Builder message = requestType.newBuilderForType();
             if (body.length > 0) {
-                JsonFormat.parser().merge(new String(body, StandardCharsets.UTF_8), message);
+                ElementLimit.checkJson(body);
+                merge(body, message);
             }
             return (Q) message.build();
         } catch (InvalidProtocolBufferException malformed) {
@@ -137,6 +148,20 @@ final class HttpMethod<Q, R> {
                     "message",
                     String.valueOf(malformed.getMessage()),
                     "a " + schema.getInputType().getFullName());
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+    }
+
+    /** Long messages are read one after the other: meanwhile they need several times their length. */
+    private static void merge(byte[] json, Message.Builder message) throws IOException {
+        Reader text = new InputStreamReader(new ByteArrayInputStream(json), StandardCharsets.UTF_8);
+        if (json.length > LONG_JSON_BYTES) {
+            synchronized (LONG_JSON) {
+                JsonFormat.parser().merge(text, message);
+            }
+        } else {
+            JsonFormat.parser().merge(text, message);
         }
     }
 

@@ -3,7 +3,7 @@
 package io.roster.server.protocol.roster.http;
 
 import io.grpc.Status;
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Credentials;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpApi;

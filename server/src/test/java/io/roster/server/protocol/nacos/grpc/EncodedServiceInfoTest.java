@@ -5,9 +5,9 @@ package io.roster.server.protocol.nacos.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
+import io.roster.server.outcome.RegistryException;
 import org.junit.jupiter.api.Test;
 
 class EncodedServiceInfoTest {

@@ -12,28 +12,20 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.roster.proto.nacos.Metadata;
 import io.roster.proto.nacos.Payload;
 import io.roster.server.fixture.Mutations;
-import io.roster.server.property.AcceptedShare;
+import io.roster.server.property.Generator;
+import io.roster.server.property.Property;
 import io.roster.server.protocol.nacos.model.JsonReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.EdgeCasesMode;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
-import net.jqwik.api.ShrinkingMode;
-import net.jqwik.api.constraints.IntRange;
-import net.jqwik.api.statistics.StatisticsReport;
+import org.junit.jupiter.api.Test;
 
 /**
  * Sends random and mutated payloads and bodies. The server reads or refuses each of them, and a refused request changes
  * nothing.
  */
-@StatisticsReport(StatisticsReport.StatisticsReportMode.OFF)
 class NacosFuzzTest {
 
     private static final List<byte[]> BODIES = List.of(
@@ -48,6 +40,10 @@ class NacosFuzzTest {
                     + "'initializing':true}"),
             json("{'clientVersion':'x','labels':{'AppName':'y'},'abilityTable':{}}"),
             json("{'requestId':'1','resultCode':200,'unknown':[[{}],1e300,-0.0]}"));
+
+    private static final List<byte[]> PAYLOADS = BODIES.stream()
+            .map(body -> payload("InstanceRequest", body).toByteArray())
+            .toList();
 
     private static final List<String> TYPES = List.of(
             "InstanceRequest",
@@ -74,41 +70,55 @@ class NacosFuzzTest {
     }
 
     /** The generated parser is the oracle: what it reads, the server reads in the same way. */
-    @Property(tries = 1_000, edgeCases = EdgeCasesMode.MIXIN)
-    void anyBytesAreReadLikeByTheGeneratedParserOrRefused(@ForAll("payloads") byte[] bytes) {
-        InboundPayload payload = new PayloadMarshaller(1 << 20).parse(new ByteArrayInputStream(bytes));
-        Payload expected = null;
-        try {
-            expected = Payload.parseFrom(bytes);
-        } catch (InvalidProtocolBufferException malformed) {
-            // The server may skip the malformed part, or refuse the payload.
+    @Test
+    void anyBytesAreReadLikeByTheGeneratedParserOrRefused() {
+        Property.check(1_000, values -> {
+            byte[] bytes = Mutations.any(values, 300, PAYLOADS);
+            InboundPayload payload = new PayloadMarshaller(1 << 20).parse(new ByteArrayInputStream(bytes));
+            Payload expected = null;
+            try {
+                expected = Payload.parseFrom(bytes);
+            } catch (InvalidProtocolBufferException malformed) {
+                // The server may skip the malformed part, or refuse the payload.
+            }
+            if (expected != null) {
+                assertThat(payload.type()).isEqualTo(expected.getMetadata().getType());
+                assertThat(payload.accessToken())
+                        .isEqualTo(expected.getMetadata().getHeadersOrDefault("accessToken", ""));
+                assertThat(payload.body())
+                        .isEqualTo(expected.getBody().getValue().toByteArray());
+            }
+            values.count("parsed", expected != null, 10);
+        });
+    }
+
+    @Test
+    void anyBytesAreReadOrRefused() {
+        Property.check(1_000, values -> {
+            byte[] bytes = body(values);
+            READERS.forEach((kind, reader) -> values.count(kind, isAccepted(reader, bytes), 10));
+        });
+    }
+
+    @Test
+    void deepNestingIsRefused() {
+        for (String opening : List.of("[", "{\"x\":", "[[{\"a\":")) {
+            for (int depth : new int[] {1_001, 500_000}) {
+                assertRefused("{\"x\":" + opening.repeat(depth));
+            }
         }
-        if (expected != null) {
-            assertThat(payload.type()).isEqualTo(expected.getMetadata().getType());
-            assertThat(payload.accessToken()).isEqualTo(expected.getMetadata().getHeadersOrDefault("accessToken", ""));
-            assertThat(payload.body()).isEqualTo(expected.getBody().getValue().toByteArray());
-        }
-        AcceptedShare.count("parsed", expected != null, 10);
     }
 
-    @Property(tries = 1_500, edgeCases = EdgeCasesMode.MIXIN)
-    void anyBytesAreReadOrRefused(@ForAll("bodies") byte[] bytes) {
-        READERS.forEach((kind, reader) -> AcceptedShare.count(kind, isAccepted(reader, bytes), 10));
-    }
-
-    @Property(tries = 10)
-    void deepNestingIsRefused(
-            @ForAll("openings") String opening, @ForAll @IntRange(min = 1_001, max = 500_000) int depth) {
-        assertRefused("{\"x\":" + opening.repeat(depth));
-    }
-
-    @Property(tries = 10)
-    void aNumberOfMoreThan40DigitsIsRefused(
-            @ForAll("digits") String digits, @ForAll @IntRange(min = 41, max = 200_000) int length) {
-        String number = digits.repeat(length);
-        for (String value : List.of(number, "-" + number, "1." + number, "1e" + number)) {
-            assertRefused("{\"pageNo\":" + value + "}");
-            assertRefused("{\"instance\":{\"port\":" + value + ",\"weight\":" + value + "}}");
+    @Test
+    void aNumberOfMoreThan40DigitsIsRefused() {
+        for (String digit : List.of("9", "0", "1")) {
+            for (int length : new int[] {41, 200_000}) {
+                String number = digit.repeat(length);
+                for (String value : List.of(number, "-" + number, "1." + number, "1e" + number)) {
+                    assertRefused("{\"pageNo\":" + value + "}");
+                    assertRefused("{\"instance\":{\"port\":" + value + ",\"weight\":" + value + "}}");
+                }
+            }
         }
     }
 
@@ -134,27 +144,28 @@ class NacosFuzzTest {
         Object read(byte[] bytes) throws IOException;
     }
 
-    @Property(tries = 100, edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.BOUNDED)
-    void eachRequestIsAnsweredOnceAndADisconnectedClientLeavesNoState(
-            @ForAll("conversations") List<byte[]> bodies, @ForAll long seed) {
-        try (NacosWireServer server = new NacosWireServer()) {
-            converse(server, bodies, seed);
-        }
+    @Test
+    void eachRequestIsAnsweredOnceAndADisconnectedClientLeavesNoState() {
+        Property.check(100, values -> {
+            try (NacosWireServer server = new NacosWireServer()) {
+                converse(server, values);
+            }
+        });
     }
 
-    private static void converse(NacosWireServer server, List<byte[]> bodies, long seed) {
+    private static void converse(NacosWireServer server, Generator values) {
         NacosWireServer.Client client = server.client();
-        for (int i = 0; i < bodies.size(); i++) {
-            String type = TYPES.get((int) Math.floorMod(seed + i, (long) TYPES.size()));
+        for (int left = values.nextInt(1, 16); left > 0; left--) {
+            Payload payload = payload(values.show(values.pick(TYPES)), body(values));
             long before = server.registry.stats().claims();
-            String answer = client.ask(payload(type, bodies.get(i)));
-            assertThat(answer).as("the answer to %s", type).isNotEmpty().doesNotContain("see its log");
+            String answer = client.ask(payload);
+            assertThat(answer).isNotEmpty().doesNotContain("see its log");
             boolean isAccepted = answer.contains("\"resultCode\":200");
-            AcceptedShare.count("accepted", isAccepted, 2);
+            values.count("accepted", isAccepted, 2);
             if (!isAccepted) {
                 assertThat(server.registry.stats().claims()).as(answer).isEqualTo(before);
             }
-            client.stream.send(payload(type, bodies.get(i)));
+            client.stream.send(payload);
             server.loops.settle();
         }
         assertThatCode(client::disconnect).doesNotThrowAnyException();
@@ -171,31 +182,7 @@ class NacosFuzzTest {
                 .build();
     }
 
-    @Provide
-    Arbitrary<byte[]> payloads() {
-        List<byte[]> good = BODIES.stream()
-                .map(body -> payload("InstanceRequest", body).toByteArray())
-                .toList();
-        return Arbitraries.oneOf(Mutations.bytes(300), Mutations.of(good));
-    }
-
-    @Provide
-    Arbitrary<byte[]> bodies() {
-        return Arbitraries.oneOf(Mutations.bytes(100), Mutations.of(BODIES));
-    }
-
-    @Provide
-    Arbitrary<List<byte[]>> conversations() {
-        return bodies().list().ofMinSize(1).ofMaxSize(15);
-    }
-
-    @Provide
-    Arbitrary<String> openings() {
-        return Arbitraries.of("[", "{\"x\":", "[[{\"a\":");
-    }
-
-    @Provide
-    Arbitrary<String> digits() {
-        return Arbitraries.of("9", "0", "1234567890");
+    private static byte[] body(Generator values) {
+        return Mutations.any(values, 100, BODIES);
     }
 }

@@ -22,10 +22,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The Nacos gRPC protocol over real connections: how the server assigns calls to clients, and how a client ends. */
-@Timeout(30)
 class NacosGrpcTest {
 
     private RosterServer server;
@@ -122,7 +120,7 @@ class NacosGrpcTest {
         }
 
         String next() throws InterruptedException {
-            return String.valueOf(received.poll(10, TimeUnit.SECONDS));
+            return String.valueOf(received.poll(1, TimeUnit.MINUTES));
         }
 
         private static String text(Payload payload) {

@@ -192,12 +192,23 @@ final class NacosWireServer implements AutoCloseable {
         }
 
         String ask(Payload request) {
-            Future<Payload> response = ClientCalls.futureUnaryCall(
-                    channel.newCall(RequestGrpc.getRequestMethod(), CallOptions.DEFAULT), request);
-            loops.settle();
+            Future<Payload> response = start(request);
             if (!response.isDone()) {
                 throw new AssertionError(NacosPayloads.text(request) + " was not answered");
             }
+            return answer(response);
+        }
+
+        /** Sends a request that the server may answer later. */
+        Future<Payload> start(Payload request) {
+            Future<Payload> response = ClientCalls.futureUnaryCall(
+                    channel.newCall(RequestGrpc.getRequestMethod(), CallOptions.DEFAULT), request);
+            loops.settle();
+            return response;
+        }
+
+        /** The answer to a request as {@code type json}. */
+        String answer(Future<Payload> response) {
             try {
                 return NacosPayloads.text(response.get());
             } catch (ExecutionException | InterruptedException failure) {

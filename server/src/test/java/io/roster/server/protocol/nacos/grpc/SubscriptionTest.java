@@ -4,9 +4,9 @@ package io.roster.server.protocol.nacos.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.server.core.command.Ack;
 import io.roster.server.core.command.ConfigureService;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.outcome.Ack;
 import io.roster.server.push.SubscriberProgress;
 import io.roster.server.push.SubscriberReport;
 import java.util.List;

@@ -12,7 +12,6 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** How operators see subscribers and clients. */
 class ClientApiTest {
@@ -40,7 +39,6 @@ class ClientApiTest {
     }
 
     @Test
-    @Timeout(60)
     void twoUdpSubscribersOfOneConnectionAreListedWithTheirPorts() {
         server.get("/v1/ns/instance/list?serviceName=udp&udpPort=50001");
         server.get("/v1/ns/instance/list?serviceName=udp&udpPort=50002");
@@ -54,7 +52,8 @@ class ClientApiTest {
         assertThat(server.get(subscribers).data()).hasSize(2);
         assertThat(server.get(subscribers + "&port=50002").data().toString())
                 .startsWith("[{\"clientId\":\"127.0.0.1:50002#true\",\"appName\":\"\",\"agent\":")
-                .endsWith("\"address\":\"127.0.0.1:50002\"}]");
+                .endsWith("\"address\":\"127.0.0.1:50002\",\"app\":\"\",\"addr\":\"127.0.0.1:50002\","
+                        + "\"ip\":\"127.0.0.1\",\"port\":50002}]");
         assertThat(server.get(subscribers + "&ip=127.0.0.2").data()).isEmpty();
         assertThat(server.get("/v3/admin/ns/client/subscribe/list?clientId=127.0.0.1:50001%23true")
                         .data()

@@ -13,13 +13,11 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Configuration clients at a server without durable data, which stores no configurations. Many applications start such a client
  * beside the one for services.
  */
-@Timeout(30)
 class ConfigApiTest {
 
     private static final String LISTENER = "/v1/cs/configs/listener";

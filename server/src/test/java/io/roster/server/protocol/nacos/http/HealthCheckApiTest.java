@@ -10,36 +10,28 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How health checks are set over the HTTP APIs. */
-@Execution(ExecutionMode.CONCURRENT)
-@Timeout(60)
 class HealthCheckApiTest {
 
-    private static final String CLUSTER = "/cluster?serviceName=db&clusterName=DEFAULT";
+    private static final String CLUSTER = "/cluster?clusterName=DEFAULT&serviceName=";
 
-    @TempDir
-    private Path folder;
+    private static HttpServer server;
 
-    private HttpServer server;
-
-    @BeforeEach
-    void start() {
+    @BeforeAll
+    static void start(@TempDir Path folder) {
         server = HttpServer.start(Map.of(
                 Setting.DURABLE, true, Setting.DATA_DIR, folder, Setting.SHUTDOWN_GRACE, 0, Setting.STARTUP_GRACE, 0));
     }
 
-    @AfterEach
-    void stop() {
+    @AfterAll
+    static void stop() {
         server.close();
     }
 
@@ -47,7 +39,7 @@ class HealthCheckApiTest {
         return URLEncoder.encode(text.replace('\'', '"'), StandardCharsets.UTF_8);
     }
 
-    private String checker() {
+    private static String checker() {
         JsonNode clusters =
                 server.get("/v3/admin/ns/service?serviceName=db").data().get("clusterMap");
         return clusters.get("DEFAULT").get("healthChecker").toString();
@@ -71,12 +63,12 @@ class HealthCheckApiTest {
         server.post("/v1/ns/service?serviceName=db");
         for (String api : new String[] {"/v1/ns", "/v2/ns", "/v3/admin/ns"}) {
             HttpServer.Answer before =
-                    server.put(api + CLUSTER + "&healthChecker=" + json("{'type':'HTTP','path':'/old'}"));
+                    server.put(api + CLUSTER + "db&healthChecker=" + json("{'type':'HTTP','path':'/old'}"));
             assertThat(before.status()).as(before.body()).isEqualTo(200);
             int value = parameters.indexOf("={");
             String encoded =
                     value < 0 ? parameters : parameters.substring(0, value + 1) + json(parameters.substring(value + 1));
-            HttpServer.Answer answer = server.put(api + CLUSTER + encoded);
+            HttpServer.Answer answer = server.put(api + CLUSTER + "db" + encoded);
             assertThat(answer.status()).as(answer.body()).isEqualTo(400);
             assertThat(answer.body()).contains(reason);
             assertThat(checker()).contains("/old");
@@ -86,17 +78,18 @@ class HealthCheckApiTest {
     @ParameterizedTest
     @ValueSource(strings = {"/v1/ns", "/v2/ns", "/v3/admin/ns"})
     void theHealthCanBeSetOnlyWithoutACheck(String api) {
-        String instance = "?serviceName=db&ip=127.0.0.1&port=" + server.port() + "&ephemeral=false";
+        String service = "of" + api.replace('/', '-');
+        String instance = "?serviceName=" + service + "&ip=127.0.0.1&port=" + server.port() + "&ephemeral=false";
         assertThat(server.post(api + "/instance" + instance).status()).isEqualTo(200);
         String health = api + "/health/instance" + instance + "&healthy=false";
         HttpServer.Answer refusal = server.put(health);
         assertThat(refusal.status()).isEqualTo(400);
         assertThat(refusal.body()).contains("health check is still working");
-        assertThat(server.put(api + CLUSTER + "&healthChecker=" + json("{'type':'NONE'}"))
+        assertThat(server.put(api + CLUSTER + service + "&healthChecker=" + json("{'type':'NONE'}"))
                         .status())
                 .isEqualTo(200);
         assertThat(server.put(health).status()).isEqualTo(200);
-        assertThat(server.hosts("db").get(0).get("healthy").asBoolean()).isFalse();
+        assertThat(server.hosts(service).get(0).get("healthy").asBoolean()).isFalse();
         JsonNode explanation = server.bare("GET", "/v1/roster/explain" + instance + "&healthyOnly=true", "")
                 .json();
         assertThat(explanation.get("listed").asBoolean()).isTrue();

@@ -122,6 +122,20 @@ class HeartbeatApiTest {
                 .isEqualTo(20_000);
     }
 
+    /** Otherwise the instance would time out between two heartbeats. */
+    @Test
+    void anInstanceWithAShortTimeoutIsAskedForMoreHeartbeats() {
+        assertThat(server.post("/v1/ns/instance?serviceName=quick&ip=1.1.1.1&port=1"
+                                + "&metadata=preserved.heart.beat.timeout=450,preserved.ip.delete.timeout=5s")
+                        .status())
+                .isEqualTo(200);
+        assertThat(server.put("/v1/ns/instance/beat?serviceName=quick&ip=1.1.1.1&port=1")
+                        .json()
+                        .get("clientBeatInterval")
+                        .asInt())
+                .isEqualTo(150);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", "%20", "null"})
     void anEmptyHeartbeatRequestsARegistration(String beat) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.core.model.Limits;
@@ -10,10 +11,13 @@ import io.roster.server.protocol.nacos.model.InstanceKinds;
 import io.roster.server.protocol.nacos.model.Switches;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.Permission;
+import io.roster.server.settings.Setting;
 import io.roster.server.transport.grpc.ConnectRateLimiter;
 import io.roster.server.transport.grpc.StreamLimits;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +82,20 @@ class HttpAccessTest {
                                 http.operator.secret())
                         .status())
                 .isEqualTo(400);
+    }
+
+    @Test
+    void aLongBodyThatMayContainTheCredentialsMustArriveInTime(@TempDir Path other) throws IOException {
+        try (SecuredHttp impatient = new SecuredHttp(other, Map.of(Setting.HTTP_IDLE_TIMEOUT, 100));
+                Socket slow = new Socket(InetAddress.getLoopbackAddress(), impatient.port())) {
+            slow.getOutputStream()
+                    .write(("POST /nacos/v1/ns/instance HTTP/1.1\r\nHost: localhost\r\nContent-Length: 100000\r\n"
+                                    + "Content-Type: application/x-www-form-urlencoded\r\n\r\na=" + "a".repeat(10_000))
+                            .getBytes(US_ASCII));
+            assertThat(new String(slow.getInputStream().readAllBytes(), US_ASCII))
+                    .startsWith("HTTP/1.1 408")
+                    .contains("the body has not arrived within 50 ms");
+        }
     }
 
     @Test

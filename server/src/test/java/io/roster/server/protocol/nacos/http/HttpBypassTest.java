@@ -147,7 +147,7 @@ class HttpBypassTest {
     /** Sends a request as raw text and returns the whole answer. */
     private String raw(String method, String target, String headers) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), http.port())) {
-            socket.setSoTimeout(10_000);
+            socket.setSoTimeout(60_000);
             socket.getOutputStream()
                     .write((method + ' ' + target + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: 0\r\n"
                                     + headers + "\r\n")

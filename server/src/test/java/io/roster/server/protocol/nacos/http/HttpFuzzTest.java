@@ -5,37 +5,27 @@ package io.roster.server.protocol.nacos.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.core.model.Limits;
-import io.roster.server.core.model.RegistryException;
 import io.roster.server.fixture.Mutations;
-import io.roster.server.property.AcceptedShare;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.property.Property;
 import io.roster.server.transport.http.FormDecoder;
 import io.roster.server.transport.http.HttpError;
 import io.roster.server.transport.http.Parameters;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.EdgeCasesMode;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
-import net.jqwik.api.ShrinkingMode;
-import net.jqwik.api.lifecycle.AfterContainer;
-import net.jqwik.api.lifecycle.BeforeContainer;
-import net.jqwik.api.statistics.StatisticsReport;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 
 /**
  * Sends random and mutated parameters, forms and requests. The server answers or refuses each of them and keeps
  * working.
  */
-@StatisticsReport(StatisticsReport.StatisticsReportMode.OFF)
 class HttpFuzzTest {
 
     private static final List<byte[]> QUERIES = bytes(
@@ -59,6 +49,10 @@ class HttpFuzzTest {
             request("", "DELETE /nacos/v2/ns/instance?serviceName=orders&ip=10.0.0.1&port=80"),
             request("", "PATCH /nacos/v1/ns/instance?serviceName=orders&ip=10.0.0.1&port=80&metadata=%7B%7D"));
 
+    private static final List<String> CHARSETS =
+            List.copyOf(Charset.availableCharsets().keySet());
+    private static final String LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
+
     private static byte[] request(String body, String line, String... headers) {
         String head = line + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n";
         String more = List.of(headers).stream().map(each -> each + "\r\n").collect(Collectors.joining());
@@ -76,12 +70,12 @@ class HttpFuzzTest {
                 .toList();
     }
 
-    @BeforeContainer
+    @BeforeAll
     static void start() {
         server = HttpServer.start();
     }
 
-    @AfterContainer
+    @AfterAll
     static void stop() {
         started().close();
     }
@@ -93,23 +87,31 @@ class HttpFuzzTest {
         return server;
     }
 
-    @Property(tries = 1_000, edgeCases = EdgeCasesMode.MIXIN)
-    void anyParametersAreReadOrRefused(@ForAll("queries") byte[] query, @ForAll("queries") byte[] form) {
-        boolean isDecoded = isAccepted(() -> {
-            Parameters parameters = FormDecoder.decode(new String(query, StandardCharsets.ISO_8859_1), form);
-            AcceptedShare.count("service", isAccepted(() -> reader.service(parameters)), 10);
-            AcceptedShare.count("instance", isAccepted(() -> reader.instance(parameters)), 25);
-            AcceptedShare.count("instance key", isAccepted(() -> reader.key(parameters)), 25);
-            AcceptedShare.count("boolean", isAccepted(() -> parameters.flag("healthy", true)), 50);
-            AcceptedShare.count("number", isAccepted(() -> parameters.number("pageNo", 1, 1, 100)), 50);
+    @Test
+    void anyParametersAreReadOrRefused() {
+        Property.check(1_000, values -> {
+            byte[] query = Mutations.any(values, 80, QUERIES);
+            byte[] form = Mutations.any(values, 80, QUERIES);
+            boolean isDecoded = isAccepted(() -> {
+                Parameters parameters = FormDecoder.decode(new String(query, StandardCharsets.ISO_8859_1), form);
+                values.count("service", isAccepted(() -> reader.service(parameters)), 10);
+                values.count("instance", isAccepted(() -> reader.instance(parameters)), 5);
+                values.count("instance key", isAccepted(() -> reader.key(parameters)), 10);
+                values.count("boolean", isAccepted(() -> parameters.flag("healthy", true)), 50);
+                values.count("number", isAccepted(() -> parameters.number("pageNo", 1, 1, 100)), 50);
+            });
+            values.count("decoded", isDecoded, 10);
         });
-        AcceptedShare.count("decoded", isDecoded, 10);
     }
 
-    @Property(tries = 500)
-    void anyCharsetIsDecodedOrRefused(@ForAll("charsets") String charset, @ForAll("queries") byte[] form) {
-        boolean isDecoded = isAccepted(() -> FormDecoder.decode("encoding=" + charset, form));
-        AcceptedShare.count("decoded", isDecoded, 10);
+    @Test
+    void anyCharsetIsDecodedOrRefused() {
+        Property.check(300, values -> {
+            String charset = values.nextBoolean() ? values.show(values.pick(CHARSETS)) : values.text(LETTERS, 0, 12);
+            byte[] form = Mutations.any(values, 80, QUERIES);
+            boolean isDecoded = isAccepted(() -> FormDecoder.decode("encoding=" + charset, form));
+            values.count("decoded", isDecoded, 10);
+        });
     }
 
     private static boolean isAccepted(Runnable reading) {
@@ -126,34 +128,20 @@ class HttpFuzzTest {
         }
     }
 
-    @Property(tries = 150, edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.BOUNDED)
-    void anyRequestIsAnsweredOrItsConnectionIsClosed(@ForAll("requests") byte[] request) throws IOException {
-        try (Socket socket =
-                new Socket(InetAddress.getLoopbackAddress(), started().port())) {
-            socket.setSoTimeout(10_000);
-            socket.getOutputStream().write(request);
-            socket.shutdownOutput();
-            String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
-            assertThat(answer).doesNotContain(" 500 ").doesNotContain("see its log");
-            AcceptedShare.count("accepted", answer.startsWith("HTTP/1.1 200 "), 2);
-        }
-        assertThat(started().bare("GET", "/health/ready", "").status()).isEqualTo(200);
-    }
-
-    @Provide
-    Arbitrary<byte[]> queries() {
-        return Arbitraries.oneOf(Mutations.bytes(80), Mutations.of(QUERIES));
-    }
-
-    @Provide
-    Arbitrary<byte[]> requests() {
-        return Mutations.of(REQUESTS);
-    }
-
-    @Provide
-    Arbitrary<String> charsets() {
-        Map<String, Charset> known = Charset.availableCharsets();
-        return Arbitraries.oneOf(
-                Arbitraries.of(known.keySet()), Arbitraries.strings().alpha().ofMaxLength(12));
+    @Test
+    void anyRequestIsAnsweredOrItsConnectionIsClosed() {
+        Property.check(150, values -> {
+            byte[] request = Mutations.of(values, REQUESTS);
+            try (Socket socket =
+                    new Socket(InetAddress.getLoopbackAddress(), started().port())) {
+                socket.setSoTimeout(10_000);
+                socket.getOutputStream().write(request);
+                socket.shutdownOutput();
+                String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+                assertThat(answer).doesNotContain(" 500 ").doesNotContain("see its log");
+                values.count("accepted", answer.startsWith("HTTP/1.1 200 "), 2);
+            }
+            assertThat(started().bare("GET", "/health/ready", "").status()).isEqualTo(200);
+        });
     }
 }

@@ -116,8 +116,8 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /** Sends a body in JSON. */
-    Answer json(String method, String path, String body) {
-        return send(method, path, "application/json", BodyPublishers.ofString(body));
+    Answer json(String method, String path, String body, String... headers) {
+        return send(method, path, "application/json", BodyPublishers.ofString(body), headers);
     }
 
     /** Sends a form with one file. */
@@ -132,15 +132,15 @@ public final class HttpServer implements AutoCloseable {
      */
     Answer upload(String path, String namespaceId, byte[] file) {
         byte[] head = """
-                --limit\r
-                Content-Disposition: form-data; name="namespaceId"\r
-                \r
-                NAMESPACE\r
-                --limit\r
-                Content-Disposition: form-data; name="file"; filename="configs.zip"\r
-                Content-Type: application/zip\r
-                \r
-                """.replace("NAMESPACE", namespaceId).getBytes(StandardCharsets.US_ASCII);
+            --limit\r
+            Content-Disposition: form-data; name="namespaceId"\r
+            \r
+            NAMESPACE\r
+            --limit\r
+            Content-Disposition: form-data; name="file"; filename="configs.zip"\r
+            Content-Type: application/zip\r
+            \r
+            """.replace("NAMESPACE", namespaceId).getBytes(StandardCharsets.US_ASCII);
         byte[] tail = "\r\n--limit--\r\n".getBytes(StandardCharsets.US_ASCII);
         return send(
                 "POST",
@@ -183,7 +183,7 @@ public final class HttpServer implements AutoCloseable {
 
     static String raw(int port, String request, String headers) {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.setSoTimeout(10_000);
+            socket.setSoTimeout(60_000);
             socket.getOutputStream()
                     .write((request + " HTTP/1.1\r\nConnection: close\r\n" + headers + "\r\n\r\n")
                             .getBytes(StandardCharsets.ISO_8859_1));

@@ -59,11 +59,13 @@ class InstanceIdentityTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/v1/ns", "/v2/ns", "/v3/client/ns", "/v3/admin/ns"})
-    void aDeregistrationThatRemovesNothingIsAnErrorThatNamesTheInstance(String base) {
-        HttpServer.Answer answer = server.delete(base + "/instance?serviceName=none&ip=1.1.1.1&port=1");
+    void deregisteringAnInstanceThatIsNotRegisteredIsNoError(String base) {
+        for (String kind : List.of("", "&ephemeral=false")) {
+            HttpServer.Answer answer = server.delete(base + "/instance?serviceName=none&ip=1.1.1.1&port=1" + kind);
 
-        assertThat(answer.status()).isEqualTo(404);
-        assertThat(answer.body()).contains("instance 1.1.1.1:1 of DEFAULT_GROUP@@none is not registered");
+            assertThat(answer.status()).isEqualTo(200);
+            assertThat(answer.body()).contains("ok");
+        }
     }
 
     @ParameterizedTest
@@ -107,11 +109,26 @@ class InstanceIdentityTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"PUT /v1/ns", "PATCH /v1/ns", "PUT /v2/ns", "PATCH /v2/ns", "PUT /v3/admin/ns"})
-    void anInstanceThatIsNotRegisteredCannotBeChanged(String route) {
+    @ValueSource(strings = {"/v1/ns", "/v2/ns", "/v3/admin/ns"})
+    void anInstanceCanBeReplacedBeforeItIsRegistered(String base) {
+        String service = "early" + base.charAt(2);
+        server.post(instance(service));
+        String other = "/instance?serviceName=" + service + "&ip=2.2.2.2&port=1";
+
+        HttpServer.Answer answer = server.put(base + other + "&enabled=false");
+
+        assertThat(answer.status()).isEqualTo(200);
+        assertThat(answer.body()).contains("ok");
+        server.post("/v1/ns" + other);
+        assertThat(server.hosts(service)).as("enabled instances").hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PATCH /v1/ns/instance", "PATCH /v2/ns/instance", "PUT /v3/admin/ns/instance/partial"})
+    void singleValuesOfAnInstanceThatIsNotRegisteredCannotBeChanged(String route) {
         server.post(instance("known"));
         String[] parts = route.split(" ", 2);
-        String other = "/instance?serviceName=known&ip=2.2.2.2&port=1&enabled=false";
+        String other = "?serviceName=known&ip=2.2.2.2&port=1&enabled=false";
 
         HttpServer.Answer answer = server.call(parts[0], parts[1] + other, "");
 

@@ -7,13 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What Prometheus reads from the main port. */
 @Execution(ExecutionMode.CONCURRENT)
-@Timeout(60)
 class MetricsApiTest {
 
     private final HttpServer server = HttpServer.start();
@@ -110,5 +108,17 @@ class MetricsApiTest {
                 "/v1/ns/instance?serviceName=orders&ip=10.0.0.1&port=80&metadata=%7B%221st%22:%22a%22,%22%22:%22b%22%7D");
         assertThat(server.get("/prometheus").json().get(0).get("labels").toString())
                 .isEqualTo("{\"_1st\":\"a\",\"__meta_clusterName\":\"DEFAULT\"}");
+    }
+
+    @Test
+    void whoRegistersAnInstanceDoesNotChooseWhatPrometheusReads() {
+        server.post("/v1/ns/instance?serviceName=orders&ip=10.0.0.1&port=80&metadata="
+                + "-_address__=10.0.0.2,__metrics_path__=/admin,job=other,instance=x,team=a");
+        assertThat(server.get("/prometheus").json().get(0).toString())
+                .isEqualTo("{\"targets\":[\"10.0.0.1:80\"],\"labels\":{\"__meta_clusterName\":\"DEFAULT\","
+                        + "\"__meta_roster_metadata___address__\":\"10.0.0.2\","
+                        + "\"__meta_roster_metadata___metrics_path__\":\"/admin\","
+                        + "\"__meta_roster_metadata_instance\":\"x\",\"__meta_roster_metadata_job\":\"other\","
+                        + "\"team\":\"a\"}}");
     }
 }

@@ -31,13 +31,14 @@ class ReadinessTest {
     @Test
     void aServerIsStartingThenReadyThenStopping() throws IOException {
         AtomicReference<ServerState> state = new AtomicReference<>(ServerState.STARTING);
+        AtomicReference<DurableLogView> durable = new AtomicReference<>(DurableLogView.CLOSED);
         Router router = new Router(PlainApi.INSTANCE, (exchange, allowed) -> {});
         router.add(
                 "GET",
                 "/health/ready",
                 PlainApi.INSTANCE,
                 Permission.NONE,
-                new HealthCalls(state::get, () -> DurableLogView.CLOSED, Members.NONE)::ready);
+                new HealthCalls(state::get, durable::get, Members.NONE)::ready);
         PortConfig port = new PortConfig(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 null,
@@ -52,6 +53,12 @@ class ReadinessTest {
             assertThat(ready(http)).startsWith("HTTP/1.1 503").endsWith("{\"status\":\"starting\"}");
             state.set(ServerState.READY);
             assertThat(ready(http)).startsWith("HTTP/1.1 200").endsWith("{\"status\":\"ready\"}");
+            // Load balancers still send clients: the server can do everything else.
+            durable.set(DurableLogView.CLOSED.with("the disk is full", 1));
+            assertThat(ready(http))
+                    .startsWith("HTTP/1.1 200")
+                    .endsWith("{\"status\":\"ready\",\"durable\":\"the disk is full\"}");
+            durable.set(DurableLogView.CLOSED);
             state.set(ServerState.STOPPING);
             assertThat(ready(http)).startsWith("HTTP/1.1 503").endsWith("{\"status\":\"stopping\"}");
         }

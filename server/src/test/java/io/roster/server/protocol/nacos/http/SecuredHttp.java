@@ -70,6 +70,16 @@ final class SecuredHttp implements AutoCloseable {
         return server.bare(method, path, form, headers);
     }
 
+    /** Makes a call of the gRPC API as an operator. */
+    HttpServer.Answer operate(String method, String request) {
+        return server.json("POST", "/roster.v1." + method, request, "Authorization", "Bearer " + operator.secret());
+    }
+
+    /** Posts a body in JSON. */
+    HttpServer.Answer json(String path, ApiToken token, String body) {
+        return server.json("POST", path, body, "Authorization", "Bearer " + token.secret());
+    }
+
     /** Logs a user in and returns the token. */
     String login(String user, String password) {
         HttpServer.Answer answer = server.bare("POST", "/nacos/v1/auth/login?username=" + user, "password=" + password);

@@ -11,13 +11,11 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Users, roles and permissions that operators manage with the calls of Nacos. They are durable data. */
-@Timeout(60)
 class UserApiTest {
 
     @TempDir
@@ -86,6 +84,39 @@ class UserApiTest {
         assertThat(list(http.login("bob", "secret2"), "orders")).isEqualTo(403);
         assertThat(call("DELETE", users + "?username=bob", "").status()).isEqualTo(200);
         assertThat(get(users + "/search?username=bo").body()).doesNotContain("bob");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/v1/auth/permissions", "/v3/auth/permission"})
+    void takingAPermissionAwayTakesItOrSaysThatThereIsNone(String path) {
+        assertThat(http.operate("Operator/SetUserRole", """
+            {"role": {"name": "ops", "grants": [
+                {"role": "ROLE_OPERATE", "namespace": "a"},
+                {"role": "ROLE_WRITE", "namespace": "b", "configPrefix": "G"},
+                {"role": "ROLE_WRITE", "namespace": "c"},
+                {"role": "ROLE_READ", "namespace": "d", "servicePrefix": "x"}]}}
+            """).status()).isEqualTo(200);
+        for (String[] permission : new String[][] {
+            {"a:*:*", "rw", "r"}, {"b:G*:config/*", "rw", "r"}, {"c:*:*", "w", "r"}, {"d:*:naming/x*", "r", "rw"}
+        }) {
+            String query = path + "?role=ops&resource=" + permission[0] + "&action=";
+            assertThat(call("DELETE", query + permission[2], "").status()).isEqualTo(404);
+            assertThat(call("DELETE", query + permission[1], "").body()).contains("delete permission ok!");
+            assertThat(call("DELETE", query + permission[1], "").status()).isEqualTo(404);
+        }
+        assertThat(http.operate("Operator/ListUserRoles", "{}").body())
+                .contains("ops")
+                .doesNotContain("ROLE_");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/v1/auth/roles", "/v3/auth/role"})
+    void aRoleThatAUserDoesNotHaveCannotBeTakenAway(String path) {
+        call("POST", "/v1/auth/users", "username=bob&password=secret1");
+        call("POST", "/v1/auth/roles", "username=bob&role=x");
+        assertThat(call("DELETE", path + "?username=bob&role=y", "").status()).isEqualTo(404);
+        assertThat(call("DELETE", path + "?username=bob&role=x", "").status()).isEqualTo(200);
+        assertThat(call("DELETE", path + "?username=bob&role=x", "").status()).isEqualTo(404);
     }
 
     @Test

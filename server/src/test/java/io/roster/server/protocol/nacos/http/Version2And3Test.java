@@ -108,7 +108,9 @@ class Version2And3Test {
                         .data()
                         .toString())
                 .isEqualTo("[{\"namespaceId\":\"public\",\"groupName\":\"DEFAULT_GROUP\",\"serviceName\":\"pub\","
-                        + "\"publisherInfo\":{\"ip\":\"9.9.9.9\",\"port\":9,\"clusterName\":\"DEFAULT\"}}]");
+                        + "\"publisherInfo\":{\"ip\":\"9.9.9.9\",\"port\":9,\"clusterName\":\"DEFAULT\"},"
+                        + "\"namespace\":\"public\",\"group\":\"DEFAULT_GROUP\","
+                        + "\"registeredInstance\":{\"ip\":\"9.9.9.9\",\"port\":9,\"cluster\":\"DEFAULT\"}}]");
         assertThat(server.get("/v2/ns/client/publish/list?" + client).data().toString())
                 .isEqualTo("[{\"namespace\":\"public\",\"group\":\"DEFAULT_GROUP\",\"serviceName\":\"pub\","
                         + "\"registeredInstance\":{\"ip\":\"9.9.9.9\",\"port\":9,\"cluster\":\"DEFAULT\"}}]");

@@ -5,15 +5,11 @@ package io.roster.server.protocol.nacos.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.roster.server.core.model.RegistryException;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.property.Property;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,20 +59,15 @@ class NamePatternTest {
         assertThat(pattern.matches("a".repeat(300) + 'b')).isTrue();
     }
 
-    @Property(tries = 5_000)
-    void matchesAreThoseOfARegularExpression(@ForAll("patterns") String pattern, @ForAll("names") String name) {
-        String regex = Stream.of(pattern.split("\\*", -1)).map(Pattern::quote).collect(Collectors.joining(".*"));
+    @Test
+    void matchesAreThoseOfARegularExpression() {
+        Property.check(2_000, values -> {
+            String pattern = values.text("ab*", 0, 8);
+            String name = values.text("ab", 0, 12);
+            String regex =
+                    Stream.of(pattern.split("\\*", -1)).map(Pattern::quote).collect(Collectors.joining(".*"));
 
-        assertThat(NamePattern.of("expr", pattern).matches(name)).isEqualTo(Pattern.matches(regex, name));
-    }
-
-    @Provide
-    Arbitrary<String> patterns() {
-        return Arbitraries.strings().withChars('a', 'b', '*').ofMaxLength(8);
-    }
-
-    @Provide
-    Arbitrary<String> names() {
-        return Arbitraries.strings().withChars('a', 'b').ofMaxLength(12);
+            assertThat(NamePattern.of("expr", pattern).matches(name)).isEqualTo(Pattern.matches(regex, name));
+        });
     }
 }

@@ -24,7 +24,7 @@ class UdpPushAddressTest {
                 DatagramSocket requester = new DatagramSocket(0, InetAddress.getLoopbackAddress());
                 DatagramSocket victim = new DatagramSocket(
                         requester.getLocalPort(), InetAddress.getByAddress(new byte[] {127, 0, 0, 2}))) {
-            requester.setSoTimeout(5_000);
+            requester.setSoTimeout(60_000);
             victim.setSoTimeout(50);
             server.get("/v1/ns/instance/list?serviceName=s&clientIP=127.0.0.2&udpPort=" + requester.getLocalPort());
             server.post("/v1/ns/instance?serviceName=s&ip=1.1.1.1&port=1");

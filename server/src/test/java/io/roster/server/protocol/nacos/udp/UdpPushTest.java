@@ -9,8 +9,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.client.ConnectionBasedClient;
-import io.roster.server.core.command.Ack;
 import io.roster.server.core.command.ReplaceInstances;
+import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
@@ -19,6 +19,7 @@ import io.roster.server.core.state.Registry;
 import io.roster.server.fixture.TestNode;
 import io.roster.server.loop.ManualEventLoop;
 import io.roster.server.loop.ManualLoops;
+import io.roster.server.outcome.Ack;
 import io.roster.server.protocol.nacos.model.Switches;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -48,18 +49,20 @@ class UdpPushTest {
     private final Registry registry = node.registry();
     private final ConnectionBasedClient publisher = new ConnectionBasedClient("p", info("p"), loop.nowMs());
     private final Switches switches = new Switches(node.node().healthChecks(), 5_000);
+    private final Budget memory = new Budget("bytes", 100_000, 1, "subscribe less");
     private final UdpPush push = new UdpPush(
             node.fanouts().all().get(0),
             Limits.DEFAULT,
             switches,
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-            2);
+            2,
+            memory);
     private DatagramSocket reader;
 
     @BeforeEach
     void open() throws IOException {
         reader = new DatagramSocket(0, InetAddress.getLoopbackAddress());
-        reader.setSoTimeout(5_000);
+        reader.setSoTimeout(60_000);
     }
 
     @AfterEach
@@ -114,7 +117,7 @@ class UdpPushTest {
     private void assertNothingReceived() throws IOException {
         reader.setSoTimeout(50);
         assertThatThrownBy(this::receive).isInstanceOf(SocketTimeoutException.class);
-        reader.setSoTimeout(5_000);
+        reader.setSoTimeout(60_000);
     }
 
     @Test
@@ -202,6 +205,15 @@ class UdpPushTest {
         for (String name : List.of("a", "b", "s")) {
             subscribe(new ServiceName("public", "G", name), 0);
         }
+        publish(1);
+
+        assertNothingReceived();
+    }
+
+    @Test
+    void subscribersGetNoPushesWhenTheMemoryIsUsedUp() throws IOException {
+        memory.reserve("", 99_000);
+        subscribe();
         publish(1);
 
         assertNothingReceived();

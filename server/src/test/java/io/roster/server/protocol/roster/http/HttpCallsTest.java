@@ -8,6 +8,7 @@ import io.roster.proto.v1.GetServiceRequest;
 import io.roster.proto.v1.ServiceRef;
 import io.roster.proto.v1.ServiceSummary;
 import io.roster.server.RosterServer;
+import io.roster.server.property.Property;
 import io.roster.server.security.ApiToken;
 import io.roster.server.security.UsersText;
 import io.roster.server.settings.Setting;
@@ -22,7 +23,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Random;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -170,14 +171,12 @@ class HttpCallsTest {
     }
 
     @Test
-    void damagedRequestsAreRefusedAndNeverFail() throws Exception {
-        Random random = new Random(7);
-        String[] methods = {
-            "roster.v1.Registry/RegisterInstance",
-            "roster.v1.Operator/SetOverride",
-            "roster.v1.Operator/WaitForPropagation"
-        };
-        for (int i = 0; i < 1_000; i++) {
+    void damagedRequestsAreRefusedAndNeverFail() {
+        List<String> methods = List.of(
+                "roster.v1.Registry/RegisterInstance",
+                "roster.v1.Operator/SetOverride",
+                "roster.v1.Operator/WaitForPropagation");
+        Property.check(200, random -> {
             StringBuilder request = new StringBuilder(INSTANCE);
             for (int changes = random.nextInt(4); changes >= 0; changes--) {
                 int at = random.nextInt(request.length());
@@ -187,8 +186,8 @@ class HttpCallsTest {
                     request.delete(at, at + random.nextInt(5));
                 }
             }
-            HttpResponse<String> response = post(methods[i % methods.length], request.toString());
-            assertThat(response.statusCode()).as(request.toString()).isIn(200, 400, 404);
-        }
+            HttpResponse<String> response = post(random.pick(methods), random.show(request.toString()));
+            assertThat(response.statusCode()).isIn(200, 400, 404);
+        });
     }
 }

@@ -1,0 +1,249 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.roster.client.Instance;
+import io.roster.client.RosterClient;
+import io.roster.it.faults.CloseMode;
+import io.roster.it.faults.Link;
+import io.roster.proto.v1.AckLevel;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Servers that start without the others, return from a pause, or cannot reach each other have the right data. */
+@Tag("long")
+class ClusterRecoveryIT {
+
+    private static final Set<String> ALL = Set.of("127.0.1.0", "127.0.1.1", "127.0.1.2");
+
+    @Test
+    void serversThatRestartWithoutTheOthersHaveCompleteLists() throws Exception {
+        try (ClusterProcesses cluster =
+                new ClusterProcesses(3, true, "--partition-grace=5000", "--node-loss-grace=5000")) {
+            IntStream.range(0, 3).forEach(server -> register(cluster, server));
+            awaitSavedCopies(cluster);
+            cluster.links().around(0, ClusterRecoveryIT::cut);
+            await().atMost(Timeouts.EVENT)
+                    .until(() ->
+                            list(cluster, 1).size() == 2 && list(cluster, 2).size() == 2);
+
+            cluster.kill(0);
+            cluster.restart(0);
+            assertThat(list(cluster, 0)).as("while it is cut off").isEqualTo(ALL);
+
+            cluster.kill(0);
+            cluster.links().calm();
+            cluster.restart(0);
+            assertThat(list(cluster, 0))
+                    .as("the others have given up its instances")
+                    .isEqualTo(ALL);
+
+            awaitSavedCopies(cluster);
+            for (int server : List.of(1, 0, 2)) {
+                cluster.kill(server);
+            }
+            cluster.restart(1);
+            assertThat(list(cluster, 1))
+                    .as("the first one after a power failure")
+                    .isEqualTo(ALL);
+        }
+    }
+
+    @Test
+    void aThirdServerRelaysUntilTheDirectConnectionWorksAgain() {
+        try (ClusterProcesses cluster = new ClusterProcesses(3, true);
+                MemberCalls first = new MemberCalls(cluster.server(0).grpcPort())) {
+            cluster.links().between(0, 2, link -> link.flow(Link.Flow.HOLD, Link.Flow.HOLD));
+
+            IntStream.range(0, 3).forEach(server -> register(cluster, server));
+
+            await().atMost(Timeouts.EVENT)
+                    .until(() -> IntStream.range(0, 3)
+                            .allMatch(server -> list(cluster, server).equals(ALL)));
+            await().atMost(Timeouts.EVENT).until(() -> !first.isConnectedToAll());
+            cluster.links().calm();
+            await().atMost(Timeouts.EVENT).until(first::isConnectedToAll);
+        }
+    }
+
+    /** The paused server reads the change after the client has sent it to another one. */
+    @Test
+    void aChangeDuringAPauseIsNotLost() throws Exception {
+        try (ClusterProcesses cluster = new ClusterProcesses(3, "--ack-level=all");
+                RosterClient client = cluster.server(0).client().build()) {
+            client.registerInstance("orders", "127.0.1.0", 80);
+            client.registerInstance("prices", "127.0.1.0", 80);
+            String ended = "client " + client.serverStatus().clientId() + " has ended";
+
+            cluster.pause(0);
+            client.registerInstance(
+                    "orders",
+                    Instance.builder("127.0.1.0", 80).metadata("version", "2").build());
+            cluster.resume(0);
+
+            await().atMost(Timeouts.EVENT)
+                    .until(() -> cluster.server(0).output().stream().anyMatch(line -> line.contains(ended)));
+            await().atMost(Timeouts.EVENT)
+                    .during(Duration.ofSeconds(1))
+                    .until(() -> IntStream.range(0, 3)
+                            .allMatch(server -> list(cluster, server).size() == 1));
+        }
+    }
+
+    @Test
+    void aServerThatWasPausedForLongerThanAllGracePeriodsKeepsAllInstances() throws Exception {
+        try (ClusterProcesses cluster = new ClusterProcesses(3, "--partition-grace=8000", "--node-loss-grace=8000")) {
+            IntStream.range(0, 3).forEach(server -> register(cluster, server));
+            await().atMost(Timeouts.EVENT)
+                    .until(() ->
+                            list(cluster, 0).equals(ALL) && list(cluster, 1).equals(ALL));
+            cluster.pause(0);
+            await().atMost(Timeouts.EVENT).until(() -> list(cluster, 1).size() == 2);
+
+            cluster.resume(0);
+
+            await().atMost(Timeouts.EVENT)
+                    .during(Duration.ofSeconds(3))
+                    .until(() ->
+                            list(cluster, 1).equals(ALL) && list(cluster, 0).equals(ALL));
+            assertThat(cluster.server(0).output()).noneMatch(line -> line.contains("was lost or has restarted"));
+        }
+    }
+
+    /** It closes its former stream in order, as if its program had ended. */
+    @Test
+    void aNacosClientThatLeavesAPausedServerGetsAGracePeriod() throws Exception {
+        try (ClusterProcesses cluster = new ClusterProcesses(2);
+                NacosProgram program = NacosProgram.living(NacosVersion.V3_2_1, cluster.ports(), "127.0.1.0")) {
+            await().atMost(Timeouts.PROCESS)
+                    .until(() ->
+                            !list(cluster, 0).isEmpty() && !list(cluster, 1).isEmpty());
+            int former = hasLogged(cluster, 0, "connected over nacos") ? 0 : 1;
+            cluster.pause(former);
+            await().atMost(Timeouts.PROCESS)
+                    .during(Duration.ofSeconds(1))
+                    .until(() -> hasLogged(cluster, 1 - former, "connected over nacos"));
+
+            cluster.resume(former);
+
+            await().atMost(Timeouts.EVENT)
+                    .until(() -> hasLogged(cluster, former, "ms: the client closed its stream")
+                            || hasLogged(cluster, former, "has ended"));
+            assertThat(list(cluster, former)).as("%s", program.output()).containsExactly("127.0.1.0");
+            assertThat(cluster.server(former).output()).anyMatch(line -> line.contains("may come back"));
+        }
+    }
+
+    private static boolean hasLogged(ClusterProcesses cluster, int server, String text) {
+        return cluster.server(server).output().stream().anyMatch(line -> line.contains(text));
+    }
+
+    @Test
+    void aServerWithoutItsDataIsUnavailableUntilItHasACopy() throws Exception {
+        String config = "/nacos/v1/cs/configs?dataId=db.yml&group=DEFAULT_GROUP";
+        try (ClusterProcesses cluster = new ClusterProcesses(3)) {
+            try (RosterClient client =
+                    cluster.server(1).client().timeout(Duration.ofSeconds(10)).build()) {
+                await().atMost(Timeouts.PROCESS)
+                        .ignoreExceptions()
+                        .until(() -> client.configs().publish("db.yml", "one") > 0);
+            }
+            for (int port : cluster.ports()) {
+                await().atMost(Timeouts.EVENT).until(() -> get(port, config).equals("200 one"));
+            }
+            int port = cluster.ports().get(0);
+            cluster.kill(0);
+            cluster.loseData(0);
+            // A new copy needs a majority.
+            cluster.kill(2);
+
+            CompletableFuture<Void> started =
+                    CompletableFuture.runAsync(() -> cluster.restart(0), task -> new Thread(task).start());
+            try {
+                // Longer than one attempt to get a copy.
+                await().atMost(Timeouts.PROCESS)
+                        .during(Duration.ofSeconds(20))
+                        .pollInterval(Duration.ofSeconds(1))
+                        .ignoreExceptions()
+                        .untilAsserted(() -> {
+                            assertThat(get(port, "/health/ready"))
+                                    .startsWith("503")
+                                    .contains("waiting for a copy");
+                            assertThat(get(port, config)).startsWith("503");
+                        });
+            } finally {
+                cluster.restart(2);
+                started.join();
+            }
+
+            assertThat(get(port, config)).isEqualTo("200 one");
+
+            for (int server = 0; server < 3; server++) {
+                cluster.kill(server);
+            }
+            cluster.loseData(0);
+            cluster.restart(0);
+            assertThat(get(port, config)).as("before it reaches the others").startsWith("503");
+            cluster.restart(1);
+            await().atMost(Timeouts.EVENT)
+                    .until(() -> get(port, "/health/ready").startsWith("503"));
+            assertThat(get(port, config)).startsWith("503");
+            cluster.restart(2);
+            await().atMost(Timeouts.PROCESS).until(() -> get(port, config).equals("200 one"));
+        }
+    }
+
+    private static String get(int port, String path) throws Exception {
+        HttpResponse<String> answer = HttpClient.newHttpClient()
+                .send(
+                        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString());
+        return answer.statusCode() + " " + answer.body();
+    }
+
+    private static void cut(Link link) {
+        link.refuse();
+        link.cut(CloseMode.RESET);
+    }
+
+    /** Registers an instance that lives without heartbeats. */
+    private static void register(ClusterProcesses cluster, int server) {
+        try (MemberCalls calls = new MemberCalls(cluster.server(server).grpcPort())) {
+            calls.register("orders", "127.0.1." + server, Duration.ofMinutes(10), AckLevel.ACK_LEVEL_LOCAL);
+        }
+    }
+
+    private static Set<String> list(ClusterProcesses cluster, int server) {
+        try (MemberCalls calls = new MemberCalls(cluster.server(server).grpcPort())) {
+            return calls.addresses("orders");
+        }
+    }
+
+    private static void awaitSavedCopies(ClusterProcesses cluster) {
+        for (int i = 0; i < 2; i++) {
+            Path data = cluster.server(i).directory().resolve("roster-data/member-" + cluster.clusterPort(i));
+            await().atMost(Timeouts.PROCESS)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertThat(Files.readString(
+                                            data.resolve("registry.snapshot"), StandardCharsets.ISO_8859_1)
+                                    + Files.readString(data.resolve("registry.others"), StandardCharsets.ISO_8859_1))
+                            .contains(ALL));
+        }
+    }
+}

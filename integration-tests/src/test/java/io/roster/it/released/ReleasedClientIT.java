@@ -1,0 +1,44 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.it.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.it.RosterProcess;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A program with a released SDK, which it was compiled with, uses today's server. */
+@Tag("long")
+class ReleasedClientIT {
+
+    static List<ReleasedState> states() throws IOException {
+        return ReleasedState.all();
+    }
+
+    @ParameterizedTest
+    @MethodSource("states")
+    void allCallsWorkAndLongListsAreWhole(ReleasedState state) throws Exception {
+
+        int port = RosterProcess.freePorts();
+        try (RosterProcess server = RosterProcess.startOn(port)) {
+            Process program = new ProcessBuilder(
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
+                            "-Xmx256m",
+                            "-cp",
+                            state.classPath(),
+                            state.program().toString(),
+                            "127.0.0.1:" + (port + 1_000))
+                    .redirectErrorStream(true)
+                    .start();
+            String output = new String(program.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(program.waitFor()).as(output + server.output()).isZero();
+        }
+    }
+}

@@ -1,0 +1,130 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.it.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumDescriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.Descriptors.ServiceDescriptor;
+import io.roster.proto.cluster.v1.ClusterOuterClass;
+import io.roster.proto.cluster.v1.Log;
+import io.roster.proto.storage.v1.Durable;
+import io.roster.proto.storage.v1.Snapshot;
+import io.roster.proto.v1.AuthOuterClass;
+import io.roster.proto.v1.ConfigOuterClass;
+import io.roster.proto.v1.OperatorOuterClass;
+import io.roster.proto.v1.RegistryOuterClass;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Each message, method, field and value of a released state is still there, with its number and type. */
+class ReleasedMessagesTest {
+
+    private static final Map<String, FileDescriptor> TODAY = List.of(
+                    RegistryOuterClass.getDescriptor(),
+                    OperatorOuterClass.getDescriptor(),
+                    ConfigOuterClass.getDescriptor(),
+                    AuthOuterClass.getDescriptor(),
+                    Snapshot.getDescriptor(),
+                    Durable.getDescriptor(),
+                    ClusterOuterClass.getDescriptor(),
+                    Log.getDescriptor())
+            .stream()
+            .collect(Collectors.toMap(FileDescriptor::getName, Function.identity()));
+
+    private final List<String> broken = new ArrayList<>();
+    private final Set<String> compared = new HashSet<>();
+
+    static List<ReleasedState> states() throws IOException {
+        return ReleasedState.all();
+    }
+
+    @ParameterizedTest
+    @MethodSource("states")
+    void numbersNeverChangeTheirMeaning(ReleasedState state) throws IOException {
+        for (FileDescriptor file : state.messages()) {
+            FileDescriptor today = TODAY.get(file.getName());
+            if (today == null) {
+                assertThat(file.getPackage())
+                        .as("the package of " + file.getName())
+                        .doesNotStartWith("roster.");
+                continue;
+            }
+            file.getServices().forEach(service -> compare(service, today, state));
+            // A message that no call uses is saved or sent as bytes. It is found by its name.
+            for (Descriptor message : file.getMessageTypes()) {
+                Descriptor same = today.findMessageTypeByName(message.getName());
+                if (same != null) {
+                    compare(message, same, state);
+                } else if (state.promisesNames()) {
+                    broken.add(message.getFullName() + " is missing");
+                }
+            }
+        }
+        assertThat(compared).isNotEmpty();
+        assertThat(broken).isEmpty();
+    }
+
+    private void compare(ServiceDescriptor service, FileDescriptor file, ReleasedState state) {
+        ServiceDescriptor today = file.findServiceByName(service.getName());
+        for (MethodDescriptor method : service.getMethods()) {
+            MethodDescriptor same = today == null ? null : today.findMethodByName(method.getName());
+            if (same == null
+                    || same.isClientStreaming() != method.isClientStreaming()
+                    || same.isServerStreaming() != method.isServerStreaming()) {
+                broken.add(method.getFullName() + " is missing");
+            } else {
+                compare(method.getInputType(), same.getInputType(), state);
+                compare(method.getOutputType(), same.getOutputType(), state);
+            }
+        }
+    }
+
+    private void compare(Descriptor message, Descriptor today, ReleasedState state) {
+        if (!compared.add(message.getFullName() + ' ' + today.getFullName())) {
+            return;
+        }
+        for (FieldDescriptor field : message.getFields()) {
+            FieldDescriptor same = today.findFieldByNumber(field.getNumber());
+            if (same == null) {
+                // Servers may stop to use a field, but its number is not free for another one.
+                boolean isOfClients = message.getFile().getPackage().equals("roster.v1");
+                if (isOfClients || !today.isReservedNumber(field.getNumber())) {
+                    broken.add(field.getFullName() + " is missing");
+                }
+            } else if (same.getType() != field.getType() || same.isRepeated() != field.isRepeated()) {
+                broken.add(field.getFullName() + " has another type: " + same.getType());
+            } else if (state.promisesNames() && !same.getJsonName().equals(field.getJsonName())) {
+                broken.add(field.getFullName() + " has another name: " + same.getName());
+            } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+                compare(field.getMessageType(), same.getMessageType(), state);
+            } else if (field.getJavaType() == FieldDescriptor.JavaType.ENUM) {
+                compare(field.getEnumType(), same.getEnumType(), state);
+            }
+        }
+    }
+
+    private void compare(EnumDescriptor type, EnumDescriptor today, ReleasedState state) {
+        for (EnumValueDescriptor value : type.getValues()) {
+            EnumValueDescriptor same = today.findValueByNumber(value.getNumber());
+            if (same == null) {
+                broken.add(value.getFullName() + " is missing");
+            } else if (state.promisesNames() && today.findValueByName(value.getName()) == null) {
+                broken.add(value.getFullName() + " has another name: " + same.getName());
+            }
+        }
+    }
+}

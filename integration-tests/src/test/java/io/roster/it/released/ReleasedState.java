@@ -1,0 +1,188 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.it.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.DescriptorValidationException;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.Message;
+import io.roster.it.ProgramHome;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+
+/**
+ * What was recorded of a released state. {@code RecordReleaseIT} makes the folder.
+ *
+ * @param folder its name is the commit or the version
+ */
+record ReleasedState(Path folder) {
+
+    static final Path ALL = Path.of("released").toAbsolutePath();
+
+    /** What the next state is asked when it is recorded. */
+    static final String NEXT = "next";
+
+    /** Only the numbers and types of its messages are promised, not their names. */
+    private static final String WITHOUT_NAMES = "2b3bad8";
+
+    /** The length of the header of a backup, and of the part of it that names the format and its version. */
+    private static final int HEADER = 24;
+
+    private static final int FORMAT = 12;
+
+    /** A request and what the released server answered. */
+    record Call(String request, String answer) {}
+
+    static List<ReleasedState> all() throws IOException {
+        try (Stream<Path> folders = Files.list(ALL)) {
+            return folders.filter(folder -> !folder.endsWith(NEXT))
+                    .sorted()
+                    .map(ReleasedState::new)
+                    .toList();
+        }
+    }
+
+    boolean promisesNames() {
+        return !folder.endsWith(WITHOUT_NAMES);
+    }
+
+    /** The SDK with its messages, without libraries. */
+    Path client() {
+        return folder.resolve("client.jar");
+    }
+
+    /** The SDK with today's libraries and tests. Without Logback, a program prints no debug messages. */
+    String classPath() {
+        return Stream.of(ReleasedProgramsTest.classPath().split(File.pathSeparator))
+                .filter(entry -> !new File(entry).getName().matches("classes|roster-.*|logback-.*"))
+                .collect(Collectors.joining(File.pathSeparator, client() + File.pathSeparator, ""));
+    }
+
+    /** The server. {@code -Pfull} builds it from the Git history. */
+    Path server() {
+        return ProgramHome.PROGRAMS.resolve("released-servers/" + this + ".jar").toAbsolutePath();
+    }
+
+    /** The requests in a file of the folder {@link #NEXT}. */
+    static List<String> requests(String file) throws IOException {
+        return Files.readAllLines(ALL.resolve(NEXT).resolve(file)).stream()
+                .filter(line -> !line.startsWith("#"))
+                .toList();
+    }
+
+    /** A program that uses all of the SDK. */
+    Path program() {
+        return folder.resolve("Program.java");
+    }
+
+    /** A backup of the recorded data directory. */
+    Path backup() {
+        return folder.resolve("backup");
+    }
+
+    /** Whether the state knows durable data, and so clusters. */
+    boolean hasBackup() {
+        return Files.exists(backup());
+    }
+
+    /** Fails if the released server could not restore a backup, or not all of it. */
+    void checkBackup(Path written) throws IOException {
+        try (InputStream input = Files.newInputStream(written);
+                InputStream released = Files.newInputStream(backup())) {
+            assertThat(input.readNBytes(FORMAT)).as("format").isEqualTo(released.readNBytes(FORMAT));
+            input.skipNBytes(HEADER - FORMAT);
+            Descriptor type = messages().stream()
+                    .map(file -> file.findMessageTypeByName("Record"))
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .orElseThrow();
+            DynamicMessage.Builder next = DynamicMessage.newBuilder(type);
+            while (next.mergeDelimitedFrom(input)) {
+                checkFields(next.build());
+                next = DynamicMessage.newBuilder(type);
+            }
+        }
+    }
+
+    private static void checkFields(Message message) {
+        assertThat(message.getUnknownFields().asMap())
+                .as("what the released server does not know in %s", message)
+                .isEmpty();
+        for (Object value : message.getAllFields().values()) {
+            for (Object each : value instanceof List<?> list ? list : List.of(value)) {
+                if (each instanceof Message inner) {
+                    checkFields(inner);
+                }
+            }
+        }
+    }
+
+    /** A file with a request in each line, and the answer in the next one, indented. Lines after a # are comments. */
+    List<Call> calls(String file) throws IOException {
+        List<Call> calls = new ArrayList<>();
+        String request = "";
+        for (String line : Files.readAllLines(folder.resolve(file))) {
+            if (line.startsWith(" ")) {
+                calls.add(new Call(request, line.strip()));
+            } else if (!line.startsWith("#")) {
+                request = line;
+            }
+        }
+        return calls;
+    }
+
+    /** The messages of all protocols of Roster. */
+    Collection<FileDescriptor> messages() throws IOException {
+        return parse(FileDescriptorSet.parseFrom(Files.readAllBytes(folder.resolve("messages.desc"))));
+    }
+
+    /** Each file must come after those that it needs. */
+    static Collection<FileDescriptor> parse(FileDescriptorSet set) {
+        Map<String, FileDescriptor> files = new LinkedHashMap<>();
+        for (FileDescriptorProto file : set.getFileList()) {
+            FileDescriptor[] needed =
+                    file.getDependencyList().stream().map(files::get).toArray(FileDescriptor[]::new);
+            try {
+                files.put(file.getName(), FileDescriptor.buildFrom(file, needed));
+            } catch (DescriptorValidationException damaged) {
+                throw new IllegalArgumentException(damaged);
+            }
+        }
+        return files.values();
+    }
+
+    /** Writes the recorded data directory to a folder. */
+    void copyData(Path target) throws IOException {
+        try (InputStream file = Files.newInputStream(folder.resolve("data.zip"));
+                ZipInputStream zip = new ZipInputStream(file)) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                Path path = target.resolve(entry.getName());
+                Files.createDirectories(path.getParent());
+                Files.copy(zip, path);
+            }
+        }
+    }
+
+    @Override
+    public String toString() {
+        return folder.getFileName().toString();
+    }
+}

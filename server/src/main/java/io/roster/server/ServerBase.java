@@ -1,0 +1,95 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server;
+
+import io.roster.server.loop.EventLoop;
+import io.roster.server.security.AccessControl;
+import io.roster.server.security.FileWatcher;
+import io.roster.server.security.tls.ServerTls;
+import io.roster.server.security.tls.TlsFiles;
+import io.roster.server.settings.ServerConfig;
+import io.roster.server.settings.Setting;
+import io.roster.server.transport.grpc.StreamLimits;
+import io.roster.server.transport.netty.NettyEventLoops;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What the other parts of a server stand on: its settings, threads, security and registry.
+ *
+ * @param tls null for plain text
+ */
+record ServerBase(
+        ServerConfig config,
+        Resources resources,
+        FileWatcher files,
+        @Nullable ServerTls tls,
+        AccessControl access,
+        NettyEventLoops loops,
+        StreamLimits streams,
+        RegistryNode node) {
+
+    private static final Logger log = LoggerFactory.getLogger(ServerBase.class);
+
+    static ServerBase open(ServerConfig config, Resources resources) throws IOException {
+        FileWatcher files = resources.add(new FileWatcher());
+        TlsFiles tlsFiles = config.tls();
+        ServerTls tls = tlsFiles == null ? null : ServerTls.open(tlsFiles, files);
+        AccessControl access = resources.add(openAccess(config, tls != null, files));
+        // Only now: access control has reported a key that others could read.
+        DataDirectory.restrict(config.dataDirectory());
+        NettyEventLoops loops =
+                resources.add(new NettyEventLoops(config.eventLoops(), config.count(Setting.MAX_QUEUED_COMMANDS)));
+        StreamLimits streams = config.streamLimits();
+        RegistryNode node =
+                resources.add(new RegistryNode(loops.all(), config.node(), newEpoch(), streams::rejectedCount));
+        long heartbeatMs = config.limits().heartbeats().intervalMs();
+        if (heartbeatMs < config.millis(Setting.HEARTBEAT_INTERVAL)) {
+            log.warn(
+                    "{}: {} instead of {}, because instances must not time out between two heartbeats",
+                    Setting.HEARTBEAT_INTERVAL.key(),
+                    heartbeatMs,
+                    config.millis(Setting.HEARTBEAT_INTERVAL));
+        }
+        return new ServerBase(config, resources, files, tls, access, loops, streams, node);
+    }
+
+    /** The loop for timers. */
+    EventLoop loop() {
+        return loops.all().get(0);
+    }
+
+    /** Repeats a task until the server stops. */
+    void every(long periodMs, Runnable task) {
+        resources.add(loop().every(periodMs, task)::cancel);
+    }
+
+    private static AccessControl openAccess(ServerConfig config, boolean hasTls, FileWatcher files) throws IOException {
+        Path users = config.users();
+        if (users == null) {
+            if (!config.isLoopback()) {
+                log.warn("insecure: every client that can reach {} may do everything", config.bind());
+            }
+            return AccessControl.off();
+        }
+        if (!hasTls) {
+            log.warn("authentication without TLS: passwords and tokens are sent unencrypted");
+        }
+        return AccessControl.of(
+                users,
+                config.dataDirectory(),
+                config.millis(Setting.TOKEN_LIFETIME),
+                files,
+                () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    }
+
+    /** An identifier of this run of the server: its start time and a random part. */
+    private static long newEpoch() {
+        return (System.currentTimeMillis() << 10) + ThreadLocalRandom.current().nextInt(1 << 10);
+    }
+}

@@ -1,0 +1,103 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server;
+
+import io.roster.server.config.ConfigStore;
+import io.roster.server.config.HistoryLimits;
+import io.roster.server.core.command.CommandExecutor;
+import io.roster.server.durable.DurableCommands;
+import io.roster.server.durable.DurableFiles;
+import io.roster.server.durable.DurableStore;
+import io.roster.server.durable.LogPeers;
+import io.roster.server.durable.UpgradeBackup;
+import io.roster.server.durable.ratis.RatisLog;
+import io.roster.server.operator.DurableLogView;
+import io.roster.server.operator.Namespaces;
+import io.roster.server.operator.ServerVersion;
+import io.roster.server.settings.ServerConfig;
+import io.roster.server.settings.Setting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a server keeps on its disk.
+ *
+ * @param durable null if it keeps no durable data
+ * @param commands writes a command to the durable log if it belongs there, and applies it
+ */
+record ServerData(@Nullable DurableStore durable, CommandExecutor commands, SavedState saved) {
+
+    private static final Logger log = LoggerFactory.getLogger(ServerData.class);
+
+    /** Restores the saved state, and begins to restore the durable data. */
+    static ServerData open(ServerBase base, ServerGroup group) throws IOException {
+        if (!base.config().isDurable()) {
+            return new ServerData(null, base.node().registry(), restore(base, group, null));
+        }
+        DurableStore durable = base.resources().add(newStore(base.config(), base.node(), group.log()));
+        CommandExecutor commands = new DurableCommands(
+                durable, base.node().registry(), base.config().node().quota(), group.share(durable));
+        base.access().use(durable);
+        durable.startRestoring();
+        return new ServerData(durable, commands, restore(base, group, commands));
+    }
+
+    private static SavedState restore(ServerBase base, ServerGroup group, @Nullable CommandExecutor durable)
+            throws IOException {
+        return base.resources()
+                .add(SavedState.open(base.config(), base.node(), durable, base.loop(), group.findFormerClients()));
+    }
+
+    private static DurableStore newStore(ServerConfig config, RegistryNode node, LogPeers peers) {
+        Path ofServerAlone = config.dataDirectoryOutsideCluster();
+        if (ofServerAlone != null && Files.isDirectory(DurableStore.directoryIn(ofServerAlone))) {
+            log.warn(
+                    "the durable data of the server in {} is not used; to bring it into the cluster, start one member"
+                            + " with --data-dir {}",
+                    ofServerAlone,
+                    ofServerAlone);
+        }
+        // The lambda keeps the classes of the log from being loaded before they are needed.
+        return new DurableStore(
+                config.dataDirectory(),
+                node.registry(),
+                node.clients(),
+                new HistoryLimits(
+                        config.count(Setting.CONFIG_HISTORY_VERSIONS),
+                        TimeUnit.DAYS.toMillis(config.count(Setting.CONFIG_HISTORY_DAYS))),
+                config.configMemory(),
+                (directory, applier) -> new UpgradeBackup(
+                                config.dataDirectory(),
+                                new DurableFiles(RatisLog::open, RatisLog::read, RatisLog::lock),
+                                ServerVersion.text())
+                        .open(directory, applier, (path, receiver) -> RatisLog.open(path, receiver, peers)));
+    }
+
+    void awaitRestored() throws IOException {
+        if (durable != null) {
+            durable.awaitRestored();
+        }
+    }
+
+    /** See {@link DurableStore#isCopying}. */
+    boolean isCopying() {
+        return durable != null && durable.isCopying();
+    }
+
+    DurableLogView logView() {
+        return durable == null ? DurableLogView.CLOSED : durable.view();
+    }
+
+    Namespaces namespaces() {
+        return durable == null ? Namespaces.NONE : durable;
+    }
+
+    ConfigStore configs() {
+        return durable == null ? ConfigStore.NONE : durable;
+    }
+}

@@ -1,0 +1,78 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server;
+
+import io.roster.proto.storage.v1.Record;
+import io.roster.server.cluster.MemberSource;
+import io.roster.server.config.ConfigStore;
+import io.roster.server.core.command.CommandExecutor;
+import io.roster.server.durable.DurableStore;
+import io.roster.server.durable.LogPeers;
+import io.roster.server.durable.SharedOverrides;
+import io.roster.server.health.probe.CheckPeers;
+import io.roster.server.operator.Members;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The servers that this one works with. The defaults are those of a server alone; {@link ClusterGroup} replaces them all. */
+interface ServerGroup {
+
+    ServerGroup ALONE = new ServerGroup() {};
+
+    static ServerGroup of(ServerBase base) throws IOException {
+        MemberSource source = base.config().members();
+        return source == null ? ALONE : new ClusterGroup(base, source);
+    }
+
+    default Members members() {
+        return Members.NONE;
+    }
+
+    default LogPeers log() {
+        return LogPeers.NONE;
+    }
+
+    default CheckPeers checkPeers() {
+        return CheckPeers.NONE;
+    }
+
+    /** Shares durable data with the others. Returns what shares the overrides; null if nothing must. */
+    default @Nullable SharedOverrides share(DurableStore durable) {
+        return null;
+    }
+
+    /** What the others know of the earlier run of this server. Waits for them. */
+    default Optional<List<Record>> findFormerClients() throws IOException {
+        return Optional.empty();
+    }
+
+    /** Adds the wait for the others that {@code ack-level} asks for. */
+    default CommandExecutor confirming(CommandExecutor own) {
+        return own;
+    }
+
+    /** The same for configurations. */
+    default ConfigStore confirming(ConfigStore own) {
+        return own;
+    }
+
+    /** Begins to exchange registrations and durable data. */
+    default void connect(ServerData data) throws IOException {}
+
+    /** Waits until this server has its own data, and what the others have. */
+    default void join(ServerData data, ServerPorts ports) throws IOException {
+        data.awaitRestored();
+    }
+
+    default boolean knowsAllInstances() {
+        return true;
+    }
+
+    /** This server accepts clients from now on. */
+    default void serve(Protocols protocols) {}
+
+    /** This server stops. Its clients go to the others, but not all at once. */
+    default void leave(Protocols protocols) {}
+}

@@ -1,0 +1,170 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server;
+
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.operator.ServerIdentity;
+import io.roster.server.operator.ServerInfo;
+import io.roster.server.operator.ServerState;
+import io.roster.server.operator.ServerVersion;
+import io.roster.server.protocol.ProtocolContext;
+import io.roster.server.settings.BindFailedException;
+import io.roster.server.settings.ResourceLimits;
+import io.roster.server.settings.ServerConfig;
+import io.roster.server.settings.Setting;
+import io.roster.server.transport.PortConfig;
+import io.roster.server.transport.UnreadResponses;
+import io.roster.server.transport.grpc.GrpcEndpoint;
+import io.roster.server.transport.grpc.RequestLimits;
+import io.roster.server.transport.http.HttpEndpoint;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The ports for clients, with their protocols. Thread: any. */
+final class ServerPorts {
+
+    private static final Logger log = LoggerFactory.getLogger(ServerPorts.class);
+
+    private final ServerBase base;
+    private final ServerConfig config;
+    private final ServerInfo info;
+    private final Protocols protocols;
+    private final HttpEndpoint http;
+    private final GrpcEndpoint grpc;
+
+    /** Null if DNS is off. */
+    private final @Nullable DnsPort dns;
+
+    /** Binds the ports. Connections wait until {@link #accept} is called. */
+    ServerPorts(ServerBase base, ServerGroup group, ServerData data, Supplier<ServerState> state) throws IOException {
+        this.base = base;
+        this.config = base.config();
+        ResourceLimits limits = config.resourceLimits();
+        UnreadResponses unread = limits.unreadResponses();
+        PortConfig mainPort = new PortConfig(address(config.port()), base.tls(), limits.mainPort(unread));
+        PortConfig grpcPort = new PortConfig(address(config.grpcPort()), base.tls(), limits.grpcPort(unread));
+        info = new ServerInfo(
+                new ServerIdentity(UUID.randomUUID().toString(), ServerVersion.text()),
+                limits.shownIn(config.shown()),
+                List.of(grpcPort.limits(), mainPort.limits()),
+                unread,
+                config.listeningMemory(),
+                base.streams(),
+                state,
+                data::logView,
+                group.members(),
+                this::dnsName);
+        ProtocolContext context = base.node()
+                .context(
+                        base.access(),
+                        info,
+                        group.confirming(data.commands()),
+                        data.namespaces(),
+                        group.confirming(data.configs()));
+        Resources resources = base.resources();
+        protocols = resources.add(
+                new Protocols(config, context, base.streams(), base.node().healthChecks()));
+        http = resources.add(openHttp(mainPort, limits.httpConnections()));
+        grpc = openGrpc(grpcPort, state);
+        resources.add(() -> grpc.close(config.millis(Setting.SHUTDOWN_GRACE) / 5 * 3));
+        dns = DnsPort.open(config, context);
+        if (dns != null) {
+            resources.add(dns);
+        }
+        closeSlowConsumers(unread);
+    }
+
+    /** Answers only the questions whether the server lives and is ready. */
+    void acceptHealthChecks() {
+        http.acceptWhileStarting(protocols.whileStarting());
+    }
+
+    void accept() {
+        http.accept();
+        grpc.accept();
+        if (dns != null) {
+            dns.accept();
+        }
+    }
+
+    void logAddresses() {
+        log.info("serving on {} ports {} and {} with {}", config.bind(), http.port(), grpc.port(), info.settings());
+    }
+
+    /** Accepts no more calls, and sends the clients away. */
+    void drain() {
+        protocols.sendAwayBeforeDrain();
+        grpc.drain();
+        protocols.sendAwayAfterDrain();
+    }
+
+    Protocols protocols() {
+        return protocols;
+    }
+
+    HttpEndpoint http() {
+        return http;
+    }
+
+    GrpcEndpoint grpc() {
+        return grpc;
+    }
+
+    /** 0 if DNS is off. */
+    int dnsPort() {
+        return dns == null ? 0 : dns.port();
+    }
+
+    private String dnsName(ServiceName service) {
+        return dns == null ? "" : dns.describe(service);
+    }
+
+    private InetSocketAddress address(int port) {
+        return new InetSocketAddress(config.bind(), port);
+    }
+
+    private HttpEndpoint openHttp(PortConfig port, int maxConnections) throws IOException {
+        int wanted = config.count(Setting.MAX_HTTP_CONNECTIONS);
+        if (maxConnections < wanted) {
+            log.info(
+                    "{}: {} instead of {}, because the process may open only a limited number of files",
+                    Setting.MAX_HTTP_CONNECTIONS.key(),
+                    maxConnections,
+                    wanted);
+        }
+        try {
+            return HttpEndpoint.open(
+                    port, maxConnections, config.httpLimits(), base.access(), base.loops(), protocols::onMainPort);
+        } catch (IOException | RuntimeException failure) {
+            throw new BindFailedException(port.address(), Setting.PORT, failure);
+        }
+    }
+
+    private GrpcEndpoint openGrpc(PortConfig port, Supplier<ServerState> state) throws IOException {
+        RequestLimits requests =
+                new RequestLimits(config.count(Setting.MAX_MESSAGE_BYTES), config.count(Setting.REQUESTS_PER_SECOND));
+        try {
+            return GrpcEndpoint.open(
+                    port,
+                    base.access(),
+                    base.loops(),
+                    requests,
+                    protocols.onGrpcPort(() -> state.get() == ServerState.READY));
+        } catch (IOException | RuntimeException failure) {
+            throw new BindFailedException(port.address(), Setting.GRPC_PORT, failure);
+        }
+    }
+
+    /** Ends slow consumers of unary calls; those of streams are ended by their push loop. */
+    private void closeSlowConsumers(UnreadResponses unread) {
+        long timeoutMs = config.millis(Setting.SLOW_CONSUMER_TIMEOUT);
+        long neverIfZeroMs = timeoutMs > 0 ? timeoutMs : Long.MAX_VALUE;
+        base.every(config.millis(Setting.HEALTH_CHECK_PERIOD), () -> unread.closeSlowConsumers(neverIfZeroMs));
+    }
+}

@@ -1,0 +1,47 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.durable;
+
+import io.roster.server.config.ConfigState;
+import io.roster.server.core.model.Digest;
+import io.roster.server.core.model.Namespace;
+import io.roster.server.security.Accounts;
+import java.util.Collection;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Digests of durable data, which servers of different versions compare. So they never change: a new property counts only if it
+ * is set. Stateless; thread: any.
+ */
+final class StateDigest {
+
+    private StateDigest() {}
+
+    /**
+     * The digest of some values.
+     *
+     * @param values texts, numbers, booleans, maps of texts and null: the JDK specifies their hash codes
+     */
+    static long of(@Nullable Object... values) {
+        return Digest.mix(Objects.hash(values));
+    }
+
+    /** The digest of what is not in services and configurations. The revisions of accounts stand for their permissions. */
+    static long of(Collection<Namespace> namespaces, Accounts accounts, ConfigState configs) {
+        long digest = 0;
+        for (Namespace namespace : namespaces) {
+            digest += of("namespace", namespace.id(), namespace.name(), namespace.description());
+        }
+        for (var account : accounts.all()) {
+            digest += of("account", account.name(), account.kind().name(), account.secret(), account.revision());
+        }
+        for (var role : accounts.roles()) {
+            digest += of("role", role.name(), role.revision());
+        }
+        for (var quota : configs.quotas()) {
+            digest += of("quota", quota.namespace(), quota.group(), quota.configs(), quota.contentBytes());
+        }
+        return digest;
+    }
+}

@@ -1,0 +1,69 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.durable;
+
+import io.roster.server.files.PrivateFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a backup of the durable data as another version of the server has left it, so that this version can be taken back.
+ * The data then has only what the other version knows, and so has the backup. Used by one thread.
+ */
+public final class UpgradeBackup {
+
+    private static final Logger log = LoggerFactory.getLogger(UpgradeBackup.class);
+
+    /** The backup in the data directory. The next version replaces it. */
+    private static final String BACKUP = "before-upgrade.backup";
+
+    /** The version that has opened the log last. Servers that do not know this file leave it out when they restore data. */
+    private static final String OPENED_BY = "opened-by";
+
+    private final Path data;
+    private final DurableFiles files;
+    private final String version;
+
+    /**
+     * @param data the data directory
+     * @param files copies the data
+     * @param version this version of the server
+     */
+    public UpgradeBackup(Path data, DurableFiles files, String version) {
+        this.data = data;
+        this.files = files;
+        this.version = version;
+    }
+
+    /** Opens a log, after a backup if another version has opened it last. */
+    public CommandLog open(Path directory, CommandLog.Applier applier, CommandLog.Opener opener) throws IOException {
+        Path openedBy = directory.resolve(OPENED_BY);
+        boolean isNew = !Files.exists(openedBy) || !Files.readString(openedBy).equals(version);
+        if (isNew && Files.exists(directory.resolve(CommandLog.ROLE_FILE))) {
+            write(data.resolve(BACKUP));
+        }
+        CommandLog opened = opener.open(directory, applier);
+        if (isNew) {
+            PrivateFiles.write(openedBy, version.getBytes(StandardCharsets.UTF_8));
+        }
+        return opened;
+    }
+
+    /** A server that cannot write the backup starts all the same: its clients need it now. */
+    private void write(Path backup) throws IOException {
+        Files.deleteIfExists(backup);
+        try {
+            String content = files.backUp(data, backup);
+            log.info("another version has written the durable data; saved {} to {}", content, backup);
+        } catch (IOException failure) {
+            log.warn(
+                    "another version has written the durable data, and no backup of it could be saved to {}: {}",
+                    backup,
+                    failure.getMessage());
+        }
+    }
+}

@@ -1,0 +1,147 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.durable.ratis;
+
+import io.roster.proto.cluster.v1.LogCall;
+import io.roster.proto.cluster.v1.LogStatus;
+import io.roster.proto.cluster.v1.LogStatusRequest;
+import io.roster.server.durable.LogPeers;
+import io.roster.server.files.PrivateFiles;
+import io.roster.server.storage.VersionTable;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What the other members say of their copies of the log. A command of a new version is written only when all of them have said
+ * that they can apply it. If the data of one differs, people must know. Thread: any.
+ */
+final class OtherCopies {
+
+    private static final Logger log = LoggerFactory.getLogger(OtherCopies.class);
+
+    private static final long TIMEOUT_MS = 2_000;
+
+    /** All released servers can apply it. */
+    private static final int FIRST_VERSION = 1;
+
+    /** A server that names no version refuses calls of more than 4 MiB. A longer entry would stop its copy of the log. */
+    private static final int MAX_BYTES_WITHOUT_VERSION = (4 << 20) - 4_096;
+
+    /** The version that all members could apply once: so the majority can go on while one of them is down. */
+    private static final String FILE = "common-version";
+
+    private final LogPeers peers;
+    private final Path file;
+
+    /** The members that answer. */
+    private final Map<String, LogStatus> statuses = new ConcurrentHashMap<>();
+
+    private volatile int common;
+
+    /** The members that have other data after the same entry. */
+    private final Set<String> differing = new ConcurrentSkipListSet<>();
+
+    private final AppliedDigests digests;
+
+    /**
+     * @param directory the directory of the log
+     * @param digests those of this server
+     */
+    OtherCopies(LogPeers peers, Path directory, AppliedDigests digests) throws IOException {
+        this.digests = digests;
+        this.peers = peers;
+        this.file = directory.resolve(FILE);
+        // A full disk or a power failure may have emptied the file. Then the members ask each other again.
+        String text = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+        this.common = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : FIRST_VERSION;
+    }
+
+    /** Asks the other members. Returns at once. */
+    void ask() {
+        LogCall question = LogCall.newBuilder()
+                .setStatus(LogStatusRequest.getDefaultInstance())
+                .build();
+        for (String member : peers.others()) {
+            var unused = peers.call(member, question, TIMEOUT_MS).whenComplete((answer, failure) -> {
+                if (failure == null) {
+                    statuses.put(member, answer.getStatus());
+                    noteCommonVersion();
+                } else {
+                    statuses.remove(member);
+                }
+            });
+        }
+    }
+
+    private synchronized void noteCommonVersion() {
+        int lowest = peers.others().stream()
+                .map(statuses::get)
+                .mapToInt(status -> status == null ? 0 : status.getVersion())
+                .reduce(Integer.MAX_VALUE, Math::min);
+        // Another member may have seen all of them at once before one went down.
+        lowest = statuses.values().stream()
+                .mapToInt(LogStatus::getCommonVersion)
+                .reduce(peers.others().size() + 1 >= peers.size() ? lowest : 0, Math::max);
+        if (lowest > common) {
+            try {
+                PrivateFiles.write(file, Integer.toString(lowest).getBytes(StandardCharsets.ISO_8859_1));
+                common = lowest;
+            } catch (IOException failure) {
+                log.warn("{} cannot be written: {}", file, failure.getMessage());
+            }
+        }
+    }
+
+    /** Compares the data of the members with that of this server, as far as both have applied the same entries. */
+    void compare() {
+        statuses.forEach((member, status) -> {
+            Boolean isSame = digests.isSame(status);
+            if (Boolean.TRUE.equals(isSame)) {
+                differing.remove(member);
+            } else if (isSame != null && differing.add(member)) {
+                log.error(
+                        "after entry {} of the durable log, the data of this server differs from that of {}. Stop the server"
+                                + " that differs from most others, remove its directory durable, and start it again",
+                        status.getDigestAt(),
+                        member);
+            }
+        });
+    }
+
+    /** The newest version that all members could apply once. */
+    int commonVersion() {
+        return Math.min(common, VersionTable.KNOWN.newest());
+    }
+
+    /** The members that have other data, sorted. */
+    List<String> differing() {
+        return List.copyOf(differing);
+    }
+
+    /** Why a command of this version and length cannot be written yet, or null. */
+    @Nullable
+    String obstacle(int version, int bytes) {
+        if (version <= FIRST_VERSION && bytes <= MAX_BYTES_WITHOUT_VERSION) {
+            return null;
+        }
+        for (String member : peers.others()) {
+            LogStatus status = statuses.get(member);
+            if (status != null && status.getVersion() < version) {
+                return member + " cannot apply this change: update that server first";
+            } else if (status == null && common < version) {
+                return member + " has not said whether it can apply this change: start that server first";
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,76 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.outcome;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Receives the outcome of one command, once. Called on the loop that owns the service, after every reader can see the
+ * effect; if the command could not be queued, on the caller's thread. It must not block.
+ *
+ * @param <T> what the command returns
+ */
+@FunctionalInterface
+public interface Ack<T extends @Nullable Object> {
+
+    /** The command has ended. */
+    public void done(Outcome<T> outcome);
+
+    /** When the command is acknowledged. */
+    enum Level {
+        /** As the server is configured. */
+        DEFAULT,
+        /** When this server's lists have the change. */
+        LOCAL,
+        /** When the lists of all connected servers of the cluster have it. Persistent instances need a majority instead. */
+        ALL
+    }
+
+    /** Which servers must have the change. */
+    default Level level() {
+        return Level.DEFAULT;
+    }
+
+    /** The same acknowledgement at a level. */
+    static <T extends @Nullable Object> Ack<T> at(Level level, Ack<T> ack) {
+        if (level == ack.level()) {
+            return ack;
+        }
+        return new Ack<>() {
+            @Override
+            public void done(Outcome<T> outcome) {
+                ack.done(outcome);
+            }
+
+            @Override
+            public Level level() {
+                return level;
+            }
+        };
+    }
+
+    /** Identifies a request for durable data, so that it takes effect once although its client repeats it; 0 if there is none. */
+    default long requestKey() {
+        return 0;
+    }
+
+    /** The same acknowledgement for the request with this key. */
+    static <T extends @Nullable Object> Ack<T> keyed(long requestKey, Ack<T> ack) {
+        return new Ack<>() {
+            @Override
+            public void done(Outcome<T> outcome) {
+                ack.done(outcome);
+            }
+
+            @Override
+            public long requestKey() {
+                return requestKey;
+            }
+        };
+    }
+
+    /** Ignores the outcome. */
+    static <T extends @Nullable Object> Ack<T> ignored() {
+        return outcome -> {};
+    }
+}

@@ -1,0 +1,105 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.outcome;
+
+/**
+ * The refusal of a request. Each protocol has one table from {@link Code} to its own codes. The exception has no stack
+ * trace, because it describes an error of the caller, not of the server.
+ */
+public final class RegistryException extends RuntimeException {
+
+    private static final long serialVersionUID = 1L;
+
+    /** The kind of refusal; named as in gRPC. */
+    public enum Code {
+        INVALID_ARGUMENT,
+        NOT_FOUND,
+        FAILED_PRECONDITION,
+        /** The subject has changed since the caller has read it. */
+        ABORTED,
+        RESOURCE_EXHAUSTED,
+        UNAVAILABLE,
+        UNIMPLEMENTED,
+        INTERNAL,
+        /** The caller has no valid credentials. */
+        UNAUTHENTICATED,
+        /** The caller lacks a permission. */
+        PERMISSION_DENIED
+    }
+
+    private final Code code;
+    private final String field;
+    private final String problem;
+    private final long retryAfterMs;
+
+    private RegistryException(Code code, String field, String problem, String message, long retryAfterMs) {
+        super(message, null, false, false);
+        this.code = code;
+        this.field = field;
+        this.problem = problem;
+        this.retryAfterMs = retryAfterMs;
+    }
+
+    /** A refusal that is not about a single field. */
+    public static RegistryException of(Code code, String message) {
+        return new RegistryException(code, "", message, message, 0);
+    }
+
+    /** A field with a wrong value: names the field, the value and what was expected. */
+    public static RegistryException invalid(String field, Object value, String expected) {
+        String problem = quote(value) + " (expected: " + expected + ")";
+        return new RegistryException(Code.INVALID_ARGUMENT, field, problem, field + ": " + problem, 0);
+    }
+
+    /** A field with a wrong value, with the whole message as another protocol expects it. */
+    public static RegistryException invalidText(String field, String message) {
+        return new RegistryException(Code.INVALID_ARGUMENT, field, message, message, 0);
+    }
+
+    /** A limit that is reached. */
+    public static RegistryException exhausted(String limit, long value, String remedy) {
+        return of(Code.RESOURCE_EXHAUSTED, limit + ": " + value + " reached (" + remedy + ")");
+    }
+
+    /**
+     * The same refusal with a longer path of its field: within {@code instance}, {@code port} becomes
+     * {@code instance.port}.
+     */
+    public RegistryException within(String path) {
+        String outerField = field.isEmpty() ? path : path + '.' + field;
+        return new RegistryException(code, outerField, problem, outerField + ": " + problem, retryAfterMs);
+    }
+
+    /** The same refusal with the time after which trying again may succeed. */
+    public RegistryException retryAfter(long ms) {
+        return new RegistryException(code, field, problem, String.valueOf(getMessage()), ms);
+    }
+
+    public Code code() {
+        return code;
+    }
+
+    /** In how many milliseconds trying again may succeed; 0 if that is not known. */
+    public long retryAfterMs() {
+        return retryAfterMs;
+    }
+
+    /** The path of the wrong field, or empty. */
+    public String field() {
+        return field;
+    }
+
+    /** Text from clients is shortened and stripped of control characters before it is sent back or logged. */
+    private static String quote(Object value) {
+        if (!(value instanceof CharSequence text)) {
+            return String.valueOf(value);
+        }
+        int end = Math.min(text.length(), 64);
+        StringBuilder quoted = new StringBuilder(end + 5).append('"');
+        for (int i = 0; i < end; i++) {
+            char c = text.charAt(i);
+            quoted.append(Character.isISOControl(c) ? '?' : c);
+        }
+        return quoted.append(end < text.length() ? "…\"" : "\"").toString();
+    }
+}

@@ -1,0 +1,103 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.storage;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import com.google.protobuf.MessageOrBuilder;
+import io.roster.proto.storage.v1.Record;
+import io.roster.proto.storage.v1.StoredCommand;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The versions of what the server stores. Each command and each file carries the lowest version that has all of its fields, so
+ * an earlier server refuses only what it cannot apply. Immutable.
+ */
+public final class VersionTable {
+
+    private static final int FIRST = 1;
+
+    /**
+     * A line for each field that servers of version 1 do not know: its full name, such as {@code
+     * roster.storage.v1.StoredCommand.config}, and the version that brings it. A release has at most one new version. Such a
+     * field must be set only if it has an effect.
+     */
+    private static final Map<String, Integer> LINES = Map.of(
+            "roster.storage.v1.StoredCommand.request_key", 2,
+            "roster.storage.v1.Record.requests", 2,
+            "roster.storage.v1.StoredRequests.keys", 2,
+            "roster.storage.v1.StoredRequests.revisions", 2);
+
+    /** The versions that this server knows. */
+    public static final VersionTable KNOWN = new VersionTable(LINES);
+
+    private final Map<String, Integer> lines;
+
+    /** The types of messages that can contain a field of the table: all others need not be searched. */
+    private final Set<Descriptor> types = new HashSet<>();
+
+    VersionTable(Map<String, Integer> lines) {
+        this.lines = lines;
+        List<Descriptor> all = Stream.of(StoredCommand.getDescriptor(), Record.getDescriptor())
+                .flatMap(type -> type.getFile().getMessageTypes().stream())
+                .flatMap(type -> Stream.concat(Stream.of(type), type.getNestedTypes().stream()))
+                .toList();
+        int before;
+        do {
+            before = types.size();
+            all.stream()
+                    .filter(type -> type.getFields().stream().anyMatch(this::canBeNewer))
+                    .forEach(types::add);
+        } while (types.size() > before);
+    }
+
+    private boolean canBeNewer(FieldDescriptor field) {
+        return has(field) || (isMessage(field) && types.contains(field.getMessageType()));
+    }
+
+    private static boolean isMessage(FieldDescriptor field) {
+        return field.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
+    }
+
+    /** Whether a field has a line in the table. */
+    boolean has(FieldDescriptor field) {
+        return lines.containsKey(field.getFullName());
+    }
+
+    /** The newest version. */
+    public int newest() {
+        return lines.values().stream().reduce(FIRST, Math::max);
+    }
+
+    /** The lowest version that has all fields of a message. */
+    public int of(MessageOrBuilder message) {
+        int version = FIRST;
+        if (types.contains(message.getDescriptorForType())) {
+            for (Map.Entry<FieldDescriptor, Object> field :
+                    message.getAllFields().entrySet()) {
+                version = Math.max(version, lines.getOrDefault(field.getKey().getFullName(), FIRST));
+                for (Object value : values(field)) {
+                    version = value instanceof Message part ? Math.max(version, of(part)) : version;
+                }
+            }
+        }
+        return version;
+    }
+
+    private static List<?> values(Map.Entry<FieldDescriptor, Object> field) {
+        return field.getValue() instanceof List<?> all ? all : List.of(field.getValue());
+    }
+
+    /** Whether this server knows all fields of a message. Takes longer than reading it. */
+    public static boolean isKnown(Message message) {
+        return message.getUnknownFields().asMap().isEmpty()
+                && message.getAllFields().entrySet().stream()
+                        .flatMap(field -> values(field).stream())
+                        .allMatch(value -> !(value instanceof Message part) || isKnown(part));
+    }
+}

@@ -1,0 +1,54 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.server.settings.Setting;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The backup that a server writes when another version has written the data. */
+class UpgradeBackupTest {
+
+    @TempDir
+    private Path data;
+
+    @Test
+    void onlyAnotherVersionCausesABackup() throws Exception {
+        Path backup = data.resolve("before-upgrade.backup");
+        register(1);
+        assertThat(backup).doesNotExist();
+        Files.writeString(data.resolve("durable/opened-by"), "0.0.1");
+        register(2);
+        byte[] ofOne = Files.readAllBytes(backup);
+        register(3);
+        assertThat(backup).hasBinaryContent(ofOne);
+    }
+
+    /** Starts a server, registers a persistent instance and stops the server. */
+    private void register(int port) throws IOException, InterruptedException {
+        try (RosterServer server = RosterServer.builder()
+                .port(0)
+                .set(Setting.DATA_DIR, data)
+                .set(Setting.DURABLE, true)
+                .set(Setting.SHUTDOWN_GRACE, 0)
+                .start()) {
+            HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port()
+                            + "/nacos/v1/ns/instance?serviceName=db&ip=127.0.0.1&ephemeral=false&port=" + port))
+                    .POST(HttpRequest.BodyPublishers.noBody())
+                    .build();
+            assertThat(HttpClient.newHttpClient()
+                            .send(request, HttpResponse.BodyHandlers.ofString())
+                            .body())
+                    .isEqualTo("ok");
+        }
+    }
+}

@@ -1,0 +1,59 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.core.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.roster.server.outcome.RegistryException;
+import org.junit.jupiter.api.Test;
+
+class BudgetTest {
+
+    private final Budget budget = new Budget("bytes of polls", 1_000, 0.5, "poll less");
+
+    @Test
+    void oneCallerGetsItsShareOfWhatTheOthersLeave() {
+        budget.reserve("ann", 500);
+
+        assertThatThrownBy(() -> budget.reserve("ann", 1))
+                .isInstanceOf(RegistryException.class)
+                .hasMessage("bytes of polls of ann: 500 reached (poll less)");
+        budget.reserve("bob", 250);
+        assertThatThrownBy(() -> budget.reserve("bob", 1)).isInstanceOf(RegistryException.class);
+        budget.reserve("cid", 125);
+        assertThat(budget.used()).isEqualTo(875);
+    }
+
+    @Test
+    void withoutUsersOnlyTheWholeIsLimited() {
+        budget.reserve("", 1_000);
+
+        assertThatThrownBy(() -> budget.reserve("", 1))
+                .isInstanceOf(RegistryException.class)
+                .hasMessage("bytes of polls: 1000 reached (poll less)");
+        assertThat(budget.used()).isEqualTo(1_000);
+    }
+
+    @Test
+    void aReservationEndsOnce() {
+        Budget.Reservation poll = budget.reservation("ann");
+        poll.add(300);
+        poll.remove(100);
+        assertThat(budget.used("ann")).isEqualTo(200);
+
+        poll.end();
+        poll.end();
+
+        assertThat(budget.used("ann")).isZero();
+        assertThat(budget.used()).isZero();
+    }
+
+    @Test
+    void dataThatExistsAlreadyIsCountedEvenIfItIsTooMuch() {
+        budget.count("ann", 5_000);
+
+        assertThat(budget.used()).isEqualTo(5_000);
+        assertThatThrownBy(() -> budget.reserve("bob", 1)).isInstanceOf(RegistryException.class);
+    }
+}

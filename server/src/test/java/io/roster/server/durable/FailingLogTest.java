@@ -1,0 +1,82 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.durable;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.storage.NewerVersionException;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** A durable log that cannot be opened. */
+class FailingLogTest {
+
+    private final ReopeningLog log = new ReopeningLog(() -> {
+        throw new IOException("the disk is full");
+    });
+
+    @Test
+    void itsProblemIsKnownBeforeAnyChangeFails() throws IOException {
+        assertThat(log.view().problem()).isEmpty();
+        assertThatThrownBy(() -> log.open().join()).hasMessageContaining("the disk is full");
+        assertThat(log.view().problem()).isEqualTo("the disk is full");
+        log.close();
+    }
+
+    @Test
+    void failedChangesAreCounted() throws IOException {
+        WaitingCommands commands = new WaitingCommands(log);
+        assertThat(refusal(commands)).hasMessageContaining("the disk is full");
+        assertThat(commands.failed()).isEqualTo(1);
+        log.close();
+    }
+
+    @Test
+    void aLogOfANewerServerIsNotOpenedAgain() throws IOException {
+        AtomicInteger attempts = new AtomicInteger();
+        ReopeningLog newer = new ReopeningLog(() -> {
+            attempts.incrementAndGet();
+            throw new NewerVersionException("the log", 2);
+        });
+        WaitingCommands commands = new WaitingCommands(newer);
+        for (int i = 0; i < 2; i++) {
+            assertThat(refusal(commands)).hasMessageContaining("a newer server has written it, so update this one");
+        }
+        assertThat(attempts).hasValue(1);
+        assertThat(newer.isOpen()).isFalse();
+        newer.close();
+    }
+
+    @Test
+    void aChangeThatNeedsAnUpdateIsNoFailureOfTheLog() throws IOException {
+        ReopeningLog mixed = new ReopeningLog(() -> {
+            throw new CommandLog.NotUpdatedException("b:1 cannot apply this change");
+        });
+        WaitingCommands commands = new WaitingCommands(mixed);
+        RegistryException refusal = refusal(commands);
+        assertThat(refusal.code()).isEqualTo(RegistryException.Code.FAILED_PRECONDITION);
+        assertThat(refusal).hasMessage("b:1 cannot apply this change");
+        assertThat(commands.problem()).isEmpty();
+        mixed.close();
+    }
+
+    private static RegistryException refusal(WaitingCommands commands) {
+        CompletableFuture<RegistryException> refused = new CompletableFuture<>();
+        commands.write(1, new byte[0], new WaitingCommands.Waiting() {
+            @Override
+            CompletableFuture<?> apply(long index, long requestKey) {
+                throw new AssertionError("it was not written");
+            }
+
+            @Override
+            void refuse(RegistryException refusal) {
+                refused.complete(refusal);
+            }
+        });
+        return refused.join();
+    }
+}

@@ -1,0 +1,78 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.durable.ratis;
+
+import static io.roster.server.durable.ratis.LogGroupTest.append;
+import static io.roster.server.durable.ratis.LogGroupTest.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.roster.server.durable.CommandLog;
+import io.roster.server.durable.ratis.ConnectedLogs.Member;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What operators see when a copy of the durable log does not work. */
+@Tag("long")
+class LogHealthTest {
+
+    @Test
+    void aServerThatCannotBeReachedAndItsLeaderBothSayIt(@TempDir Path folder) throws Exception {
+        try (ConnectedLogs logs = new ConnectedLogs(folder, 3)) {
+            logs.openAll();
+            append(logs.members().get(0), "a");
+            Member lost = logs.members().stream()
+                    .filter(member -> !member.self().equals(member.log().view().leader()))
+                    .findFirst()
+                    .orElseThrow();
+            logs.disconnect(lost);
+            eventually(() -> lost.log().view().problem().startsWith("no leader of the durable log has reached"));
+            eventually(() -> logs.members().stream()
+                    .anyMatch(member ->
+                            member.log().view().trouble().endsWith("do not follow the durable log: " + lost.self())));
+            logs.reconnect();
+            eventually(() -> logs.members().stream()
+                    .allMatch(member -> member.log().view().trouble().isEmpty()));
+        }
+    }
+
+    @Test
+    void anEntryThatCannotBeReadIsNamed(@TempDir Path folder) throws Exception {
+        CommandLog.Applier ofOlderServer = new CommandLog.Applier() {
+            @Override
+            public CompletableFuture<?> apply(long index, byte[] command) throws IOException {
+                throw new IOException("entry " + index + " has an unknown command");
+            }
+
+            @Override
+            public void check(byte[] command) {}
+
+            @Override
+            public int version(byte[] command) {
+                return 1;
+            }
+
+            @Override
+            public long digest() {
+                return 0;
+            }
+
+            @Override
+            public CommandLog.Snapshot snapshot() {
+                return file -> {};
+            }
+
+            @Override
+            public void load(Path file) {}
+        };
+        try (RatisLog log = RatisLog.open(folder.resolve("log"), ofOlderServer)) {
+            assertThat(log.view().trouble()).isEmpty();
+            assertThatThrownBy(() -> log.append(new byte[] {1}).join()).hasMessageContaining("unknown command");
+            assertThat(log.view().trouble()).endsWith("has an unknown command");
+        }
+    }
+}

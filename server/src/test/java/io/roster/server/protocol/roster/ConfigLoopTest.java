@@ -1,0 +1,72 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.roster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.roster.proto.v1.ConfigEvent;
+import io.roster.proto.v1.ConfigGrpc;
+import io.roster.proto.v1.ConfigKey;
+import io.roster.proto.v1.ConfigSelector;
+import io.roster.proto.v1.ExportConfigsRequest;
+import io.roster.proto.v1.ImportConfigsRequest;
+import io.roster.proto.v1.ListConfigListenersRequest;
+import io.roster.proto.v1.ListConfigsRequest;
+import io.roster.proto.v1.WatchConfigsRequest;
+import io.roster.server.config.ConfigArchive;
+import io.roster.server.config.ConfigAttributes;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Calls about many configurations do not keep an event loop from its other work. */
+class ConfigLoopTest {
+
+    private final NativeWireServer server = new NativeWireServer();
+
+    @AfterEach
+    void close() {
+        server.close();
+    }
+
+    @Test
+    void listsExportsAndImportsHaveThreadsOfTheirOwn() {
+        assertThat(server.answeringThread(ConfigGrpc.getListMethod(), ListConfigsRequest.getDefaultInstance()))
+                .isEqualTo("roster-config-search");
+        assertThat(server.answeringThread(ConfigGrpc.getExportMethod(), ExportConfigsRequest.getDefaultInstance()))
+                .isEqualTo("roster-config-search");
+        assertThat(server.answeringThread(
+                        ConfigGrpc.getListListenersMethod(),
+                        ListConfigListenersRequest.newBuilder()
+                                .setKey(ConfigKey.newBuilder().setDataId("orders"))
+                                .build()))
+                .isEqualTo("roster-config-search");
+
+        ConfigArchive.Item item = new ConfigArchive.Item("g", "orders", new byte[] {'x'}, ConfigAttributes.Patch.NONE);
+        ImportConfigsRequest archive = ImportConfigsRequest.newBuilder()
+                .setArchive(ByteString.copyFrom(ConfigArchive.write(List.of(item), false, 1_000)))
+                .build();
+        assertThat(server.answeringThread(ConfigGrpc.getImportMethod(), archive))
+                .isEqualTo("roster-import");
+    }
+
+    @Test
+    void aWatchLooksAtSomeConfigurationsInEachTurn() {
+        for (int i = 0; i < 5_001; i++) {
+            server.node().configs().publish("DEFAULT_GROUP", "c" + i);
+        }
+        ReceivedMessages<ConfigEvent> received = server.receives(
+                ConfigGrpc.getWatchMethod(),
+                WatchConfigsRequest.newBuilder()
+                        .addSelectors(ConfigSelector.newBuilder().setDataId("c").setPrefix(true))
+                        .build());
+        assertThat(received.messages()).isEmpty();
+
+        server.node().configs().publish("DEFAULT_GROUP", "c0");
+        server.node().advance(1);
+
+        assertThat(received.messages()).hasSize(5_001);
+        assertThat(received.messages().get(5_000).getRevision()).isEqualTo(5_002);
+    }
+}
