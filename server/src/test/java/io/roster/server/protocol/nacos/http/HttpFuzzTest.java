@@ -13,6 +13,7 @@ import io.roster.server.transport.http.HttpError;
 import io.roster.server.transport.http.Parameters;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -140,6 +141,9 @@ class HttpFuzzTest {
                 String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
                 assertThat(answer).doesNotContain(" 500 ").doesNotContain("see its log");
                 values.count("accepted", answer.startsWith("HTTP/1.1 200 "), 2);
+            } catch (SocketException reset) {
+                // The system resets a connection that is closed while bytes after its last request still arrive.
+                values.count("accepted", false, 2);
             }
             assertThat(started().bare("GET", "/health/ready", "").status()).isEqualTo(200);
         });
