@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** An instance whose deregistration was acknowledged leaves all lists, and does not come back. */
 class DeregistrationTest {
@@ -50,6 +52,21 @@ class DeregistrationTest {
         assertThat(wrong)
                 .as("deregistrations that were confirmed too early, of 50")
                 .isZero();
+    }
+
+    /** The first server has not yet noticed that the address has registered its instance with another one. */
+    @ParameterizedTest
+    @CsvSource({"0, 2", "2, 0"})
+    void aDeregistrationOverAThirdServerEndsAllRegistrationsOfTheAddress(int first, int second) {
+        cluster.node(first).beater("h").registers("s", "127.0.0.1:80");
+        cluster.settle();
+        cluster.pause(first, true);
+        cluster.node(second).beater("h").registers("s", "127.0.0.1:80");
+        cluster.settle();
+        cluster.node(1).beater("h").deregistersAll("s", "127.0.0.1:80");
+        cluster.settle();
+        assertThat(cluster.node(1).list("s")).isEmpty();
+        assertThat(cluster.node(second).list("s")).isEmpty();
     }
 
     /** The connection to the instance's server breaks just after the answer. */

@@ -4,6 +4,7 @@ package io.roster.server.core.state;
 
 import io.roster.server.client.Client;
 import io.roster.server.client.CloseReason;
+import io.roster.server.client.RemoteClient;
 import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.DurableChange;
 import io.roster.server.core.command.EditableService;
@@ -146,9 +147,10 @@ final class ServiceEditor implements EditableService {
 
     @Override
     public void deregisterAll(Client client) {
-        List<Registration> claims = new ArrayList<>(state == null ? List.of() : Claims.of(client, state));
+        boolean isHere = !(client instanceof RemoteClient);
+        List<Registration> claims = new ArrayList<>(state != null && isHere ? Claims.of(client, state) : List.of());
         if (claims.isEmpty() && state != null) {
-            // An address may have registered its instance with another server of the cluster.
+            // An address may have registered its instance with other servers of the cluster, with several in turn.
             claims.addAll(shard.remoteClaims().of(state, client.id()));
         }
         if (claims.isEmpty()) {
