@@ -102,6 +102,11 @@ public final class MemberCalls implements AutoCloseable {
                         GetServiceRequest.newBuilder().setService(ref(service)).build());
     }
 
+    /** The calls of operators; they do not wait for their answers. */
+    OperatorGrpc.OperatorFutureStub operator() {
+        return OperatorGrpc.newFutureStub(channel).withDeadlineAfter(Timeouts.EVENT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
     /** The servers of the cluster, as this server sees them. */
     List<Member> members() {
         return OperatorGrpc.newBlockingStub(channel)

@@ -11,7 +11,6 @@ import io.roster.server.config.ConfigStore;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.durable.DurableStore;
 import io.roster.server.durable.LogPeers;
-import io.roster.server.durable.SharedOverrides;
 import io.roster.server.health.probe.CheckPeers;
 import io.roster.server.operator.Members;
 import io.roster.server.operator.ServerVersion;
@@ -34,9 +33,6 @@ final class ClusterGroup implements ServerGroup {
 
     /** A server that cannot copy the registrations of the other members within this time starts without them. */
     private static final long JOIN_TIMEOUT_MS = 60_000;
-
-    /** How often overrides that have ended are removed from the durable log of a cluster. */
-    private static final long SHARED_OVERRIDES_MS = 30_000;
 
     private static final long BALANCE_MS = 1_000;
 
@@ -85,11 +81,8 @@ final class ClusterGroup implements ServerGroup {
     }
 
     @Override
-    public SharedOverrides share(DurableStore durable) {
+    public void share(DurableStore durable) {
         durable.share();
-        SharedOverrides shared = new SharedOverrides(durable, base.node().registry());
-        base.every(SHARED_OVERRIDES_MS, () -> shared.removeEnded(knowsAllInstances()));
-        return shared;
     }
 
     @Override

@@ -30,7 +30,6 @@ import io.roster.server.settings.NodeSettings;
 import io.roster.server.telemetry.QueryCounts;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -104,16 +103,6 @@ public final class RegistryNode implements AutoCloseable {
      * @param earlier what is known of the registry as it was before the start
      */
     public void start(EarlierState earlier) {
-        start(earlier, () -> true);
-    }
-
-    /**
-     * See {@link #start(EarlierState)}.
-     *
-     * @param knowsAll whether the instances of all servers of the cluster are known. If not, overrides of missing instances
-     *     do not end: the instances may still be registered with a server that cannot be reached.
-     */
-    public void start(EarlierState earlier, BooleanSupplier knowsAll) {
         EventLoop first = loops.get(0);
         registry.shards()
                 .forEach(shard -> shard.loop().run(() -> {
@@ -127,11 +116,6 @@ public final class RegistryNode implements AutoCloseable {
         for (RegistryShard shard : registry.shards()) {
             timers.add(HealthCheckScheduler.start(
                     shard, periodMs, settings.limits().heartbeats(), healthChecks));
-            timers.add(shard.loop().every(periodMs, () -> {
-                if (knowsAll.getAsBoolean()) {
-                    shard.expireOverrides(periodMs);
-                }
-            }));
         }
         if (settings.slowConsumerTimeoutMs() > 0) {
             for (Fanout fanout : fanouts.all()) {
@@ -178,15 +162,6 @@ public final class RegistryNode implements AutoCloseable {
     /** The health checks for which the server connects to instances. They must be started after the node. */
     public ActiveChecks activeChecks() {
         return activeChecks;
-    }
-
-    /**
-     * Creates the context that all protocols share, for a server without durable data.
-     *
-     * @param server the properties of the server that operators can read
-     */
-    public ProtocolContext context(AccessControl access, ServerInfo server) {
-        return context(access, server, registry, Namespaces.NONE, ConfigStore.NONE);
     }
 
     /** The clients that listen to configurations. */

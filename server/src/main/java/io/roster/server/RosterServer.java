@@ -52,10 +52,11 @@ public final class RosterServer implements AutoCloseable {
             ports = new ServerPorts(base, group, data, this::state);
             group.join(data, ports);
             // After the wait, which may take longer than startup grace lasts.
-            node.start(data.saved().earlier(), group::knowsAllInstances);
+            node.start(data.saved().earlier());
+            data.commands().expireOverrides(config.millis(Setting.HEALTH_CHECK_PERIOD), group::knowsAllInstances);
             NetworkProber prober = resources.add(
                     new NetworkProber(base.loops(), config.limits().checked()));
-            node.activeChecks().start(prober, data.commands(), group.checkPeers(), new Random());
+            node.activeChecks().start(prober, data.commands()::write, group.checkPeers(), new Random());
             base.files().start(FILE_CHECK_MS);
             ports.accept();
             isReady = true;

@@ -4,7 +4,7 @@ package io.roster.server;
 
 import io.roster.proto.storage.v1.Record;
 import io.roster.server.client.EarlierState;
-import io.roster.server.core.command.CommandExecutor;
+import io.roster.server.durable.DurableCommands;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.snapshot.DirectoryLock;
@@ -37,7 +37,7 @@ final class SavedState implements AutoCloseable {
     /**
      * Restores the registry and begins to save it.
      *
-     * @param durable executes the commands of operators if the server keeps durable data, or null
+     * @param durable has the settings and overrides
      * @param loop the loop whose clock is used
      * @param known what the other servers of the cluster know of the earlier run; empty if they know nothing
      * @throws IOException if the directory cannot be used and was chosen by the operator
@@ -45,7 +45,7 @@ final class SavedState implements AutoCloseable {
     static SavedState open(
             ServerConfig config,
             RegistryNode node,
-            @Nullable CommandExecutor durable,
+            DurableCommands durable,
             EventLoop loop,
             Optional<List<Record>> known)
             throws IOException {

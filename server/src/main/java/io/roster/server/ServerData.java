@@ -4,7 +4,6 @@ package io.roster.server;
 
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.HistoryLimits;
-import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.durable.DurableCommands;
 import io.roster.server.durable.DurableFiles;
 import io.roster.server.durable.DurableStore;
@@ -30,27 +29,28 @@ import org.slf4j.LoggerFactory;
  * @param durable null if it keeps no durable data
  * @param commands writes a command to the durable log if it belongs there, and applies it
  */
-record ServerData(@Nullable DurableStore durable, CommandExecutor commands, SavedState saved) {
+record ServerData(@Nullable DurableStore durable, DurableCommands commands, SavedState saved) {
 
     private static final Logger log = LoggerFactory.getLogger(ServerData.class);
 
     /** Restores the saved state, and begins to restore the durable data. */
     static ServerData open(ServerBase base, ServerGroup group) throws IOException {
-        if (!base.config().isDurable()) {
-            return new ServerData(null, base.node().registry(), restore(base, group, null));
+        ServerConfig config = base.config();
+        RegistryNode node = base.node();
+        DurableStore store;
+        if (config.isDurable()) {
+            store = base.resources().add(newStore(config, node, group.log()));
+            group.share(store);
+            base.access().use(store);
+            store.startRestoring();
+        } else {
+            store = DurableStore.inMemory(node.registry(), node.clients());
         }
-        DurableStore durable = base.resources().add(newStore(base.config(), base.node(), group.log()));
-        CommandExecutor commands = new DurableCommands(
-                durable, base.node().registry(), base.config().node().quota(), group.share(durable));
-        base.access().use(durable);
-        durable.startRestoring();
-        return new ServerData(durable, commands, restore(base, group, commands));
-    }
-
-    private static SavedState restore(ServerBase base, ServerGroup group, @Nullable CommandExecutor durable)
-            throws IOException {
-        return base.resources()
-                .add(SavedState.open(base.config(), base.node(), durable, base.loop(), group.findFormerClients()));
+        DurableCommands commands =
+                new DurableCommands(store, node.registry(), config.node().quota());
+        SavedState saved =
+                base.resources().add(SavedState.open(config, node, commands, base.loop(), group.findFormerClients()));
+        return new ServerData(config.isDurable() ? store : null, commands, saved);
     }
 
     private static DurableStore newStore(ServerConfig config, RegistryNode node, LogPeers peers) {

@@ -8,13 +8,11 @@ import io.roster.server.config.ConfigStore;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.durable.DurableStore;
 import io.roster.server.durable.LogPeers;
-import io.roster.server.durable.SharedOverrides;
 import io.roster.server.health.probe.CheckPeers;
 import io.roster.server.operator.Members;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** The servers that this one works with. The defaults are those of a server alone; {@link ClusterGroup} replaces them all. */
 interface ServerGroup {
@@ -38,10 +36,8 @@ interface ServerGroup {
         return CheckPeers.NONE;
     }
 
-    /** Shares durable data with the others. Returns what shares the overrides; null if nothing must. */
-    default @Nullable SharedOverrides share(DurableStore durable) {
-        return null;
-    }
+    /** Shares durable data with the others. */
+    default void share(DurableStore durable) {}
 
     /** What the others know of the earlier run of this server. Waits for them. */
     default Optional<List<Record>> findFormerClients() throws IOException {

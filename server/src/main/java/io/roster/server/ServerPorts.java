@@ -64,7 +64,7 @@ final class ServerPorts {
                 .context(
                         base.access(),
                         info,
-                        group.confirming(data.commands()),
+                        group.confirming(data.commands()::write),
                         data.namespaces(),
                         group.confirming(data.configs()));
         Resources resources = base.resources();

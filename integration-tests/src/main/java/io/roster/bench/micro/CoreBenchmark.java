@@ -4,7 +4,7 @@ package io.roster.bench.micro;
 
 import io.roster.server.client.ClientInfo;
 import io.roster.server.client.ConnectionBasedClient;
-import io.roster.server.core.command.RegisterInstances;
+import io.roster.server.core.command.EphemeralCommand.RegisterInstances;
 import io.roster.server.core.command.RegistrationRequest;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
@@ -67,7 +67,7 @@ public class CoreBenchmark {
     }
 
     private void register(int number) {
-        registry.execute(
+        registry.apply(
                 new RegisterInstances(SERVICE, List.of(new RegistrationRequest(client, instance(number), null))),
                 Ack.ignored());
     }

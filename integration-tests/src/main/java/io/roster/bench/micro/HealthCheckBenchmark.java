@@ -4,8 +4,8 @@ package io.roster.bench.micro;
 
 import io.roster.server.client.ClientInfo;
 import io.roster.server.client.ConnectionBasedClient;
+import io.roster.server.core.command.EphemeralCommand.RegisterInstances;
 import io.roster.server.core.command.HealthDecision;
-import io.roster.server.core.command.RegisterInstances;
 import io.roster.server.core.command.RegistrationRequest;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
@@ -64,7 +64,7 @@ public class HealthCheckBenchmark {
             }
             ServiceName name =
                     new ServiceName(ServiceName.DEFAULT_NAMESPACE, ServiceName.DEFAULT_GROUP, "bench-" + service);
-            registry.execute(new RegisterInstances(name, requests), Ack.ignored());
+            registry.apply(new RegisterInstances(name, requests), Ack.ignored());
             loop.runPosted();
         }
     }

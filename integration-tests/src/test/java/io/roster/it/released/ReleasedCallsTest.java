@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,8 +38,6 @@ class ReleasedCallsTest {
     }
 
     @Test
-    @Disabled(
-            "an override needs a registered instance, as long as the registry and the durable data both keep overrides")
     void anOverrideDoesNotNeedAnInstance() throws Exception {
         checkAnswers(new ReleasedState(ReleasedState.ALL.resolve("2b3bad8")), "overrides.txt");
     }

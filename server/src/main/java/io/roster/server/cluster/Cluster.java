@@ -267,7 +267,7 @@ public final class Cluster implements Members, AutoCloseable {
      */
     public CommandExecutor confirming(CommandExecutor next, boolean isDefault) {
         return new SharedDecisions(
-                new ConfirmedCommands(next, membership, isDefault), membership, transports, registry);
+                new ConfirmedCommands(next, membership, isDefault)::confirm, membership, transports, registry)::share;
     }
 
     /** The members as servers that share the checks of persistent instances. */
@@ -429,9 +429,9 @@ public final class Cluster implements Members, AutoCloseable {
         return all().stream().anyMatch(member -> member.state() != MemberView.State.SELF && member.isUsable());
     }
 
-    /** Whether this server is connected to all members and has received all their registrations. */
+    /** Whether no member may have instances that this server does not list. */
     public boolean knowsAllInstances() {
-        return all().stream().allMatch(MemberView::isKnown);
+        return membership.knowsAllInstances();
     }
 
     /** Ends all connections. The other members keep the registrations of this server's clients for a while. */

@@ -3,11 +3,11 @@
 package io.roster.server.cluster;
 
 import io.roster.server.core.command.CommandExecutor;
-import io.roster.server.core.command.DeregisterAll;
-import io.roster.server.core.command.DeregisterInstances;
-import io.roster.server.core.command.RegisterInstances;
+import io.roster.server.core.command.EphemeralCommand.DeregisterAll;
+import io.roster.server.core.command.EphemeralCommand.DeregisterInstances;
+import io.roster.server.core.command.EphemeralCommand.RegisterInstances;
+import io.roster.server.core.command.EphemeralCommand.ReplaceInstances;
 import io.roster.server.core.command.RegistryCommand;
-import io.roster.server.core.command.ReplaceInstances;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Acknowledges registrations and deregistrations of ephemeral instances when all connected members list them, if the request or
  * the configuration of the server asks for it. Thread: any.
  */
-final class ConfirmedCommands implements CommandExecutor {
+final class ConfirmedCommands {
 
     private final CommandExecutor next;
     private final Membership membership;
@@ -29,8 +29,8 @@ final class ConfirmedCommands implements CommandExecutor {
         this.isDefault = isDefault;
     }
 
-    @Override
-    public <T extends @Nullable Object> void execute(RegistryCommand<T> command, Ack<T> ack) {
+    /** See {@link CommandExecutor}. */
+    <T extends @Nullable Object> void confirm(RegistryCommand<T> command, Ack<T> ack) {
         if (!isConfirmed(command, ack.level())) {
             next.execute(command, ack);
             return;

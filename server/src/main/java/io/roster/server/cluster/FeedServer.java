@@ -7,7 +7,6 @@ import io.roster.proto.cluster.v1.FeedMessage;
 import io.roster.proto.cluster.v1.FeedStart;
 import io.roster.proto.cluster.v1.FollowRequest;
 import io.roster.proto.cluster.v1.FollowerMessage;
-import io.roster.server.core.command.ApplyClientReport;
 import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
@@ -216,11 +215,11 @@ final class FeedServer {
         }
 
         private void apply(ClientReport report) {
-            registry.applyReport(new ApplyClientReport(
+            registry.applyReport(
                     ClaimMapper.service(report.getService()),
                     new ClaimKey(report.getClientId(), StoredMapper.key(report.getKey())),
                     report.getStamp(),
-                    report.getRemoved()));
+                    report.getRemoved());
         }
 
         /** The member reads again. */

@@ -112,6 +112,9 @@ final class Link {
     /** Whether the member has answered on the present connection. */
     private boolean isConnected;
 
+    /** Whether it counted as lost at the last check. */
+    private boolean isLost;
+
     Link(Member member, MemberTransport transport, LinkContext context) {
         this.member = member;
         this.transport = transport;
@@ -433,9 +436,15 @@ final class Link {
             lost.keep();
         }
         moved.endAfter(context.config().lossGraceMs());
-        if (lost.endLate(mirror, !isConnected && (isForgotten() || (seesMoves && !isElsewhere)))) {
+        isLost = !isConnected && (isForgotten() || (seesMoves && !isElsewhere));
+        if (lost.endLate(mirror, isLost)) {
             mirror = null;
         }
+    }
+
+    /** Whether this server lists all instances of the member: it has them from the member, or they have ended with it. */
+    boolean isKnown() {
+        return isComplete() || (isLost && mirror == null);
     }
 
     /**

@@ -88,6 +88,9 @@ final class Membership {
     /** The names of this server and of the connected ones, and the members that have them. Written by the loop. */
     private volatile Map<String, String> nodeNames = Map.of();
 
+    /** Written by the loop. */
+    private volatile boolean knowsAllInstances;
+
     /** See {@link #problem}. Written by the loop. */
     private volatile String problem = "";
 
@@ -345,6 +348,7 @@ final class Membership {
         former.stream().filter(link -> !link.isNeeded()).forEach(Link::close);
         former.removeIf(link -> !link.isNeeded());
         clocks = links.stream().map(Link::clockMs).filter(ms -> ms != 0).toList();
+        knowsAllInstances = links.stream().allMatch(Link::isKnown);
         views = newViews();
         nodeNames = views.stream()
                 .filter(MemberView::isKnown)
@@ -400,6 +404,11 @@ final class Membership {
     /** Completes when this server lists all that the reachable members and its own disk have. Any thread. */
     CompletableFuture<Void> copied() {
         return copied;
+    }
+
+    /** Whether no member may have instances that this server does not list. Any thread. */
+    boolean knowsAllInstances() {
+        return knowsAllInstances;
     }
 
     /** What this server has of the other members. Any thread. */

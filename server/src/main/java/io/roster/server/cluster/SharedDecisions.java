@@ -5,9 +5,9 @@ package io.roster.server.cluster;
 import io.roster.proto.cluster.v1.HeldRemovalsRequest;
 import io.roster.proto.cluster.v1.HeldRemovalsResult;
 import io.roster.server.core.command.CommandExecutor;
+import io.roster.server.core.command.EphemeralCommand.ResolveHeldRemovals;
 import io.roster.server.core.command.HeldRemovalsDecision;
 import io.roster.server.core.command.RegistryCommand;
-import io.roster.server.core.command.ResolveHeldRemovals;
 import io.roster.server.core.state.Registry;
 import io.roster.server.operator.MemberView;
 import io.roster.server.outcome.Ack;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Sends an operator's decision about removals that are held back to all connected members: each of them holds back what it would
  * remove itself. Thread: any.
  */
-final class SharedDecisions implements CommandExecutor {
+final class SharedDecisions {
 
     private static final long TIMEOUT_MS = 3_000;
 
@@ -47,8 +47,8 @@ final class SharedDecisions implements CommandExecutor {
     /** What another member has done: whether it had held removals, or that it did not answer. */
     private record Answer(String member, boolean isApplied, boolean isMissing) {}
 
-    @Override
-    public <T extends @Nullable Object> void execute(RegistryCommand<T> command, Ack<T> ack) {
+    /** See {@link CommandExecutor}. */
+    <T extends @Nullable Object> void share(RegistryCommand<T> command, Ack<T> ack) {
         if (!(command instanceof ResolveHeldRemovals decision)) {
             next.execute(command, ack);
             return;
@@ -99,7 +99,7 @@ final class SharedDecisions implements CommandExecutor {
     /** Another member has sent a decision. */
     static CompletableFuture<HeldRemovalsResult> applyHere(HeldRemovalsRequest request, Registry registry) {
         CompletableFuture<HeldRemovalsResult> result = new CompletableFuture<>();
-        registry.execute(
+        registry.apply(
                 new ResolveHeldRemovals(
                         ClaimMapper.service(request.getService()),
                         request.getRemove() ? HeldRemovalsDecision.REMOVE : HeldRemovalsDecision.KEEP),

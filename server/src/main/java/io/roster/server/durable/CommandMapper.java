@@ -18,25 +18,26 @@ import io.roster.proto.storage.v1.StoredKeys;
 import io.roster.proto.storage.v1.StoredMetadataEdit;
 import io.roster.proto.storage.v1.StoredNamespace;
 import io.roster.proto.storage.v1.StoredNamespaceChange;
+import io.roster.proto.storage.v1.StoredOverride;
 import io.roster.proto.storage.v1.StoredOverrides;
 import io.roster.proto.storage.v1.StoredRemoval;
 import io.roster.proto.storage.v1.StoredServiceName;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.HistoryLimits;
-import io.roster.server.core.command.ConfigureCluster;
-import io.roster.server.core.command.ConfigureService;
-import io.roster.server.core.command.DeclareService;
-import io.roster.server.core.command.DeregisterPersistentInstances;
 import io.roster.server.core.command.DurableCommand;
-import io.roster.server.core.command.EditMetadata;
+import io.roster.server.core.command.DurableCommand.ConfigureCluster;
+import io.roster.server.core.command.DurableCommand.ConfigureService;
+import io.roster.server.core.command.DurableCommand.DeclareService;
+import io.roster.server.core.command.DurableCommand.DeregisterPersistentInstances;
+import io.roster.server.core.command.DurableCommand.EditMetadata;
+import io.roster.server.core.command.DurableCommand.RegisterPersistentInstances;
+import io.roster.server.core.command.DurableCommand.RemoveOverride;
+import io.roster.server.core.command.DurableCommand.RemoveService;
+import io.roster.server.core.command.DurableCommand.ReplaceOverrides;
+import io.roster.server.core.command.DurableCommand.SetHealth;
+import io.roster.server.core.command.DurableCommand.SetOverride;
 import io.roster.server.core.command.InstanceMatch;
 import io.roster.server.core.command.NamespaceCommand;
-import io.roster.server.core.command.RegisterPersistentInstances;
-import io.roster.server.core.command.RemoveOverride;
-import io.roster.server.core.command.RemoveService;
-import io.roster.server.core.command.ReplaceOverrides;
-import io.roster.server.core.command.SetHealth;
-import io.roster.server.core.command.SetOverride;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Namespace;
 import io.roster.server.core.model.ServiceName;
@@ -161,15 +162,23 @@ final class CommandMapper {
                     .setKey(StoredMapper.key(health.key()))
                     .setHealthy(health.isHealthy()));
         } else if (command instanceof SetOverride override) {
-            stored.setSetOverride(StoredMapper.override(override.key(), override.patch()));
+            stored.setAnyInstance(override.condition() != SetOverride.Condition.INSTANCE_REGISTERED)
+                    .setSetOverride(StoredMapper.override(override.key(), override.patch()).toBuilder()
+                            .setLasting(override.condition() == SetOverride.Condition.LASTING));
         } else if (command instanceof RemoveOverride override) {
-            stored.setRemoveOverride(StoredMapper.key(override.key()));
+            Long revision = override.expectedRevision();
+            StoredKey key = StoredMapper.key(override.key());
+            if (revision == null) {
+                stored.setRemoveOverride(key);
+            } else {
+                stored.setEndOverride(StoredOverride.newBuilder().setKey(key).setRevision(revision));
+            }
         } else if (command instanceof ReplaceOverrides replace) {
             StoredOverrides.Builder overrides = StoredOverrides.newBuilder().addAllRemoved(stored(replace.removed()));
             replace.overrides().forEach((key, value) -> overrides.addOverrides(StoredMapper.override(key, value)));
             stored.setReplaceOverrides(overrides);
         } else if (command instanceof EditMetadata edit) {
-            stored.setEditMetadata(stored(edit));
+            stored.setAnyInstance(edit.isChecked()).setEditMetadata(stored(edit));
         } else if (command instanceof ConfigureService configure) {
             stored.setConfigure(stored(configure));
         } else if (command instanceof ConfigureCluster configure) {
@@ -371,7 +380,16 @@ final class CommandMapper {
                         service,
                         StoredMapper.key(stored.getSetOverride().getKey()),
                         StoredMapper.override(stored.getSetOverride()),
-                        SetOverride.Condition.INSTANCE_REGISTERED);
+                        stored.getSetOverride().getLasting()
+                                ? SetOverride.Condition.LASTING
+                                : stored.getAnyInstance()
+                                        ? SetOverride.Condition.ALWAYS
+                                        : SetOverride.Condition.INSTANCE_REGISTERED);
+            case END_OVERRIDE ->
+                new RemoveOverride(
+                        service,
+                        StoredMapper.key(stored.getEndOverride().getKey()),
+                        stored.getEndOverride().getRevision());
             case REMOVE_OVERRIDE -> new RemoveOverride(service, StoredMapper.key(stored.getRemoveOverride()));
             case REPLACE_OVERRIDES -> {
                 StoredOverrides replace = stored.getReplaceOverrides();
@@ -394,7 +412,8 @@ final class CommandMapper {
                                         .map(StoredMapper::key)
                                         .collect(Collectors.toSet()),
                         edit.getRemove() ? EditMetadata.Edit.REMOVE : EditMetadata.Edit.PUT,
-                        edit.getEntriesMap());
+                        edit.getEntriesMap(),
+                        stored.getAnyInstance());
             }
             case CONFIGURE -> {
                 StoredConfiguration configure = stored.getConfigure();

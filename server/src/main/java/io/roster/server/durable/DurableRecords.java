@@ -11,7 +11,6 @@ import io.roster.server.config.ConfigState;
 import io.roster.server.config.ContentDigest;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
-import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.Namespace;
 import io.roster.server.core.model.ServiceName;
@@ -88,10 +87,10 @@ final class DurableRecords {
         if (!data.settings.isDefault()) {
             first.setSettings(StoredMapper.settings(data.settings));
         }
-        Map<InstanceKey, InstanceOverride> overrides = Map.copyOf(data.overrides);
+        Map<InstanceKey, KeptOverride> overrides = Map.copyOf(data.overrides);
         overrides.forEach((key, override) -> {
             if (!data.instances.containsKey(key)) {
-                first.addOverrides(StoredMapper.override(key, override));
+                first.addOverrides(override.stored(key));
             }
         });
         List<List<Instance>> parts = parts(data);
@@ -99,9 +98,9 @@ final class DurableRecords {
             StoredService.Builder stored = part == 0 ? first : named(name);
             for (Instance instance : parts.get(part)) {
                 stored.addClaims(StoredMapper.claim(instance, 0, 0));
-                InstanceOverride override = overrides.get(instance.key());
+                KeptOverride override = overrides.get(instance.key());
                 if (override != null) {
-                    stored.addOverrides(StoredMapper.override(instance.key(), override));
+                    stored.addOverrides(override.stored(instance.key()));
                 }
             }
             return Record.newBuilder().setService(stored).build();
@@ -114,8 +113,8 @@ final class DurableRecords {
         List<Instance> part = new ArrayList<>();
         long bytes = 0;
         for (Instance instance : data.instances.values()) {
-            InstanceOverride override = data.overrides.get(instance.key());
-            long size = MemoryLimits.of(instance) + (override == null ? 0 : MemoryLimits.of(override));
+            KeptOverride override = data.overrides.get(instance.key());
+            long size = MemoryLimits.of(instance) + (override == null ? 0 : MemoryLimits.of(override.values()));
             if (bytes + size > BYTES_PER_RECORD && !part.isEmpty()) {
                 parts.add(part);
                 part = new ArrayList<>();

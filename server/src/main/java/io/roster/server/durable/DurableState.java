@@ -13,8 +13,8 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigState;
 import io.roster.server.config.ContentStore;
 import io.roster.server.config.HistoryLimits;
-import io.roster.server.core.command.DeclareService;
 import io.roster.server.core.command.DurableCommand;
+import io.roster.server.core.command.DurableCommand.DeclareService;
 import io.roster.server.core.command.NamespaceCommand;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.Instance;
@@ -34,6 +34,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -41,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +73,11 @@ final class DurableState {
     private long instanceCount;
 
     private long instanceBytes;
+
+    private long overrideCount;
+
+    /** The services that have overrides. Read without the monitor. */
+    private final Set<ServiceName> overridden = ConcurrentHashMap.newKeySet();
 
     /** The sum of the digests of all services. */
     private long servicesDigest;
@@ -117,7 +124,7 @@ final class DurableState {
         count(name, data, -1);
         T value;
         try {
-            value = command.applyToDurable(editor);
+            value = command.applyTo(editor);
         } catch (RuntimeException failure) {
             throw asRefusal(failure);
         } finally {
@@ -149,6 +156,12 @@ final class DurableState {
         servicesDigest += sign * data.digest(name);
         instanceCount += (long) sign * data.instances.size();
         instanceBytes += sign * data.instanceBytes;
+        overrideCount += (long) sign * data.overrides.size();
+        if (data.overrides.isEmpty()) {
+            overridden.remove(name);
+        } else {
+            overridden.add(name);
+        }
     }
 
     /** A digest of everything that readers see. The same commands lead to the same one on all servers. */
@@ -276,23 +289,22 @@ final class DurableState {
         return data == null ? null : data.instances.get(key);
     }
 
-    /** The keys of the persistent instances of a service. */
-    synchronized Set<InstanceKey> persistentKeys(ServiceName service) {
-        ServiceData data = services.get(service);
-        return data == null ? Set.of() : Set.copyOf(data.instances.keySet());
+    synchronized long overrideCount() {
+        return overrideCount;
     }
 
-    /** The instances of each service that have an override but are not persistent. */
-    synchronized Map<ServiceName, Set<InstanceKey>> overriddenEphemeral() {
-        Map<ServiceName, Set<InstanceKey>> found = new HashMap<>();
-        services.forEach((name, data) -> {
-            Set<InstanceKey> keys = new HashSet<>(data.overrides.keySet());
-            keys.removeAll(data.instances.keySet());
-            if (!keys.isEmpty()) {
-                found.put(name, keys);
-            }
-        });
-        return found;
+    /** The services that have overrides; may be iterated while they change. */
+    Set<ServiceName> overridden() {
+        return overridden;
+    }
+
+    synchronized Map<InstanceKey, KeptOverride> overrides(ServiceName service) {
+        return Map.copyOf(data(service).overrides);
+    }
+
+    /** A copy of what a service has about some instances. */
+    synchronized ServiceData about(ServiceName service, Collection<InstanceKey> keys) {
+        return data(service).about(keys);
     }
 
     synchronized Set<ServiceName> services() {
@@ -365,8 +377,7 @@ final class DurableState {
             data.put(instance);
         });
         stored.getOverridesList()
-                .forEach(override ->
-                        data.putOverride(StoredMapper.key(override.getKey()), StoredMapper.override(override)));
+                .forEach(override -> data.putOverride(StoredMapper.key(override.getKey()), KeptOverride.of(override)));
         count(name, data, 1);
     }
 
@@ -417,6 +428,8 @@ final class DurableState {
         requests.restore(StoredRequests.getDefaultInstance());
         instanceCount = 0;
         instanceBytes = 0;
+        overrideCount = 0;
+        overridden.clear();
         servicesDigest = 0;
         othersDigest = null;
     }

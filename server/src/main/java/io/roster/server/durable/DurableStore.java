@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
+import com.google.common.util.concurrent.MoreExecutors;
 import io.roster.proto.storage.v1.StoredCommand;
 import io.roster.server.client.ClientManager;
 import io.roster.server.config.ConfigCommand;
@@ -63,6 +64,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     private final Path directory;
     private final RegistryUpdater registry;
     private final CommandLog.Opener opener;
+    private final boolean isOnDisk;
     private final HistoryLimits configHistory;
 
     /** Each state has a budget of its own with these limits. */
@@ -73,8 +75,8 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
 
     private final AtomicLong lastNumber = new AtomicLong();
 
-    private final ReopeningLog commands = new ReopeningLog(this::openLog);
-    private final WaitingCommands waiting = new WaitingCommands(commands);
+    private final ReopeningLog commands;
+    private final WaitingCommands waiting;
     private final ChangeListeners listeners = new ChangeListeners();
     private final ContentStore contents;
     private volatile DurableState state;
@@ -99,10 +101,35 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
             HistoryLimits configHistory,
             Budget configMemory,
             CommandLog.Opener opener) {
+        this(data, new RegistryUpdater(registry, clients), configHistory, configMemory, opener, true);
+    }
+
+    /** A store for settings and overrides that uses neither threads nor files. */
+    public static DurableStore inMemory(Registry registry, ClientManager clients) {
+        return new DurableStore(
+                Path.of(""),
+                new RegistryUpdater(registry, clients),
+                HistoryLimits.DEFAULT,
+                Budget.unlimited(),
+                (unused, applier) -> new MemoryLog(applier),
+                false);
+    }
+
+    private DurableStore(
+            Path data,
+            RegistryUpdater registry,
+            HistoryLimits configHistory,
+            Budget configMemory,
+            CommandLog.Opener opener,
+            boolean isOnDisk) {
+        this.isOnDisk = isOnDisk;
+        this.commands = new ReopeningLog(
+                this::openLog, isOnDisk ? ReopeningLog::thread : name -> MoreExecutors.newDirectExecutorService());
+        this.waiting = new WaitingCommands(commands);
         this.configHistory = configHistory;
         this.configMemory = configMemory;
         this.directory = data.resolve(DIRECTORY);
-        this.registry = new RegistryUpdater(registry, clients);
+        this.registry = registry;
         this.opener = opener;
         this.contents = contentsIn(data);
         this.state = newState();
@@ -120,6 +147,14 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     /** The contents of configurations in a data directory. */
     static ContentStore contentsIn(Path data) {
         return new ContentStore(data.resolve(CONTENTS));
+    }
+
+    boolean isOnDisk() {
+        return isOnDisk;
+    }
+
+    boolean isShared() {
+        return isShared;
     }
 
     /** Whether this server has a copy of the log. */

@@ -2,16 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.roster.server.operator.DurableLogView;
 import io.roster.server.storage.NewerVersionException;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,11 +24,15 @@ final class ReopeningLog implements AutoCloseable {
 
     private final Opener opener;
 
-    /** Commands that came while the log was opened. Guarded by this, like the other fields. */
-    private final Deque<Unwritten> unwritten = new ArrayDeque<>();
+    /** Opens the log, and does what must not happen meanwhile. */
+    private final ExecutorService opening;
 
+    /** Passes commands to the log, which may wait: for the disk, for Ratis, or until it is open. */
+    private final ExecutorService writing;
+
+    /** Guarded by this, like the next field. */
     private @Nullable CompletableFuture<CommandLog> opened;
-    private @Nullable ExecutorService thread;
+
     private boolean isClosed;
 
     /** Why the log could not be opened the last time; empty if it could. Written by the thread that opens it. */
@@ -38,8 +44,23 @@ final class ReopeningLog implements AutoCloseable {
         CommandLog open() throws IOException;
     }
 
-    ReopeningLog(Opener opener) {
+    /** @param threads creates an executor that runs one task after the other; gets the name of its thread */
+    ReopeningLog(Opener opener, Function<String, ExecutorService> threads) {
         this.opener = opener;
+        this.opening = threads.apply("roster-durable");
+        this.writing = threads.apply("roster-durable-write");
+    }
+
+    /** A thread that starts with its first task. Tasks that come after its end are dropped. */
+    static ExecutorService thread(String name) {
+        return new ThreadPoolExecutor(
+                1,
+                1,
+                0,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                new ThreadFactoryBuilder().setNameFormat(name).setDaemon(true).build(),
+                new ThreadPoolExecutor.DiscardPolicy());
     }
 
     /** The log, which is opened if it is not open. */
@@ -51,16 +72,8 @@ final class ReopeningLog implements AutoCloseable {
         if (present != null && !(present.isDone() && !isUsable(present) && !isNewer(present))) {
             return present;
         }
-        if (thread == null) {
-            thread = Executors.newSingleThreadExecutor(task -> {
-                Thread created = new Thread(task, "roster-durable");
-                created.setDaemon(true);
-                return created;
-            });
-        }
-        CompletableFuture<CommandLog> next = CompletableFuture.supplyAsync(() -> openAfter(present), thread);
+        CompletableFuture<CommandLog> next = CompletableFuture.supplyAsync(() -> openAfter(present), opening);
         opened = next;
-        CompletableFuture<?> unused = next.whenComplete((log, failure) -> writeWaiting(next));
         return next;
     }
 
@@ -90,10 +103,8 @@ final class ReopeningLog implements AutoCloseable {
     }
 
     /** Runs a task while the log is not being opened; never if the server is stopping. */
-    synchronized void runWhileOpen(Runnable task) {
-        if (thread != null && !isClosed) {
-            thread.execute(task);
-        }
+    void runWhileOpen(Runnable task) {
+        opening.execute(task);
     }
 
     /** Whether the log is open. */
@@ -133,47 +144,24 @@ final class ReopeningLog implements AutoCloseable {
                 : log.join().view();
     }
 
-    /** A command that waits until the log is open. */
-    @SuppressWarnings("ArrayRecordComponent") // They are never compared.
-    private record Unwritten(byte[] command, CompletableFuture<Void> result) {}
-
     /** Writes a command after all earlier ones; see {@link CommandLog#append}. */
     CompletableFuture<Void> append(byte[] command) {
         CompletableFuture<CommandLog> log = open();
-        synchronized (this) {
-            if (!log.isDone() || !unwritten.isEmpty()) {
-                Unwritten waits = new Unwritten(command, new CompletableFuture<>());
-                unwritten.add(waits);
-                return waits.result();
-            }
+        if (log.isCompletedExceptionally()) {
+            return log.thenRun(() -> {});
         }
-        return log.thenCompose(open -> open.append(command));
-    }
-
-    /** The log is open, or could not be opened: writes or refuses the commands that have waited for it. */
-    private synchronized void writeWaiting(CompletableFuture<CommandLog> log) {
-        for (Unwritten next = unwritten.poll(); next != null; next = unwritten.poll()) {
-            Unwritten waited = next;
-            CompletableFuture<?> unused = log.thenCompose(open -> open.append(waited.command()))
-                    .whenComplete((applied, failure) -> {
-                        if (failure == null) {
-                            waited.result().complete(null);
-                        } else {
-                            waited.result().completeExceptionally(failure);
-                        }
-                    });
-        }
+        return CompletableFuture.supplyAsync(() -> log.join().append(command), writing)
+                .thenCompose(written -> written);
     }
 
     /** Closes the log for good. */
     @Override
     public void close() throws IOException {
         CompletableFuture<CommandLog> log;
-        ExecutorService running;
+
         synchronized (this) {
             isClosed = true;
             log = opened;
-            running = thread;
         }
         try {
             CommandLog open =
@@ -182,9 +170,8 @@ final class ReopeningLog implements AutoCloseable {
                 open.close();
             }
         } finally {
-            if (running != null) {
-                running.shutdownNow();
-            }
+            opening.shutdownNow();
+            writing.shutdownNow();
         }
     }
 }

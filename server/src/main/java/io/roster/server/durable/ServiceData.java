@@ -9,10 +9,12 @@ import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /** The durable data of one service. Guarded by its {@link DurableState}. */
@@ -30,10 +32,9 @@ final class ServiceData {
     private long digest;
 
     /**
-     * The overrides of persistent instances; in a cluster also those of ephemeral ones. Only {@link #putOverride} and {@link
-     * #removeOverride} change it.
+     * The overrides of all kinds of instances. Only {@link #putOverride} and {@link #removeOverride} change it.
      */
-    final Map<InstanceKey, InstanceOverride> overrides = new HashMap<>(2);
+    final Map<InstanceKey, KeptOverride> overrides = new HashMap<>(2);
 
     boolean isEmpty() {
         return instances.isEmpty() && overrides.isEmpty() && settings.isDefault();
@@ -54,7 +55,7 @@ final class ServiceData {
         }
     }
 
-    void putOverride(InstanceKey key, InstanceOverride override) {
+    void putOverride(InstanceKey key, KeptOverride override) {
         removeOverride(key);
         overrides.put(key, override);
         digest += digest(key, override);
@@ -62,7 +63,7 @@ final class ServiceData {
 
     /** Returns whether there was one. */
     boolean removeOverride(InstanceKey key) {
-        InstanceOverride removed = overrides.remove(key);
+        KeptOverride removed = overrides.remove(key);
         if (removed != null) {
             digest -= digest(key, removed);
         }
@@ -73,9 +74,17 @@ final class ServiceData {
         return Digest.mix(instance.digest() + (instance.isEnabled() ? 1 : 0));
     }
 
-    private static long digest(InstanceKey key, InstanceOverride override) {
+    private static long digest(InstanceKey key, KeptOverride override) {
+        InstanceOverride values = override.values();
         return StateDigest.of(
-                key.ip(), key.port(), key.cluster(), override.enabled(), override.weight(), override.metadata());
+                key.ip(),
+                key.port(),
+                key.cluster(),
+                values.enabled(),
+                values.weight(),
+                values.metadata(),
+                override.revision(),
+                override.isLasting());
     }
 
     /** See {@link DurableState#digest}. */
@@ -94,6 +103,23 @@ final class ServiceData {
                                 settings.selector()));
     }
 
+    /** The estimated memory of the overrides. */
+    long overrideBytes() {
+        return overrides.values().stream()
+                .mapToLong(override -> MemoryLimits.of(override.values()))
+                .sum();
+    }
+
+    /** A copy of what there is about some instances. */
+    ServiceData about(Collection<InstanceKey> keys) {
+        ServiceData part = new ServiceData();
+        for (InstanceKey key : keys) {
+            Optional.ofNullable(instances.get(key)).ifPresent(part::put);
+            Optional.ofNullable(overrides.get(key)).ifPresent(override -> part.putOverride(key, override));
+        }
+        return part;
+    }
+
     /** What must change to get from this data to another. */
     ServiceChange changeTo(ServiceData next) {
         ServiceChange change = new ServiceChange();
@@ -108,7 +134,7 @@ final class ServiceData {
         change.deregistered.addAll(missing(instances.keySet(), next.instances.keySet()));
         next.overrides.forEach((key, override) -> {
             if (!Objects.equals(override, overrides.get(key))) {
-                change.overrides.put(key, override);
+                change.overrides.put(key, override.values());
             }
         });
         change.removedOverrides.addAll(missing(overrides.keySet(), next.overrides.keySet()));

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
+import io.roster.server.core.command.DurableCommand.SetOverride;
 import io.roster.server.core.command.DurablePart;
 import io.roster.server.core.command.InstanceMatch;
 import io.roster.server.core.model.Instance;
@@ -14,6 +15,7 @@ import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,7 +68,8 @@ final class ServiceDataEditor implements DurablePart {
     }
 
     private void register(Instance instance) {
-        if (!data.instances.containsKey(instance.key())) {
+        KeptOverride override = data.overrides.get(instance.key());
+        if (override != null && !override.isLasting() && !data.instances.containsKey(instance.key())) {
             // It belonged to an ephemeral instance with the same address.
             dropOverride(instance.key());
         }
@@ -124,27 +127,45 @@ final class ServiceDataEditor implements DurablePart {
     }
 
     @Override
-    public List<InstanceKey> registeredKeys() {
-        return data.instances.keySet().stream().sorted().toList();
+    public Set<InstanceKey> registeredKeys() {
+        return data.instances.keySet();
     }
 
     @Override
     public @Nullable InstanceOverride override(InstanceKey key) {
-        return data.overrides.get(key);
+        KeptOverride override = data.overrides.get(key);
+        return override == null ? null : override.values();
     }
 
     @Override
-    public void setOverrides(Map<InstanceKey, InstanceOverride> overrides) {
-        overrides.forEach(data::putOverride);
+    public void setOverrides(Map<InstanceKey, InstanceOverride> overrides, SetOverride.Condition condition) {
+        overrides.forEach((key, values) -> {
+            KeptOverride next = new KeptOverride(values, 0, false);
+            if (condition != SetOverride.Condition.INSTANCE_REGISTERED) {
+                KeptOverride former = data.overrides.getOrDefault(key, next);
+                boolean isLasting = former.isLasting() || condition == SetOverride.Condition.LASTING;
+                next = new KeptOverride(values, after(former.revision()), isLasting);
+            }
+            data.putOverride(key, next);
+        });
         change.overrides.putAll(overrides);
     }
 
+    /** The next revision. The log of a restored backup begins again at index 1. */
+    private long after(long revision) {
+        return Math.max(index, revision + 1);
+    }
+
     @Override
-    public void removeOverride(InstanceKey key) {
-        if (!data.removeOverride(key)) {
+    public void removeOverride(InstanceKey key, @Nullable Long expectedRevision) {
+        KeptOverride override = data.overrides.get(key);
+        if (override == null) {
             throw RegistryException.of(RegistryException.Code.NOT_FOUND, "no override of " + key + " in " + name);
         }
-        change.removedOverrides.add(key);
+        if (expectedRevision != null && expectedRevision != override.revision()) {
+            throw RegistryException.of(RegistryException.Code.ABORTED, "the override of " + key + " was set again");
+        }
+        dropOverride(key);
     }
 
     @Override
@@ -154,8 +175,7 @@ final class ServiceDataEditor implements DurablePart {
 
     @Override
     public ServiceSettings configure(ServiceSettings settings) {
-        // The log of a restored backup begins again at index 1.
-        data.settings = settings.withRevision(Math.max(index, data.settings.revision() + 1));
+        data.settings = settings.withRevision(after(data.settings.revision()));
         change.settings = data.settings;
         return data.settings;
     }

@@ -339,7 +339,7 @@ public enum Setting {
             "override-expiry",
             "60000",
             ValueType.millis(0, 30L * 24 * 3_600_000),
-            "Time after which the override of an instance ends when the instance is no longer registered."),
+            "Time for which an override of Drain or of Nacos's API waits for an instance that is no longer registered."),
     MAX_REGISTRY_BYTES(
             Group.REGISTRY_LIMITS,
             "max-registry-bytes",

@@ -72,7 +72,7 @@ final class RecordWriter {
     }
 
     private Stream<Record> parts(ServiceRecord service) {
-        int parts = Math.max(1, (service.claims().size() + CLAIMS_PER_RECORD - 1) / CLAIMS_PER_RECORD);
+        int parts = (service.claims().size() + CLAIMS_PER_RECORD - 1) / CLAIMS_PER_RECORD;
         return IntStream.range(0, parts).mapToObj(part -> part(service, part));
     }
 
@@ -81,12 +81,6 @@ final class RecordWriter {
                 .setNamespace(service.name().namespace())
                 .setGroup(service.name().group())
                 .setName(service.name().name());
-        if (part == 0) {
-            if (!service.settings().isDefault()) {
-                stored.setSettings(StoredMapper.settings(service.settings()));
-            }
-            service.overrides().forEach((key, override) -> stored.addOverrides(StoredMapper.override(key, override)));
-        }
         int from = part * CLAIMS_PER_RECORD;
         int until = Math.min(from + CLAIMS_PER_RECORD, service.claims().size());
         service.claims()

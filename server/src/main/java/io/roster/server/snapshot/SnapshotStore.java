@@ -2,13 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.snapshot;
 
+import com.google.common.collect.Iterators;
 import io.roster.proto.storage.v1.Record;
 import io.roster.server.client.ClientManager;
 import io.roster.server.client.EarlierState;
-import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.ServiceRecord;
+import io.roster.server.durable.DurableCommands;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.storage.StoredMapper;
@@ -66,7 +67,7 @@ public final class SnapshotStore implements AutoCloseable {
     private final HistoryFile history;
     private final Registry registry;
     private final BooleanSupplier mayMissInstances;
-    private final @Nullable CommandExecutor durable;
+    private final DurableCommands durable;
     private final ScheduledExecutorService thread;
 
     /** The change count of the state in the file. Confined to the writing thread after the start. */
@@ -83,11 +84,10 @@ public final class SnapshotStore implements AutoCloseable {
     /**
      * @param directory the directory of the file; created if it does not exist
      * @param mayMissInstances whether the registry still waits for clients of the earlier run; its state is incomplete
-     * @param durable executes commands if durable data is kept elsewhere; else null, and the file has the settings, too
+     * @param durable has the settings and overrides
      * @throws IOException if the directory cannot be created
      */
-    public SnapshotStore(
-            Path directory, Registry registry, BooleanSupplier mayMissInstances, @Nullable CommandExecutor durable)
+    public SnapshotStore(Path directory, Registry registry, BooleanSupplier mayMissInstances, DurableCommands durable)
             throws IOException {
         PrivateFiles.createDirectories(directory);
         this.file = new SnapshotFile(directory);
@@ -134,7 +134,7 @@ public final class SnapshotStore implements AutoCloseable {
      */
     public EarlierState restore(ClientManager clients, EventLoop loop, Optional<List<Record>> known) {
         history.restore();
-        WarmStart start = new WarmStart(registry, durable == null ? registry : durable, clients, loop);
+        WarmStart start = new WarmStart(registry, durable, clients, loop);
         if (known.isPresent()) {
             KnownRegistrations registrations = new KnownRegistrations(known.get(), start::restore);
             read(registrations::accept);
@@ -268,7 +268,7 @@ public final class SnapshotStore implements AutoCloseable {
                 noteChange();
                 long removed = removals == null ? 0 : removals.count();
                 List<ServiceRecord> records = registry.records().get(COLLECT_MS, TimeUnit.MILLISECONDS);
-                file.write(RecordWriter.records(durable == null ? records : ephemeralParts(records)));
+                file.write(Iterators.concat(RecordWriter.records(records), durable.unsaved()));
                 if (removals != null) {
                     removals.clear(removed);
                 }
@@ -285,13 +285,6 @@ public final class SnapshotStore implements AutoCloseable {
             failures.failed(failure);
             return false;
         }
-    }
-
-    private static List<ServiceRecord> ephemeralParts(List<ServiceRecord> records) {
-        return records.stream()
-                .map(ServiceRecord::ephemeralPart)
-                .filter(record -> !record.isEmpty())
-                .toList();
     }
 
     /** Saves the state soon if it has changed. Returns at once. */

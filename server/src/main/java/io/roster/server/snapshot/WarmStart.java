@@ -17,14 +17,13 @@ import io.roster.server.client.IpPortBasedClient;
 import io.roster.server.client.RestoredClients;
 import io.roster.server.client.SessionHash;
 import io.roster.server.core.command.ClaimKey;
-import io.roster.server.core.command.CommandExecutor;
-import io.roster.server.core.command.ConfigureCluster;
-import io.roster.server.core.command.ConfigureService;
-import io.roster.server.core.command.DeclareService;
-import io.roster.server.core.command.RegisterInstances;
+import io.roster.server.core.command.DurableCommand;
+import io.roster.server.core.command.DurableCommand.ConfigureCluster;
+import io.roster.server.core.command.DurableCommand.ConfigureService;
+import io.roster.server.core.command.DurableCommand.DeclareService;
+import io.roster.server.core.command.DurableCommand.SetOverride;
+import io.roster.server.core.command.EphemeralCommand.RegisterInstances;
 import io.roster.server.core.command.RegistrationRequest;
-import io.roster.server.core.command.RegistryCommand;
-import io.roster.server.core.command.SetOverride;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
@@ -32,6 +31,7 @@ import io.roster.server.core.model.Lease;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
+import io.roster.server.durable.DurableCommands;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
@@ -61,7 +61,7 @@ final class WarmStart {
     private static final int RUNNING = 64;
 
     private final Registry registry;
-    private final CommandExecutor executor;
+    private final DurableCommands durable;
     private final Limits limits;
     private final Limits savedLimits;
     private final RestoredClients restored;
@@ -74,12 +74,12 @@ final class WarmStart {
     private int claims;
 
     /**
-     * @param executor executes the commands of operators
+     * @param durable takes the settings and overrides
      * @param loop the loop whose clock is used
      */
-    WarmStart(Registry registry, CommandExecutor executor, ClientManager clients, EventLoop loop) {
+    WarmStart(Registry registry, DurableCommands durable, ClientManager clients, EventLoop loop) {
         this.registry = registry;
-        this.executor = executor;
+        this.durable = durable;
         this.limits = registry.limits();
         this.savedLimits = limits.ofSavedData();
         this.restored = new RestoredClients(clients);
@@ -179,20 +179,20 @@ final class WarmStart {
         if (stored.hasSettings()) {
             settings(name, stored.getSettings());
         }
-        stored.getOverridesList().forEach(override -> override(name, override));
+        stored.getOverridesList().forEach(override -> override(name, override, waits(override, stored)));
     }
 
     /** Registers all instances; one after the other if they exceed a limit, so that those beyond it are counted. */
     private void register(ServiceName name, List<RegistrationRequest> requests) {
         running.acquireUninterruptibly();
-        registry.execute(new RegisterInstances(name, requests), outcome -> {
+        registry.apply(new RegisterInstances(name, requests), outcome -> {
             if (outcome.isApplied()) {
                 running.release();
                 return;
             }
             AtomicInteger left = new AtomicInteger(requests.size());
             for (RegistrationRequest request : requests) {
-                restore(registry, new RegisterInstances(name, List.of(request)), () -> {
+                restore(new RegisterInstances(name, List.of(request)), () -> {
                     if (left.decrementAndGet() == 0) {
                         running.release();
                     }
@@ -234,12 +234,26 @@ final class WarmStart {
         execute(new ConfigureService(name, threshold, stored.getHealthChecked()));
     }
 
-    private void override(ServiceName name, StoredOverride stored) {
+    /** Released servers did not save how long an override waits. One without its instance was probably set in advance. */
+    private static boolean waits(StoredOverride override, StoredService service) {
+        if (override.getRevision() != 0) {
+            return override.getLasting();
+        }
+        return service.getClaimsCount() < RecordWriter.CLAIMS_PER_RECORD
+                && service.getClaimsList().stream()
+                        .noneMatch(claim -> claim.getKey().equals(override.getKey()));
+    }
+
+    private void override(ServiceName name, StoredOverride stored, boolean isLasting) {
         InstanceOverride override = new InstanceOverride(
                 stored.hasEnabled() ? (Boolean) stored.getEnabled() : null,
                 stored.hasWeight() ? (Double) limits.weight(stored.getWeight()) : null,
                 stored.hasMetadata() ? metadata(stored.getMetadata().getEntriesMap()) : null);
-        execute(new SetOverride(name, key(stored.getKey()), override, SetOverride.Condition.RESTORED));
+        execute(new SetOverride(
+                name,
+                key(stored.getKey()),
+                override,
+                isLasting ? SetOverride.Condition.LASTING : SetOverride.Condition.ALWAYS));
     }
 
     private InstanceKey key(StoredKey stored) {
@@ -266,15 +280,14 @@ final class WarmStart {
     }
 
     /** Executes a command of an operator; waits while too many are running. */
-    private <T extends @Nullable Object> void execute(RegistryCommand<T> command) {
+    private <T extends @Nullable Object> void execute(DurableCommand<T> command) {
         running.acquireUninterruptibly();
-        restore(executor, command, running::release);
+        durable.restore(command, outcome -> finish(outcome, running::release));
     }
 
     /** Executes a command, and once more without limits if it exceeds one. */
-    private <T extends @Nullable Object> void restore(
-            CommandExecutor first, RegistryCommand<T> command, Runnable done) {
-        first.execute(command, outcome -> {
+    private void restore(RegisterInstances command, Runnable done) {
+        registry.apply(command, outcome -> {
             if (outcome.isRefusedWith(RegistryException.Code.RESOURCE_EXHAUSTED)) {
                 beyondLimits.incrementAndGet();
                 registry.restore(command, again -> finish(again, done));

@@ -29,6 +29,10 @@ public final class VersionTable {
      */
     private static final Map<String, Integer> LINES = Map.of(
             "roster.storage.v1.StoredCommand.request_key", 2,
+            "roster.storage.v1.StoredCommand.any_instance", 2,
+            "roster.storage.v1.StoredCommand.end_override", 2,
+            "roster.storage.v1.StoredOverride.revision", 2,
+            "roster.storage.v1.StoredOverride.lasting", 2,
             "roster.storage.v1.Record.requests", 2,
             "roster.storage.v1.StoredRequests.keys", 2,
             "roster.storage.v1.StoredRequests.revisions", 2);

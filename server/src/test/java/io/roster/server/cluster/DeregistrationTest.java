@@ -5,7 +5,7 @@ package io.roster.server.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.core.command.ClaimKey;
-import io.roster.server.core.command.DeregisterInstances;
+import io.roster.server.core.command.EphemeralCommand.DeregisterInstances;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.AddressClients;
 import io.roster.server.fixture.InstanceText;
@@ -39,7 +39,7 @@ class DeregistrationTest {
             cluster.settle();
             cluster.node(1)
                     .registry()
-                    .execute(
+                    .apply(
                             deregistration(address),
                             outcome -> cluster.membership(1).confirm(SERVICE, problem -> {
                                 assertThat(problem).isNull();
@@ -75,7 +75,7 @@ class DeregistrationTest {
         cluster.node(0).beater("h").registers("s", "127.0.0.1:80");
         cluster.settle();
         List<Boolean> answers = new ArrayList<>();
-        cluster.node(1).registry().execute(deregistration("127.0.0.1:80"), outcome -> answers.add(outcome.isApplied()));
+        cluster.node(1).registry().apply(deregistration("127.0.0.1:80"), outcome -> answers.add(outcome.isApplied()));
         cluster.node(1).settle();
         assertThat(answers).containsExactly(true);
         assertThat(cluster.node(1).list("s")).isEmpty();

@@ -4,8 +4,8 @@ package io.roster.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.server.core.command.EphemeralCommand.ResolveHeldRemovals;
 import io.roster.server.core.command.HeldRemovalsDecision;
-import io.roster.server.core.command.ResolveHeldRemovals;
 import io.roster.server.fixture.InstanceText;
 import io.roster.server.fixture.StreamClient;
 import java.util.List;
@@ -135,7 +135,7 @@ class LivingInstancesTest {
         for (int i = 1; i < 3; i++) {
             cluster.node(i)
                     .registry()
-                    .execute(
+                    .apply(
                             new ResolveHeldRemovals(InstanceText.service("s"), HeldRemovalsDecision.KEEP),
                             outcome -> assertThat(outcome.isApplied()).isTrue());
         }

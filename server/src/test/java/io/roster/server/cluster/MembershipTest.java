@@ -10,7 +10,7 @@ import io.roster.proto.cluster.v1.FollowRequest;
 import io.roster.proto.cluster.v1.FollowerMessage;
 import io.roster.server.client.RemoteClient;
 import io.roster.server.client.RemoteClients;
-import io.roster.server.core.command.DeregisterAll;
+import io.roster.server.core.command.EphemeralCommand.DeregisterAll;
 import io.roster.server.core.command.RemoteChange;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.fixture.HeartbeatClient;
@@ -118,7 +118,7 @@ class MembershipTest {
             ServiceName service = InstanceText.service("s");
             cluster.node(0)
                     .registry()
-                    .execute(
+                    .apply(
                             new DeregisterAll(
                                     service, cluster.node(0).provider("b").client()),
                             outcome -> cluster.membership(0).confirm(service, problem -> {

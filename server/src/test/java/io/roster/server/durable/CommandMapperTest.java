@@ -15,20 +15,20 @@ import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigQuota;
 import io.roster.server.config.ContentStore;
 import io.roster.server.config.HistoryLimits;
-import io.roster.server.core.command.ConfigureCluster;
-import io.roster.server.core.command.ConfigureService;
-import io.roster.server.core.command.DeclareService;
-import io.roster.server.core.command.DeregisterPersistentInstances;
 import io.roster.server.core.command.DurableCommand;
-import io.roster.server.core.command.EditMetadata;
+import io.roster.server.core.command.DurableCommand.ConfigureCluster;
+import io.roster.server.core.command.DurableCommand.ConfigureService;
+import io.roster.server.core.command.DurableCommand.DeclareService;
+import io.roster.server.core.command.DurableCommand.DeregisterPersistentInstances;
+import io.roster.server.core.command.DurableCommand.EditMetadata;
+import io.roster.server.core.command.DurableCommand.RegisterPersistentInstances;
+import io.roster.server.core.command.DurableCommand.RemoveOverride;
+import io.roster.server.core.command.DurableCommand.RemoveService;
+import io.roster.server.core.command.DurableCommand.ReplaceOverrides;
+import io.roster.server.core.command.DurableCommand.SetHealth;
+import io.roster.server.core.command.DurableCommand.SetOverride;
 import io.roster.server.core.command.InstanceMatch;
 import io.roster.server.core.command.NamespaceCommand;
-import io.roster.server.core.command.RegisterPersistentInstances;
-import io.roster.server.core.command.RemoveOverride;
-import io.roster.server.core.command.RemoveService;
-import io.roster.server.core.command.ReplaceOverrides;
-import io.roster.server.core.command.SetHealth;
-import io.roster.server.core.command.SetOverride;
 import io.roster.server.core.model.ClusterSettings;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
@@ -194,7 +194,21 @@ class CommandMapperTest {
     }
 
     @Test
-    void theFirstReleasedServerAppliesEveryCommandOfToday() throws IOException {
+    void changesOfOverridesThatNeedNoPersistentInstanceHaveVersion2() throws IOException {
+        InstanceOverride disabled = new InstanceOverride(false, null);
+        for (DurableCommand<?> command : List.of(
+                new SetOverride(SERVICE, KEY, disabled, SetOverride.Condition.ALWAYS),
+                new SetOverride(SERVICE, KEY, disabled, SetOverride.Condition.LASTING),
+                new RemoveOverride(SERVICE, KEY, 0L),
+                new EditMetadata(SERVICE, Set.of(KEY), EditMetadata.Edit.PUT, Map.of("a", "b"), true))) {
+            StoredCommand stored = CommandMapper.parse(CommandMapper.entry(CommandMapper.stored(command)));
+            assertThat(stored.getVersion()).isEqualTo(2);
+            assertThat(CommandMapper.command(stored)).isEqualTo(command);
+        }
+    }
+
+    @Test
+    void theFirstReleasedServerAppliesAllOtherCommands() throws IOException {
         for (DurableCommand<?> command : COMMANDS) {
             assertThat(CommandMapper.parse(CommandMapper.entry(CommandMapper.stored(command)))
                             .getVersion())

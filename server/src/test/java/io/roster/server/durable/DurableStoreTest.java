@@ -5,16 +5,20 @@ package io.roster.server.durable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.roster.server.client.PrincipalQuota;
 import io.roster.server.config.HistoryLimits;
-import io.roster.server.core.command.DeclareService;
+import io.roster.server.core.command.DurableCommand.ConfigureService;
+import io.roster.server.core.command.DurableCommand.DeclareService;
+import io.roster.server.core.command.DurableCommand.EditMetadata;
+import io.roster.server.core.command.DurableCommand.RegisterPersistentInstances;
+import io.roster.server.core.command.DurableCommand.SetOverride;
 import io.roster.server.core.command.InstanceMatch;
 import io.roster.server.core.command.NamespaceCommand;
-import io.roster.server.core.command.RegisterPersistentInstances;
-import io.roster.server.core.command.SetOverride;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Namespace;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.OverrideView;
 import io.roster.server.durable.ratis.RatisLog;
 import io.roster.server.fixture.InstanceText;
 import io.roster.server.fixture.TestNode;
@@ -25,12 +29,13 @@ import io.roster.server.security.UserRole;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +52,7 @@ class DurableStoreTest {
     private Path folder;
 
     private DurableStore store;
+    private DurableCommands commands;
 
     @BeforeEach
     void open() throws IOException {
@@ -55,6 +61,7 @@ class DurableStoreTest {
         store.share();
         store.onOthers(true);
         store.awaitRestored();
+        commands = new DurableCommands(store, node.registry(), PrincipalQuota.NONE);
     }
 
     @AfterEach
@@ -108,24 +115,89 @@ class DurableStoreTest {
     }
 
     @Test
-    @Disabled("The end of an override is decided before it is written, not when the log applies it")
     void anOverrideThatIsSetAgainDoesNotEndWithTheFormerOne() throws Exception {
-        SharedOverrides overrides = new SharedOverrides(store, node.registry());
-        SetOverride disable = new SetOverride(
-                SERVICE, InstanceText.key(ADDRESS), new InstanceOverride(false, null), SetOverride.Condition.ALWAYS);
-        overrides.set(disable, Ack.ignored());
-        node.settle();
+        commands.expireOverrides(60_000, () -> true);
+        commands.write(override(new InstanceOverride(false, null)), Ack.ignored());
         log.applyNext();
-        node.advance(120_000);
-        overrides.removeEnded(true);
-        overrides.set(disable, Ack.ignored());
-        overrides.removeEnded(true);
-        node.settle();
+        commands.write(override(new InstanceOverride(false, null)), Ack.ignored());
+        node.advance(60_000);
+        log.applyNext();
+        assertThat(CommandMapper.parse(log.applyNext()).hasEndOverride()).isTrue();
+        assertThat(overrides()).containsExactly(new InstanceOverride(false, null));
 
+        node.advance(60_000);
         log.applyNext();
-        log.applyNext();
+        assertThat(overrides()).isEmpty();
+    }
 
-        assertThat(store.state().overriddenEphemeral()).containsKey(SERVICE);
+    @Test
+    void changesOfOneOverrideThatAreWrittenAtTheSameTimeAreAllKept() throws Exception {
+        node.provider("a").registers("db", ADDRESS);
+        node.settle();
+        commands.write(override(new InstanceOverride(false, null)), Ack.ignored());
+        commands.write(override(new InstanceOverride(null, 7.0)), Ack.ignored());
+        commands.write(new EditMetadata(SERVICE, null, EditMetadata.Edit.PUT, Map.of("a", "1")), Ack.ignored());
+        commands.write(new EditMetadata(SERVICE, null, EditMetadata.Edit.PUT, Map.of("b", "2")), Ack.ignored());
+        node.settle();
+        for (int i = 0; i < 4; i++) {
+            log.applyNext();
+        }
+        assertThat(overrides()).containsExactly(new InstanceOverride(false, 7.0, Map.of("a", "1", "b", "2")));
+    }
+
+    @Test
+    void overridesAreSetAndEndBesideAServerOfVersion1() throws Exception {
+        log.version = 1;
+        commands.expireOverrides(60_000, () -> true);
+        commands.write(override(new InstanceOverride(false, null)), Ack.ignored());
+        log.applyNext();
+        commands.write(override(new InstanceOverride(null, 7.0)), Ack.ignored());
+        log.applyNext();
+        assertThat(overrides()).containsExactly(new InstanceOverride(false, 7.0));
+
+        node.advance(60_000);
+        log.applyNext();
+        assertThat(overrides()).isEmpty();
+    }
+
+    @Test
+    void aLastingOverrideWaitsForThirtyDaysAlsoAfterAChange() throws Exception {
+        InstanceOverride disabled = new InstanceOverride(false, null);
+        commands.write(
+                new SetOverride(SERVICE, InstanceText.key(ADDRESS), disabled, SetOverride.Condition.LASTING),
+                Ack.ignored());
+        commands.write(override(disabled), Ack.ignored());
+        log.applyNext();
+        log.applyNext();
+        OverrideExpiry expiry =
+                new OverrideExpiry(node.registry(), node.registry().shardOf(SERVICE), store, commands);
+        for (long ms : List.of(TimeUnit.DAYS.toMillis(30) - 1, 1L)) {
+            // An end would be in the log before this change.
+            commands.write(new ConfigureService(SERVICE, 0.5, null), Ack.ignored());
+            log.applyNext();
+            assertThat(overrides()).containsExactly(disabled);
+            node.loops().get(0).execute(() -> expiry.pass(ms));
+            node.settle();
+        }
+        log.applyNext();
+        assertThat(overrides()).isEmpty();
+    }
+
+    @Test
+    void theCallerDoesNotWaitForTheLog() throws Exception {
+        commands.write(override(new InstanceOverride(false, null)), Ack.ignored());
+        log.applyNext();
+        assertThat(log.writer).isEqualTo("roster-durable-write");
+    }
+
+    private static SetOverride override(InstanceOverride patch) {
+        return new SetOverride(SERVICE, InstanceText.key(ADDRESS), patch, SetOverride.Condition.ALWAYS);
+    }
+
+    private List<InstanceOverride> overrides() {
+        var all = node.registry().overrides();
+        node.settle();
+        return all.join().stream().map(OverrideView::override).toList();
     }
 
     private static final class ManualLog implements CommandLog {
@@ -133,6 +205,12 @@ class DurableStoreTest {
         private final BlockingQueue<byte[]> written = new LinkedBlockingQueue<>();
         private final CompletableFuture<Applier> applier = new CompletableFuture<>();
         private long index;
+
+        /** The newest version that all servers can apply. */
+        private volatile int version = Integer.MAX_VALUE;
+
+        /** The thread that has written the last entry. */
+        private volatile String writer = "";
 
         CommandLog open(Path unused, Applier receiver) {
             applier.complete(receiver);
@@ -151,6 +229,10 @@ class DurableStoreTest {
 
         @Override
         public CompletableFuture<Void> append(byte[] command) {
+            if (CommandMapper.version(command) > version) {
+                return CompletableFuture.failedFuture(new NotUpdatedException("update the other server"));
+            }
+            writer = Thread.currentThread().getName();
             written.add(command);
             return new CompletableFuture<>();
         }

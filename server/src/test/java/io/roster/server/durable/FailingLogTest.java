@@ -15,9 +15,11 @@ import org.junit.jupiter.api.Test;
 /** A durable log that cannot be opened. */
 class FailingLogTest {
 
-    private final ReopeningLog log = new ReopeningLog(() -> {
-        throw new IOException("the disk is full");
-    });
+    private final ReopeningLog log = new ReopeningLog(
+            () -> {
+                throw new IOException("the disk is full");
+            },
+            ReopeningLog::thread);
 
     @Test
     void itsProblemIsKnownBeforeAnyChangeFails() throws IOException {
@@ -38,10 +40,12 @@ class FailingLogTest {
     @Test
     void aLogOfANewerServerIsNotOpenedAgain() throws IOException {
         AtomicInteger attempts = new AtomicInteger();
-        ReopeningLog newer = new ReopeningLog(() -> {
-            attempts.incrementAndGet();
-            throw new NewerVersionException("the log", 2);
-        });
+        ReopeningLog newer = new ReopeningLog(
+                () -> {
+                    attempts.incrementAndGet();
+                    throw new NewerVersionException("the log", 2);
+                },
+                ReopeningLog::thread);
         WaitingCommands commands = new WaitingCommands(newer);
         for (int i = 0; i < 2; i++) {
             assertThat(refusal(commands)).hasMessageContaining("a newer server has written it, so update this one");
@@ -53,9 +57,11 @@ class FailingLogTest {
 
     @Test
     void aChangeThatNeedsAnUpdateIsNoFailureOfTheLog() throws IOException {
-        ReopeningLog mixed = new ReopeningLog(() -> {
-            throw new CommandLog.NotUpdatedException("b:1 cannot apply this change");
-        });
+        ReopeningLog mixed = new ReopeningLog(
+                () -> {
+                    throw new CommandLog.NotUpdatedException("b:1 cannot apply this change");
+                },
+                ReopeningLog::thread);
         WaitingCommands commands = new WaitingCommands(mixed);
         RegistryException refusal = refusal(commands);
         assertThat(refusal.code()).isEqualTo(RegistryException.Code.FAILED_PRECONDITION);

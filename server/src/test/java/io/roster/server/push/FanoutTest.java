@@ -4,6 +4,7 @@ package io.roster.server.push;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.server.core.command.DurableCommand.ConfigureService;
 import io.roster.server.core.model.View;
 import io.roster.server.fixture.InstanceText;
 import io.roster.server.fixture.StreamClient;
@@ -103,10 +104,7 @@ class FanoutTest {
     }
 
     private static int ownerOf(String service, TestNode node) {
-        node.registry()
-                .execute(
-                        new io.roster.server.core.command.ConfigureService(InstanceText.service(service), null, null),
-                        outcome -> {});
+        node.commands().write(new ConfigureService(InstanceText.service(service), null, null), outcome -> {});
         int owner = node.loops().get(0).waiting() > 0 ? 0 : 1;
         node.settle();
         return owner;

@@ -5,6 +5,7 @@ package io.roster.server.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.core.command.DurableCommand;
+import io.roster.server.core.command.EphemeralCommand;
 import io.roster.server.core.command.RegistryCommand;
 import java.util.Arrays;
 import java.util.List;
@@ -39,10 +40,9 @@ class CommandPermissionsTest {
 
     private static List<Class<?>> commands() {
         return Stream.concat(
-                        Arrays.stream(RegistryCommand.class.getPermittedSubclasses()),
+                        Arrays.stream(EphemeralCommand.class.getPermittedSubclasses()),
                         Arrays.stream(DurableCommand.class.getPermittedSubclasses()))
                 .<Class<?>>map(command -> command)
-                .filter(command -> !command.isInterface())
                 .toList();
     }
 }

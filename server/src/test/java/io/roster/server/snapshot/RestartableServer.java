@@ -4,6 +4,7 @@ package io.roster.server.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterators;
 import io.roster.proto.storage.v1.Record;
 import io.roster.server.RegistryNode;
 import io.roster.server.client.ClientInfo;
@@ -14,15 +15,19 @@ import io.roster.server.client.EarlierState;
 import io.roster.server.client.IpPortBasedClient;
 import io.roster.server.client.PrincipalQuota;
 import io.roster.server.client.SessionHash;
-import io.roster.server.core.command.RegisterInstances;
+import io.roster.server.core.command.EphemeralCommand.RegisterInstances;
 import io.roster.server.core.command.RegistrationRequest;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.Lease;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.ClaimView;
+import io.roster.server.core.state.OverrideView;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.ServiceRecord;
+import io.roster.server.durable.DurableCommands;
+import io.roster.server.durable.DurableStore;
 import io.roster.server.health.probe.CheckSettings;
 import io.roster.server.settings.NodeSettings;
 import java.nio.charset.StandardCharsets;
@@ -48,6 +53,7 @@ final class RestartableServer {
     final SelfTurningLoop loop = new SelfTurningLoop();
     final Registry registry;
     final ClientManager clients;
+    final DurableCommands commands;
 
     RestartableServer() {
         this(Limits.DEFAULT);
@@ -82,10 +88,12 @@ final class RestartableServer {
         RegistryNode node = new RegistryNode(List.of(loop, loop), settings, EPOCHS.incrementAndGet(), () -> 0);
         registry = node.registry();
         clients = node.clients();
-        WarmStart start = new WarmStart(registry, registry, clients, loop);
+        commands = new DurableCommands(DurableStore.inMemory(registry, clients), registry, PrincipalQuota.NONE);
+        WarmStart start = new WarmStart(registry, commands, clients, loop);
         records.forEachRemaining(start::restore);
         start.finish();
         node.start(EarlierState.RESTORED);
+        commands.expireOverrides(settings.healthCheckPeriodMs(), () -> true);
     }
 
     /** Starts another server with the state of this one. */
@@ -94,7 +102,7 @@ final class RestartableServer {
     }
 
     Iterator<Record> records() {
-        return RecordWriter.records(services());
+        return Iterators.concat(RecordWriter.records(services()), commands.unsaved());
     }
 
     List<ServiceRecord> services() {
@@ -145,17 +153,22 @@ final class RestartableServer {
 
     /** Executes a command, which must not be refused. */
     <T extends @Nullable Object> void execute(RegistryCommand<T> command) {
-        registry.execute(command, outcome -> assertThat(outcome.refusal()).isNull());
+        commands.write(command, outcome -> assertThat(outcome.refusal()).isNull());
     }
 
     /** Returns the state that a restart keeps, as text by service. */
     Map<String, List<String>> savedState() {
         Map<String, List<String>> words = new TreeMap<>();
-        for (ServiceRecord service : services()) {
+        for (ServiceName name : registry.services(null, Integer.MAX_VALUE)) {
             List<String> lines = new ArrayList<>();
-            lines.add(service.settings().withRevision(0).toString());
-            new TreeMap<>(service.overrides()).forEach((key, override) -> lines.add(key + " " + override));
-            service.claims().stream()
+            lines.add(registry.settings(name).withRevision(0).toString());
+            registry.overrides().join().stream()
+                    .filter(view -> view.service().equals(name))
+                    .map(OverrideView::toString)
+                    .sorted()
+                    .forEach(lines::add);
+            registry.claims(name).join().stream()
+                    .map(ClaimView::registration)
                     .map(claim -> claim.instance().key() + " of " + claim.client() + " "
                             + claim.client().info() + " "
                             + claim.client().getClass().getSimpleName() + " "
@@ -165,8 +178,8 @@ final class RestartableServer {
                                     : ""))
                     .sorted()
                     .forEach(lines::add);
-            lines.add(registry.snapshot(service.name()).all().instances().toString());
-            words.put(service.name().toString(), lines);
+            lines.add(registry.snapshot(name).all().instances().toString());
+            words.put(name.toString(), lines);
         }
         return words;
     }

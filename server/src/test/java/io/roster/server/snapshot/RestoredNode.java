@@ -22,7 +22,10 @@ public final class RestoredNode {
     public static TestNode restore(TestNode former, Limits limits, long startupGraceMs, long epoch) {
         var state = former.registry().records();
         former.settle();
-        List<Record> saved = save(state.join());
+        List<Record> saved = ImmutableList.<Record>builder()
+                .addAll(save(state.join()))
+                .addAll(former.commands().unsaved())
+                .build();
         return new TestNode(2, limits, startupGraceMs, epoch, node -> restore(saved, node));
     }
 
@@ -34,7 +37,7 @@ public final class RestoredNode {
     /** Fills a node that has not started yet. */
     public static void restore(List<Record> saved, TestNode node) {
         WarmStart start = new WarmStart(
-                node.registry(), node.registry(), node.clients(), node.loops().get(0));
+                node.registry(), node.commands(), node.clients(), node.loops().get(0));
         for (Record record : saved) {
             start.restore(record);
             // WarmStart waits for its commands, and only this thread can run them.

@@ -5,8 +5,8 @@ package io.roster.server.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.proto.storage.v1.Record;
-import io.roster.server.core.command.ConfigureService;
-import io.roster.server.core.command.SetOverride;
+import io.roster.server.core.command.DurableCommand.ConfigureService;
+import io.roster.server.core.command.DurableCommand.SetOverride;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
@@ -125,7 +125,7 @@ class SnapshotFuzzTest {
     private static boolean startFrom(byte[] file) throws IOException {
         Files.write(folder.resolve(SnapshotFile.NAME), file);
         RestartableServer server = new RestartableServer();
-        new SnapshotStore(folder, server.registry, () -> false, null).restore(server.clients, server.loop);
+        new SnapshotStore(folder, server.registry, () -> false, server.commands).restore(server.clients, server.loop);
         long restored = server.registry.stats().claims();
         assertThat(restored).isLessThan(MAX_CLAIMS);
         server.registers(server.stream("new"), "work", Instance.of("10.0.0.9", 80));

@@ -28,10 +28,10 @@ class SnapshotStoreTest {
     @Test
     void aRestartedServerHasTheStateOfThePreviousOne() throws Exception {
         Path deep = folder.resolve("a/b");
-        SnapshotStore keeper = new SnapshotStore(deep, first.registry, () -> false, null);
+        SnapshotStore keeper = new SnapshotStore(deep, first.registry, () -> false, first.commands);
         first.registers(first.stream("p/1"), "orders", Instance.of("10.0.0.1", 80));
         keeper.close();
-        new SnapshotStore(deep, second.registry, () -> false, null).restore(second.clients, second.loop);
+        new SnapshotStore(deep, second.registry, () -> false, second.commands).restore(second.clients, second.loop);
         assertThat(second.savedState()).isEqualTo(first.savedState()).isNotEmpty();
     }
 
@@ -58,7 +58,7 @@ class SnapshotStoreTest {
     @Test
     void aServerThatCannotCreateItsDataDirectoryDoesNotStart() throws IOException {
         Path file = Files.createFile(folder.resolve("file"));
-        assertThatThrownBy(() -> new SnapshotStore(file.resolve("state"), first.registry, () -> false, null))
+        assertThatThrownBy(() -> new SnapshotStore(file.resolve("state"), first.registry, () -> false, first.commands))
                 .isInstanceOf(IOException.class);
     }
 
@@ -72,7 +72,7 @@ class SnapshotStoreTest {
     @Test
     void aStateWithoutTheLastChangesIsKnownToBeOutdated() throws Exception {
         AtomicBoolean mayMissInstances = new AtomicBoolean(true);
-        SnapshotStore store = new SnapshotStore(folder, first.registry, mayMissInstances::get, null);
+        SnapshotStore store = new SnapshotStore(folder, first.registry, mayMissInstances::get, first.commands);
         assertThat(restore()).as("the first start").isEqualTo(EarlierState.NONE);
         store.start();
         first.registers(first.stream("p/1"), "orders", Instance.of("10.0.0.1", 80));
@@ -97,7 +97,7 @@ class SnapshotStoreTest {
 
     @Test
     void whatWasRemovedOrReplacedAfterTheLastSaveDoesNotReturn() throws Exception {
-        SnapshotStore store = new SnapshotStore(folder, first.registry, () -> false, null);
+        SnapshotStore store = new SnapshotStore(folder, first.registry, () -> false, first.commands);
         ConnectionBasedClient client = first.stream("p/1");
         first.registers(client, "orders", Instance.of("10.0.0.1", 80));
         first.registers("orders", Instance.of("10.0.0.2", 80));
@@ -116,12 +116,12 @@ class SnapshotStoreTest {
         assertThat(restore()).isEqualTo(EarlierState.OUTDATED);
         assertThat(second.list("orders")).containsExactly("10.0.0.3");
 
-        new SnapshotStore(folder, second.registry, () -> false, null).close();
+        new SnapshotStore(folder, second.registry, () -> false, second.commands).close();
         assertThat(new RemovalFile(folder).count()).as("after the next save").isZero();
     }
 
     private EarlierState restore() throws IOException {
-        SnapshotStore keeper = new SnapshotStore(folder, second.registry, () -> false, null);
+        SnapshotStore keeper = new SnapshotStore(folder, second.registry, () -> false, second.commands);
         return keeper.restore(second.clients, second.loop);
     }
 }

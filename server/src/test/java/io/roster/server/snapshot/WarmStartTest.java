@@ -10,12 +10,12 @@ import io.roster.proto.storage.v1.StoredService;
 import io.roster.server.client.Client;
 import io.roster.server.client.CloseReason;
 import io.roster.server.client.ConnectionBasedClient;
-import io.roster.server.core.command.ConfigureService;
-import io.roster.server.core.command.DeclareService;
-import io.roster.server.core.command.RegisterInstances;
+import io.roster.server.core.command.DurableCommand.ConfigureService;
+import io.roster.server.core.command.DurableCommand.DeclareService;
+import io.roster.server.core.command.DurableCommand.SetOverride;
+import io.roster.server.core.command.EphemeralCommand.RegisterInstances;
+import io.roster.server.core.command.EphemeralCommand.ReplaceInstances;
 import io.roster.server.core.command.RegistrationRequest;
-import io.roster.server.core.command.ReplaceInstances;
-import io.roster.server.core.command.SetOverride;
 import io.roster.server.core.model.CheckedNetworks;
 import io.roster.server.core.model.HeartbeatLimits;
 import io.roster.server.core.model.Instance;
@@ -24,7 +24,7 @@ import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.OverrideLimits;
-import io.roster.server.core.state.ServiceRecord;
+import io.roster.server.core.state.OverrideView;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.property.Generator;
 import io.roster.server.property.Property;
@@ -59,8 +59,27 @@ class WarmStartTest {
         RestartableServer restarted = before.restart();
         assertThat(restarted.savedState()).isEqualTo(before.savedState()).hasSize(2);
         restarted.loop.advance(3_600_000);
-        assertThat(restarted.services()).extracting(ServiceRecord::overrides).containsOnly(Map.of());
+        assertThat(restarted.registry.overrides().join()).isEmpty();
         assertThat(restarted.savedState()).as("settings").hasSize(2);
+    }
+
+    @Test
+    void anOverrideThatWaitsForItsInstanceStillDoesAfterARestart() {
+        before.execute(new SetOverride(
+                RestartableServer.service("orders"),
+                A.key(),
+                new InstanceOverride(false, null),
+                SetOverride.Condition.LASTING));
+        before.execute(new SetOverride(
+                RestartableServer.service("orders"),
+                B.key(),
+                new InstanceOverride(false, null),
+                SetOverride.Condition.ALWAYS));
+        RestartableServer restarted = before.restart();
+        restarted.loop.advance(3_600_000);
+        assertThat(restarted.registry.overrides().join())
+                .extracting(OverrideView::key)
+                .containsExactly(A.key());
     }
 
     @Test
@@ -166,7 +185,7 @@ class WarmStartTest {
         assertThat(restarted.savedState()).isEqualTo(before.savedState()).hasSize(3);
 
         restarted.registers(restarted.client("p/1"), "orders", A);
-        restarted.registry.execute(
+        restarted.registry.apply(
                 new RegisterInstances(
                         RestartableServer.service("orders"),
                         List.of(new RegistrationRequest(restarted.client("p/1"), Instance.of("10.0.0.9", 80), null))),

@@ -2,38 +2,338 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.command;
 
+import io.roster.server.core.model.ClusterSettings;
+import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.InstanceOverride;
+import io.roster.server.core.model.Limits;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.ServiceSettings;
+import io.roster.server.outcome.RegistryException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command that changes the durable part of a service. If the server keeps durable data, the command is on disk before
- * it takes effect.
+ * What can be asked of the durable part of a service: its settings, overrides and persistent instances. The command is in
+ * the durable log before it takes effect.
  *
  * @param <T> what the command returns
  */
-public sealed interface DurableCommand<T extends @Nullable Object> extends RegistryCommand<T>
-        permits RegisterPersistentInstances,
-                DeregisterPersistentInstances,
-                SetHealth,
-                SetOverride,
-                RemoveOverride,
-                ReplaceOverrides,
-                EditMetadata,
-                ConfigureService,
-                ConfigureCluster,
-                DeclareService,
-                RemoveService {
+public sealed interface DurableCommand<T extends @Nullable Object> extends RegistryCommand<T> {
 
     /**
      * Applies the command. The result depends only on the command and on the target.
      *
-     * @return the command's value, or null if it returns nothing
-     * @throws io.roster.server.outcome.RegistryException if the command is refused; nothing was changed
+     * @throws RegistryException if the command is refused; nothing was changed
      */
     @Nullable
-    T applyToDurable(DurablePart target);
+    T applyTo(DurablePart target);
 
-    @Override
-    default @Nullable T applyTo(EditableService target) {
-        return applyToDurable(target);
+    /**
+     * Registers instances that stay until they are deregistered.
+     *
+     * @param instances persistent ones with distinct keys
+     * @param match which persistent instances they replace
+     */
+    record RegisterPersistentInstances(ServiceName service, List<Instance> instances, InstanceMatch match)
+            implements DurableCommand<@Nullable Void> {
+
+        @Override
+        public @Nullable Void applyTo(DurablePart target) {
+            target.registerPersistent(instances, match);
+            return null;
+        }
+    }
+
+    /** Removes persistent instances: all of them or, if one does not exist (NOT_FOUND), none. */
+    record DeregisterPersistentInstances(ServiceName service, List<InstanceKey> keys, InstanceMatch match)
+            implements DurableCommand<@Nullable Void> {
+
+        @Override
+        public @Nullable Void applyTo(DurablePart target) {
+            target.deregisterPersistent(keys, match);
+            return null;
+        }
+    }
+
+    /** Sets the health of a persistent instance, which sends no heartbeats; NOT_FOUND if there is none. */
+    record SetHealth(ServiceName service, InstanceKey key, boolean isHealthy)
+            implements DurableCommand<@Nullable Void> {
+
+        @Override
+        public @Nullable Void applyTo(DurablePart target) {
+            target.setHealthy(key, isHealthy);
+            return null;
+        }
+    }
+
+    /**
+     * Overrides values of an instance. Returns the whole override that is in force afterwards.
+     *
+     * @param patch the values to set; null keeps the value of an earlier override
+     * @param condition what must be true, or the command is refused with NOT_FOUND
+     */
+    record SetOverride(ServiceName service, InstanceKey key, InstanceOverride patch, Condition condition)
+            implements DurableCommand<InstanceOverride> {
+
+        /** When an override may be set. */
+        public enum Condition {
+            /** Always: the instance may be registered later. */
+            ALWAYS,
+            /** Always, and the override waits for its instance for 30 days. */
+            LASTING,
+            /** If the instance is registered now. */
+            INSTANCE_REGISTERED
+        }
+
+        /** Checks the condition. */
+        public void checkAmong(Set<InstanceKey> registered) {
+            if (condition == Condition.INSTANCE_REGISTERED && !registered.contains(key)) {
+                throw RegistryException.of(
+                        RegistryException.Code.NOT_FOUND, "instance " + key + " of " + service + " is not registered");
+            }
+        }
+
+        @Override
+        public InstanceOverride applyTo(DurablePart target) {
+            checkAmong(target.registeredKeys());
+            InstanceOverride former = target.override(key);
+            InstanceOverride override = former == null ? patch : former.patchedWith(patch);
+            target.setOverrides(Map.of(key, override), condition);
+            return override;
+        }
+    }
+
+    /**
+     * Removes the override of an instance; NOT_FOUND if there is none.
+     *
+     * @param expectedRevision the revision of the override that has ended, or null to remove any; else ABORTED
+     */
+    record RemoveOverride(
+            ServiceName service, InstanceKey key, @Nullable Long expectedRevision)
+            implements DurableCommand<@Nullable Void> {
+
+        /** Removes an override, whatever its revision. */
+        public RemoveOverride(ServiceName service, InstanceKey key) {
+            this(service, key, null);
+        }
+
+        @Override
+        public @Nullable Void applyTo(DurablePart target) {
+            target.removeOverride(key, expectedRevision);
+            return null;
+        }
+    }
+
+    /**
+     * Changes the metadata in the overrides of several registered instances. If one change is refused, none is made.
+     * Returns the instances that were changed.
+     *
+     * @param only the instances to change, or null for all of the service; NOT_FOUND if one of them is not registered
+     * @param entries the entries to put; for {@link Edit#REMOVE} only the keys matter
+     * @param isChecked whether the instances were found before the command was written, so that they need not be persistent
+     */
+    record EditMetadata(
+            ServiceName service,
+            @Nullable Set<InstanceKey> only,
+            Edit edit,
+            Map<String, String> entries,
+            boolean isChecked)
+            implements DurableCommand<List<InstanceKey>> {
+
+        /** The change to make with the entries. */
+        public enum Edit {
+            PUT,
+            REMOVE
+        }
+
+        /** A change whose instances are still to be found. */
+        public EditMetadata(
+                ServiceName service, @Nullable Set<InstanceKey> only, Edit edit, Map<String, String> entries) {
+            this(service, only, edit, entries, false);
+        }
+
+        /** The instances to change, sorted; NOT_FOUND if one of them is not among the registered ones. */
+        public List<InstanceKey> among(Set<InstanceKey> registered) {
+            if (only != null && !isChecked && !registered.containsAll(only)) {
+                throw RegistryException.of(
+                        RegistryException.Code.NOT_FOUND, "an instance of " + service + " is not registered");
+            }
+            return (only == null ? registered : only).stream().sorted().toList();
+        }
+
+        @Override
+        public List<InstanceKey> applyTo(DurablePart target) {
+            List<InstanceKey> keys = among(target.registeredKeys());
+            Map<InstanceKey, InstanceOverride> edited = new LinkedHashMap<>();
+            keys.forEach(key -> edited.put(key, edited(target.override(key), target.limits())));
+            target.setOverrides(
+                    edited, isChecked ? SetOverride.Condition.ALWAYS : SetOverride.Condition.INSTANCE_REGISTERED);
+            return keys;
+        }
+
+        private InstanceOverride edited(@Nullable InstanceOverride former, Limits limits) {
+            Map<String, String> present = former == null ? null : former.metadata();
+            Map<String, String> metadata = new HashMap<>(present == null ? Map.of() : present);
+            if (edit == Edit.PUT) {
+                metadata.putAll(entries);
+            } else {
+                metadata.keySet().removeAll(entries.keySet());
+            }
+            InstanceOverride patch = new InstanceOverride(null, null, limits.metadata(metadata));
+            return former == null ? patch : former.patchedWith(patch);
+        }
+    }
+
+    /**
+     * Replaces overrides as a whole. Servers of version 1 know no other command for those of ephemeral instances, so
+     * it is written while one of them is in the cluster.
+     *
+     * @param overrides the new overrides
+     * @param removed the instances whose overrides end; those without one are ignored
+     */
+    record ReplaceOverrides(ServiceName service, Map<InstanceKey, InstanceOverride> overrides, Set<InstanceKey> removed)
+            implements DurableCommand<@Nullable Void> {
+
+        @Override
+        public @Nullable Void applyTo(DurablePart target) {
+            target.setOverrides(overrides, SetOverride.Condition.INSTANCE_REGISTERED);
+            for (InstanceKey key : removed) {
+                if (target.override(key) != null) {
+                    target.removeOverride(key, null);
+                }
+            }
+            return null;
+        }
+    }
+
+    /**
+     * Changes settings of a whole service. Returns the settings that are in force afterwards.
+     *
+     * @param protectionThreshold 0 to 1, or null to leave it as it is
+     * @param healthChecked whether heartbeats are checked, or null to leave it as it is
+     * @param declared the metadata with which the service exists even without instances, or null to leave it as it is
+     * @param selector see {@link ServiceSettings#selector}; only together with {@code declared}
+     * @param expectedRevision the revision of the settings that the caller has read, or null to change any; else ABORTED
+     */
+    record ConfigureService(
+            ServiceName service,
+            @Nullable Double protectionThreshold,
+            @Nullable Boolean healthChecked,
+            @Nullable Map<String, String> declared,
+            Map<String, String> selector,
+            @Nullable Long expectedRevision)
+            implements DurableCommand<ServiceSettings> {
+
+        public ConfigureService(
+                ServiceName service, @Nullable Double protectionThreshold, @Nullable Boolean healthChecked) {
+            this(service, protectionThreshold, healthChecked, null, Map.of(), null);
+        }
+
+        @Override
+        public ServiceSettings applyTo(DurablePart target) {
+            target.settings().checkRevision(expectedRevision);
+            ServiceSettings settings = target.settings().with(protectionThreshold, healthChecked);
+            return target.configure(declared == null ? settings : settings.declaredWith(declared, selector));
+        }
+    }
+
+    /**
+     * Replaces the settings of one cluster of a service. Returns the settings of the service afterwards.
+     *
+     * @param expectedRevision the revision of the settings that the caller has read, or null to change any; else ABORTED
+     */
+    record ConfigureCluster(
+            ServiceName service,
+            String cluster,
+            ClusterSettings settings,
+            @Nullable Long expectedRevision) implements DurableCommand<ServiceSettings> {
+
+        /** Replaces the settings of a cluster, whatever the revision of the service. */
+        public ConfigureCluster(ServiceName service, String cluster, ClusterSettings settings) {
+            this(service, cluster, settings, null);
+        }
+
+        @Override
+        public ServiceSettings applyTo(DurablePart target) {
+            target.settings().checkRevision(expectedRevision);
+            return target.configure(target.settings().withCluster(cluster, settings));
+        }
+    }
+
+    /**
+     * Makes a service exist although it may have no instance, or replaces its metadata, selector and protection threshold.
+     * Returns the settings that are in force afterwards.
+     *
+     * @param metadata of the service
+     * @param selector see {@link ServiceSettings#selector}
+     * @param protectionThreshold 0 to 1
+     * @param condition what must be true, or the command is refused
+     * @param expectedRevision the revision of the settings that the caller has read, or null to change any; else ABORTED
+     */
+    record DeclareService(
+            ServiceName service,
+            Map<String, String> metadata,
+            Map<String, String> selector,
+            double protectionThreshold,
+            Condition condition,
+            @Nullable Long expectedRevision)
+            implements DurableCommand<ServiceSettings> {
+
+        /** When a service may be declared. */
+        public enum Condition {
+            ALWAYS,
+            /** If it does not exist yet; else FAILED_PRECONDITION. */
+            NEW,
+            /** If it exists; else NOT_FOUND. */
+            EXISTING
+        }
+
+        /** Declares a service without a selector, whatever its revision. */
+        public DeclareService(
+                ServiceName service, Map<String, String> metadata, double protectionThreshold, Condition condition) {
+            this(service, metadata, Map.of(), protectionThreshold, condition, null);
+        }
+
+        @Override
+        public ServiceSettings applyTo(DurablePart target) {
+            if (condition == Condition.NEW && target.exists()) {
+                throw RegistryException.of(
+                        RegistryException.Code.FAILED_PRECONDITION, "service " + service + " exists already");
+            }
+            if (condition == Condition.EXISTING && !target.exists()) {
+                throw RegistryException.of(RegistryException.Code.NOT_FOUND, "service " + service + " does not exist");
+            }
+            target.settings().checkRevision(expectedRevision);
+            return target.configure(
+                    target.settings().declaredWith(metadata, selector).with(protectionThreshold, null));
+        }
+    }
+
+    /**
+     * Removes the settings and overrides of a service, so that it no longer exists. NOT_FOUND if it does not exist,
+     * FAILED_PRECONDITION while it has instances. Scripts remove a service right after its last instance: if the service has
+     * ended by itself in the last minute, the command has no effect and is no error.
+     *
+     * @param expectedRevision the revision of the settings that the caller has read, or null to remove any; else ABORTED
+     */
+    record RemoveService(ServiceName service, @Nullable Long expectedRevision)
+            implements DurableCommand<@Nullable Void> {
+
+        /** Removes a service, whatever its revision. */
+        public RemoveService(ServiceName service) {
+            this(service, null);
+        }
+
+        @Override
+        public @Nullable Void applyTo(DurablePart target) {
+            target.settings().checkRevision(expectedRevision);
+            target.removeService();
+            return null;
+        }
     }
 }

@@ -9,6 +9,7 @@ import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceSettings;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,18 +37,22 @@ public interface DurablePart {
     /** Sets the health of a persistent instance; NOT_FOUND if there is none. */
     void setHealthy(InstanceKey key, boolean isHealthy);
 
-    /** The instances that are registered now, visible or not, sorted by key. */
-    List<InstanceKey> registeredKeys();
+    /** The persistent instances. */
+    Set<InstanceKey> registeredKeys();
 
     /** The override of an instance, or null. */
     @Nullable
     InstanceOverride override(InstanceKey key);
 
-    /** Sets whole overrides: all of them or, if there would be too many (RESOURCE_EXHAUSTED), none. */
-    void setOverrides(Map<InstanceKey, InstanceOverride> overrides);
+    /**
+     * Sets whole overrides.
+     *
+     * @param condition that of the command; with {@code INSTANCE_REGISTERED} they get no revision, as on servers of version 1
+     */
+    void setOverrides(Map<InstanceKey, InstanceOverride> overrides, DurableCommand.SetOverride.Condition condition);
 
-    /** Removes the override of an instance; NOT_FOUND if there is none. */
-    void removeOverride(InstanceKey key);
+    /** Removes the override of an instance; NOT_FOUND if there is none, ABORTED if it has another revision than an expected one. */
+    void removeOverride(InstanceKey key, @Nullable Long expectedRevision);
 
     /** What operators have set for the whole service. */
     ServiceSettings settings();
@@ -61,7 +66,7 @@ public interface DurablePart {
 
     /**
      * Removes the settings and all overrides; NOT_FOUND if the service does not exist, FAILED_PRECONDITION if it has
-     * instances. If the service has ended by itself a short time ago, this has no effect and is no error.
+     * instances.
      */
     void removeService();
 }

@@ -15,7 +15,7 @@ public sealed interface NamespaceCommand permits NamespaceCommand.Put, Namespace
      *
      * @param condition what must be true, or the command is refused
      */
-    record Put(Namespace namespace, DeclareService.Condition condition) implements NamespaceCommand {
+    record Put(Namespace namespace, DurableCommand.DeclareService.Condition condition) implements NamespaceCommand {
 
         @Override
         public String id() {

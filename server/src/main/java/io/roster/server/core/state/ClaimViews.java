@@ -6,6 +6,7 @@ import io.roster.server.core.model.InstanceKey;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Describes the registrations of a service for operators. Called on the shard's loop. */
 final class ClaimViews {
@@ -13,7 +14,10 @@ final class ClaimViews {
     private ClaimViews() {}
 
     /** Every claim, sorted by instance, the newest of each instance first. */
-    static List<ClaimView> of(ServiceState service, long nowMs) {
+    static List<ClaimView> of(@Nullable ServiceState service, long nowMs) {
+        if (service == null) {
+            return List.of();
+        }
         List<ClaimView> views = new ArrayList<>(service.claimCount());
         for (InstanceKey key : service.keys()) {
             service.claims(key).forEach(claim -> views.add(view(service, claim, nowMs)));
@@ -22,7 +26,10 @@ final class ClaimViews {
     }
 
     /** The newest claim of each instance with an address, sorted. */
-    static List<ClaimView> at(ServiceState service, String ip, int port, long nowMs) {
+    static List<ClaimView> at(@Nullable ServiceState service, String ip, int port, long nowMs) {
+        if (service == null) {
+            return List.of();
+        }
         List<ClaimView> views = new ArrayList<>(1);
         for (Registration claim : service.newest()) {
             InstanceKey key = claim.instance().key();

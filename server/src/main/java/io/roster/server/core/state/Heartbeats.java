@@ -4,7 +4,6 @@ package io.roster.server.core.state;
 
 import io.roster.server.core.command.HealthCheckPolicy;
 import io.roster.server.core.command.HealthDecision;
-import io.roster.server.core.command.ResolveSuspicion.Finding;
 import io.roster.server.core.model.Lease;
 import io.roster.server.loop.EventLoop;
 import org.slf4j.Logger;

@@ -6,15 +6,10 @@ import io.roster.server.client.Client;
 import io.roster.server.client.ClientRegistration;
 import io.roster.server.client.CloseReason;
 import io.roster.server.client.SliceDigests;
-import io.roster.server.core.command.AdoptRegistrations;
-import io.roster.server.core.command.ApplyClientReport;
-import io.roster.server.core.command.ApplyDurableChange;
-import io.roster.server.core.command.ApplyRemoteChange;
-import io.roster.server.core.command.CommandExecutor;
-import io.roster.server.core.command.CompleteRegistrations;
+import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.DurableChange;
-import io.roster.server.core.command.RegistryCommand;
-import io.roster.server.core.command.ReleaseClient;
+import io.roster.server.core.command.DurableCommand;
+import io.roster.server.core.command.EphemeralCommand;
 import io.roster.server.core.command.RemoteChange;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
@@ -38,18 +33,17 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registered instances of all services. Every change goes through {@link #execute}, whatever its source. Each
+ * The registered instances of all services. Every change goes through this class, whatever its source. Each
  * service belongs to one {@link RegistryShard}. A command from that shard's loop is applied at once; one from another
  * thread waits in the shard's mailbox.
  *
  * <p>Thread: any; no method blocks.
  */
-public final class Registry implements CommandExecutor {
+public final class Registry {
 
     /** About the time in which a shard works through a full mailbox. */
     private static final long OVERLOADED_MS = 500;
@@ -106,31 +100,46 @@ public final class Registry implements CommandExecutor {
      * Applies a command. Its outcome comes after every reader can see the effect, on the loop that owns the service; if
      * that loop's mailbox is full, the command is refused at once on the caller's thread (RESOURCE_EXHAUSTED).
      */
-    @Override
-    public <T extends @Nullable Object> void execute(RegistryCommand<T> command, Ack<T> ack) {
+    public <T extends @Nullable Object> void apply(EphemeralCommand<T> command, Ack<T> ack) {
         RegistryShard shard = shardOf(command.service());
         if (shard.loop().inLoop()) {
-            shard.execute(command, ack);
-        } else if (!shard.loop().offer(() -> shard.execute(command, ack))) {
+            shard.apply(command, true, ack);
+        } else if (!shard.loop().offer(() -> shard.apply(command, true, ack))) {
             ack.done(Outcome.refused(overloaded()));
         }
     }
 
     /** Applies a command with saved data; never refused because of a limit. */
-    public <T extends @Nullable Object> void restore(RegistryCommand<T> command, Ack<T> ack) {
+    public <T extends @Nullable Object> void restore(EphemeralCommand<T> command, Ack<T> ack) {
         RegistryShard shard = shardOf(command.service());
-        shard.loop().run(() -> shard.restore(command, ack));
+        shard.loop().run(() -> shard.apply(command, false, ack));
     }
 
     /**
-     * Makes a change of durable data visible that is on disk. Never refused, whatever waits in the mailbox of the
-     * shard.
+     * Makes a change of durable data visible that is in the log. Never refused, whatever waits in the mailbox of the shard.
      *
      * @param visible called after every reader can see the effect
      */
     public void applyDurable(ServiceName service, DurableChange change, Ack<@Nullable Void> visible) {
+        // Always posted: an earlier change may still wait in the mailbox.
+        post(service, target -> target.applyDurable(change), visible);
+    }
+
+    /**
+     * Forgets a service that has ended by itself in the last minute; else NOT_FOUND, or FAILED_PRECONDITION while it has instances.
+     */
+    public void forget(ServiceName service, Ack<@Nullable Void> ack) {
+        post(service, ServiceEditor::forget, ack);
+    }
+
+    private void post(ServiceName service, Consumer<ServiceEditor> work, Ack<@Nullable Void> ack) {
         RegistryShard shard = shardOf(service);
-        shard.loop().run(() -> shard.execute(new ApplyDurableChange(service, change), visible));
+        shard.loop().execute(() -> shard.edit(service, work, ack));
+    }
+
+    /** Counts a command that was not applied here. */
+    public void count(DurableCommand<?> command, boolean isApplied) {
+        counters.countCommand(command, isApplied);
     }
 
     /**
@@ -141,31 +150,34 @@ public final class Registry implements CommandExecutor {
      */
     public void applyRemote(ServiceName service, RemoteChange change, Ack<@Nullable Void> visible) {
         RegistryShard shard = shardOf(service);
-        shard.loop().run(() -> shard.execute(new ApplyRemoteChange(service, change), visible));
-    }
-
-    /** Applies a request that a client of this server has sent to another server of the cluster; never refused. */
-    public void applyReport(ApplyClientReport report) {
-        RegistryShard shard = shardOf(report.service());
-        shard.loop().run(() -> shard.execute(report, Ack.ignored()));
+        shard.loop().run(() -> shard.edit(service, target -> target.applyRemote(change), visible));
     }
 
     /**
-     * Removes all registrations of a client with one {@link ReleaseClient} for each service; never refused. The client
-     * must be closed.
+     * Applies a request that a client of this server has sent to another server of the cluster: a heartbeat for a registration, or its
+     * removal. A registration that has ended is not renewed, and one with a newer stamp is not removed.
+     *
+     * @param stamp the stamp of the registration that the other server knows
      */
+    public void applyReport(ServiceName service, ClaimKey claim, long stamp, boolean isRemoved) {
+        RegistryShard shard = shardOf(service);
+        shard.loop()
+                .run(() -> shard.edit(service, target -> target.applyReport(claim, stamp, isRemoved), Ack.ignored()));
+    }
+
+    /** Removes all registrations of a closed client. If it was lost, self-preservation may hold this back. */
     public void release(Client client, CloseReason reason) {
-        executeForEach(client, (service, keys) -> new ReleaseClient(service, client, keys, reason), () -> {});
+        editEach(client, (target, keys) -> target.release(client, keys, reason), () -> {});
     }
 
     /**
-     * Gives what a client has registered with another server to the same client of this server, with one {@link
-     * AdoptRegistrations} for each service; never refused.
+     * Gives what a client has registered with another server to the same client of this server. Consumers see no
+     * difference.
      *
      * @param done runs on any thread when it has taken effect
      */
     public void adopt(Client former, Client successor, Runnable done) {
-        executeForEach(former, (service, keys) -> new AdoptRegistrations(service, former, successor, keys), done);
+        editEach(former, (target, keys) -> target.adopt(former, successor, keys), done);
     }
 
     /**
@@ -175,14 +187,11 @@ public final class Registry implements CommandExecutor {
      */
     public void complete(Client client, Runnable done) {
         int number = client.sessionNumber();
-        executeForEach(client, (service, keys) -> new CompleteRegistrations(service, client, number), done);
+        editEach(client, (target, keys) -> target.deregisterBefore(client, number), done);
     }
 
-    /** Executes a command for each service in which a client has registered instances. */
-    private void executeForEach(
-            Client client,
-            BiFunction<ServiceName, List<InstanceKey>, RegistryCommand<@Nullable Void>> command,
-            Runnable done) {
+    /** Edits each service in which a client has registered instances. */
+    private void editEach(Client client, BiConsumer<ServiceEditor, List<InstanceKey>> work, Runnable done) {
         Map<RegistryShard, Map<ServiceName, List<InstanceKey>>> registered = registeredBy(client);
         AtomicInteger missing = new AtomicInteger(1 + registered.size());
         Runnable shardIsDone = () -> {
@@ -191,7 +200,8 @@ public final class Registry implements CommandExecutor {
             }
         };
         registered.forEach((shard, services) -> shard.loop().run(() -> {
-            services.forEach((service, keys) -> shard.execute(command.apply(service, keys), Ack.ignored()));
+            services.forEach(
+                    (service, keys) -> shard.edit(service, target -> work.accept(target, keys), Ack.ignored()));
             shardIsDone.run();
         }));
         shardIsDone.run();
@@ -217,12 +227,12 @@ public final class Registry implements CommandExecutor {
      * every earlier one of this service and below every later one.
      */
     public ServiceSnapshot snapshot(ServiceName service) {
-        return shardOf(service).snapshot(service);
+        return shardOf(service).services().snapshot(service);
     }
 
     /** Whether a service has an instance, an override or settings of its own. */
     public boolean exists(ServiceName service) {
-        return shardOf(service).names().contains(service);
+        return shardOf(service).services().names().contains(service);
     }
 
     /**
@@ -232,7 +242,7 @@ public final class Registry implements CommandExecutor {
      */
     public void subscribe(ServiceName service, SnapshotListener listener) {
         RegistryShard shard = shardOf(service);
-        shard.checkRoom(service);
+        shard.services().checkRoomForSubscriber(service);
         shard.loop().run(() -> shard.subscribe(service, listener));
     }
 
@@ -261,7 +271,7 @@ public final class Registry implements CommandExecutor {
      * @throws RegistryException RESOURCE_EXHAUSTED if they do not
      */
     public void checkRoom(ServiceName service, int instances, long bytes) {
-        shardOf(service).checkRoomForDurable(service, instances, bytes);
+        shardOf(service).checkRoom(service, instances, bytes);
     }
 
     /** What operators have set for a whole service. */
@@ -273,7 +283,7 @@ public final class Registry implements CommandExecutor {
     /** Every registration of a service, visible or not. */
     public CompletableFuture<List<ClaimView>> claims(ServiceName service) {
         RegistryShard shard = shardOf(service);
-        return CompletableFuture.supplyAsync(() -> shard.claims(service), shard.loop()::execute);
+        return CompletableFuture.supplyAsync(() -> ClaimViews.of(shard.find(service), nowMs()), shard.loop()::execute);
     }
 
     /**
@@ -283,7 +293,7 @@ public final class Registry implements CommandExecutor {
     public CompletableFuture<List<ClaimView>> claimsAt(ServiceName service, String ip, int port) {
         RegistryShard shard = shardOf(service);
         CompletableFuture<List<ClaimView>> found = new CompletableFuture<>();
-        if (!shard.loop().offer(() -> found.complete(shard.claimsAt(service, ip, port)))) {
+        if (!shard.loop().offer(() -> found.complete(ClaimViews.at(shard.find(service), ip, port, nowMs())))) {
             found.completeExceptionally(overloaded());
         }
         return found;
@@ -329,7 +339,7 @@ public final class Registry implements CommandExecutor {
         return EventLoop.gather(shards, RegistryShard::loop, RegistryShard::heldRemovals);
     }
 
-    /** A copy of everything, made while the registry works: each service as it was at some moment during the call. */
+    /** What this server's clients have registered: each service as it was at some moment during the call. */
     public CompletableFuture<List<ServiceRecord>> records() {
         return copyAll(shards, RegistryShard::copy);
     }
@@ -369,8 +379,9 @@ public final class Registry implements CommandExecutor {
     public List<ServiceName> services(@Nullable ServiceName after, int most) {
         List<ServiceName> page = new ArrayList<>();
         for (RegistryShard shard : shards) {
-            NavigableSet<ServiceName> names =
-                    after == null ? shard.names() : shard.names().tailSet(after, false);
+            NavigableSet<ServiceName> names = after == null
+                    ? shard.services().names()
+                    : shard.services().names().tailSet(after, false);
             names.stream().limit(most).forEach(page::add);
         }
         return page.stream().sorted().limit(most).toList();
@@ -403,7 +414,9 @@ public final class Registry implements CommandExecutor {
     /** The registry in numbers. */
     public RegistryStats stats() {
         return new RegistryStats(
-                shards.stream().mapToLong(shard -> shard.names().size()).sum(),
+                shards.stream()
+                        .mapToLong(shard -> shard.services().names().size())
+                        .sum(),
                 counters.services(),
                 counters.claims(),
                 counters.heldRemovals(),
@@ -422,7 +435,8 @@ public final class Registry implements CommandExecutor {
                                 .sum());
     }
 
-    private RegistryShard shardOf(ServiceName service) {
+    /** The shard that owns a service. */
+    public RegistryShard shardOf(ServiceName service) {
         return shards.get(service.slice() % shards.size());
     }
 }

@@ -2,8 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
+import io.roster.server.core.command.EditableService;
+import io.roster.server.core.command.EphemeralCommand;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.model.SelectedInstances;
+import io.roster.server.outcome.RegistryException;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
@@ -13,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /** Counts what all shards hold together. Thread: any; the sums may lag behind a command that is being applied. */
 final class RegistryCounters {
@@ -83,6 +87,18 @@ final class RegistryCounters {
 
     void addPublished(int more) {
         published.add(more);
+    }
+
+    /** Applies a command and counts it. */
+    <T extends @Nullable Object> @Nullable T count(EphemeralCommand<T> command, EditableService target) {
+        try {
+            T value = command.applyTo(target);
+            countCommand(command, true);
+            return value;
+        } catch (RegistryException refusal) {
+            countCommand(command, false);
+            throw refusal;
+        }
     }
 
     /** A command has ended. */

@@ -3,16 +3,12 @@
 package io.roster.server.core.state;
 
 import io.roster.server.client.SliceDigests;
-import io.roster.server.core.command.CheckHeartbeats;
-import io.roster.server.core.command.ExpireHeldRemovals;
-import io.roster.server.core.command.ExpireOverrides;
-import io.roster.server.core.command.ForgiveSilence;
+import io.roster.server.core.command.ClaimKey;
+import io.roster.server.core.command.EphemeralCommand;
 import io.roster.server.core.command.HealthCheckPolicy;
-import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Outcome;
@@ -21,8 +17,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,7 +63,7 @@ public final class RegistryShard {
                 nextChange,
                 own,
                 new RecentChanges(RecentChanges.MAX_BYTES, System.currentTimeMillis()),
-                service -> dropIfUnused(service));
+                this::dropIfUnused);
         this.state = new ShardState(
                 loop, limits, counters, new ServiceDirectory(limits, counters, namesListeners, batch, epoch), epoch);
     }
@@ -77,49 +73,57 @@ public final class RegistryShard {
         return loop;
     }
 
-    /** Applies a command and acknowledges it when every reader can see the effect. */
-    <T extends @Nullable Object> void execute(RegistryCommand<T> command, Ack<T> ack) {
+    /**
+     * Applies a command and acknowledges it when every reader can see the effect.
+     *
+     * @param isLimited whether the limits of the registry apply; not for saved data
+     */
+    <T extends @Nullable Object> void apply(EphemeralCommand<T> command, boolean isLimited, Ack<T> ack) {
+        edit(command.service(), isLimited, target -> counters.count(command, target), ack);
+    }
+
+    /** Does work of the server itself in a service; the limits do not apply. */
+    void edit(ServiceName name, Consumer<ServiceEditor> work, Ack<@Nullable Void> ack) {
+        edit(
+                name,
+                false,
+                target -> {
+                    work.accept(target);
+                    return null;
+                },
+                ack);
+    }
+
+    private <T extends @Nullable Object> void edit(
+            ServiceName name, boolean isLimited, Function<ServiceEditor, @Nullable T> work, Ack<T> ack) {
         assert loop.inLoop();
-        execute(command, state.services().find(command.service()), ack);
-    }
-
-    /** Applies a command with saved data, to which the limits do not apply. */
-    <T extends @Nullable Object> void restore(RegistryCommand<T> command, Ack<T> ack) {
-        assert loop.inLoop();
-        ServiceState service = state.services().find(command.service());
-        execute(command, new ServiceEditor(state, command.service(), false, service), ack);
-    }
-
-    private <T extends @Nullable Object> void execute(
-            RegistryCommand<T> command, @Nullable ServiceState service, Ack<T> ack) {
-        execute(command, new ServiceEditor(state, command.service(), true, service), ack);
-    }
-
-    private <T extends @Nullable Object> void execute(RegistryCommand<T> command, ServiceEditor target, Ack<T> ack) {
+        ServiceEditor target = new ServiceEditor(state, name, isLimited, find(name));
         @Nullable T value;
         try {
-            value = command.applyTo(target);
+            value = work.apply(target);
         } catch (RegistryException refusal) {
-            counters.countCommand(command, false);
             refuse(target, refusal, ack);
             return;
         } catch (RuntimeException failure) {
-            log.error("{} of {} failed", command.getClass().getSimpleName(), command.service(), failure);
+            log.error("a change of {} failed", name, failure);
             refuse(
                     target,
                     RegistryException.of(RegistryException.Code.INTERNAL, "the server failed; see its log"),
                     ack);
             return;
         }
-        counters.countCommand(command, true);
         ServiceState changed = target.state();
         if (changed == null) {
-            Batch.call(ack, Outcome.applied(snapshot(command.service()).revision(), value));
+            Batch.call(ack, Outcome.applied(services().snapshot(name).revision(), value));
         } else {
             batch.acknowledge(changed, value, ack);
             dropIfUnused(changed);
             batch.endIfLarge();
         }
+    }
+
+    private void dropIfUnused(ServiceState service) {
+        state.dropIfUnused(service);
     }
 
     private <T extends @Nullable Object> void refuse(ServiceEditor target, RegistryException refusal, Ack<T> ack) {
@@ -130,39 +134,20 @@ public final class RegistryShard {
         Batch.call(ack, Outcome.refused(refusal));
     }
 
-    private void dropIfUnused(ServiceState service) {
-        state.dropIfUnused(service);
-    }
-
     /** A service, or null if it is not held. Any thread may read what {@link ServiceState} allows. */
     @Nullable
     ServiceState find(ServiceName name) {
         return state.services().find(name);
     }
 
-    /** The list that readers see. Any thread. */
-    ServiceSnapshot snapshot(ServiceName name) {
-        return state.services().snapshot(name);
-    }
-
-    /** The names of existing services, sorted. Any thread. */
-    ConcurrentSkipListSet<ServiceName> names() {
-        return state.services().names();
-    }
-
-    /**
-     * Checks that a service is held or that there is room for one more subscribed service. Any thread; the room may be
-     * gone a moment later.
-     *
-     * @throws RegistryException RESOURCE_EXHAUSTED if there is none
-     */
-    void checkRoom(ServiceName name) {
-        state.services().checkRoomForSubscriber(name);
+    /** Any thread may use what {@link ServiceDirectory} allows. */
+    ServiceDirectory services() {
+        return state.services();
     }
 
     /** See {@link Registry#checkRoom}. Any thread. */
-    void checkRoomForDurable(ServiceName name, int instances, long bytes) {
-        state.services().checkRoom(name);
+    void checkRoom(ServiceName name, int instances, long bytes) {
+        services().checkRoom(name);
         state.claims().checkRoom(instances, bytes);
     }
 
@@ -177,7 +162,7 @@ public final class RegistryShard {
     /** See {@link Registry#unsubscribe}. */
     void unsubscribe(ServiceName name, SnapshotListener listener) {
         assert loop.inLoop();
-        ServiceState service = state.services().find(name);
+        ServiceState service = find(name);
         if (service != null && service.listeners().remove(listener)) {
             service.subscribedUntil(loop.nowMs());
             dropIfUnused(service);
@@ -199,7 +184,7 @@ public final class RegistryShard {
                     ServiceState service = leased.service();
                     int cost = (1 + service.claimCount()) * SERVICES_PER_REGISTRATION;
                     if (heartbeats.needsCheck(leased)) {
-                        execute(new CheckHeartbeats(service.name(), policy), service, Ack.ignored());
+                        edit(service.name(), target -> target.checkHeartbeats(policy), Ack.ignored());
                     }
                     return cost;
                 },
@@ -211,7 +196,7 @@ public final class RegistryShard {
         assert loop.inLoop();
         state.heartbeats().restart();
         for (ServiceState service : List.copyOf(state.selfPreservation().services())) {
-            execute(new ForgiveSilence(service.name()), service, Ack.ignored());
+            edit(service.name(), ServiceEditor::forgiveSilence, Ack.ignored());
         }
     }
 
@@ -226,42 +211,24 @@ public final class RegistryShard {
                 List.copyOf(state.selfPreservation().services()).iterator(),
                 CHECK_SLICE,
                 service -> {
-                    execute(new ExpireHeldRemovals(service.name(), elapsedMs), service, Ack.ignored());
+                    edit(service.name(), target -> target.expireHeldRemovals(elapsedMs), Ack.ignored());
                     return 2;
                 },
                 () -> {});
     }
 
-    /**
-     * Lets time pass for the overrides of instances that are not registered.
-     *
-     * @param elapsedMs without the time in which the server itself was paused
-     */
-    public void expireOverrides(long elapsedMs) {
-        assert loop.inLoop();
-        loop.inSlices(
-                List.copyOf(state.overriddenServices().services()).iterator(),
-                CHECK_SLICE,
-                service -> {
-                    int cost = 1 + service.overrides().size();
-                    execute(new ExpireOverrides(service.name(), elapsedMs), service, Ack.ignored());
-                    return cost;
-                },
-                () -> {});
+    /** Records whether the health check of an ephemeral instance fails; NOT_FOUND if it is not registered any more. */
+    public void setCheckResult(Registration claim, boolean isFailing, Ack<@Nullable Void> ack) {
+        edit(claim.service(), target -> target.setCheckResult(keyOf(claim), isFailing), ack);
     }
 
-    /** Every registration of a service. */
-    List<ClaimView> claims(ServiceName name) {
-        assert loop.inLoop();
-        ServiceState service = state.services().find(name);
-        return service == null ? List.of() : ClaimViews.of(service, loop.nowMs());
+    /** Decides on an instance whose client is lost. Has no effect if the client has returned meanwhile. */
+    public void resolveSuspicion(Registration claim, Finding finding) {
+        edit(claim.service(), target -> target.resolveSuspicion(keyOf(claim), finding), Ack.ignored());
     }
 
-    /** The newest registration of each instance with this address: mostly one, in several clusters perhaps more. */
-    List<ClaimView> claimsAt(ServiceName name, String ip, int port) {
-        assert loop.inLoop();
-        ServiceState service = state.services().find(name);
-        return service == null ? List.of() : ClaimViews.at(service, ip, port, loop.nowMs());
+    private static ClaimKey keyOf(Registration claim) {
+        return new ClaimKey(claim.client().id(), claim.instance().key());
     }
 
     /** The recent changes of this shard's services. */
@@ -327,26 +294,26 @@ public final class RegistryShard {
     /** All registered instances of a service, including persistent ones and those of other servers' clients. */
     public List<InstanceKey> keys(ServiceName name) {
         assert loop.inLoop();
-        ServiceState service = state.services().find(name);
+        ServiceState service = find(name);
         return service == null ? List.of() : service.keys();
     }
 
     /** An instance as health checks need it; null if it is not registered. */
     public @Nullable CheckedInstance checked(ServiceName name, InstanceKey key) {
         assert loop.inLoop();
-        ServiceState service = state.services().find(name);
+        ServiceState service = find(name);
         return service == null ? null : service.checked(key);
     }
 
     /** The names of the services that exist now. Any thread. */
     public List<ServiceName> serviceNames() {
-        return List.copyOf(names());
+        return List.copyOf(services().names());
     }
 
     /** The instances of a service that this server's clients have registered, without persistent ones. */
     public Set<InstanceKey> ownKeys(ServiceName name) {
         assert loop.inLoop();
-        ServiceState service = state.services().find(name);
+        ServiceState service = find(name);
         Set<InstanceKey> keys = new LinkedHashSet<>();
         if (service != null) {
             service.forEachClaim(claim -> {
@@ -373,7 +340,7 @@ public final class RegistryShard {
     /** The claims on an instance, the newest first. */
     public List<Registration> claims(ServiceName name, InstanceKey key) {
         assert loop.inLoop();
-        ServiceState service = state.services().find(name);
+        ServiceState service = find(name);
         return service == null ? List.of() : service.claims(key);
     }
 
@@ -382,7 +349,7 @@ public final class RegistryShard {
         return batch.changes();
     }
 
-    /** Copies all existing services, in slices. */
+    /** Copies what this server's clients have registered, in slices. */
     void copy(Consumer<List<ServiceRecord>> done) {
         assert loop.inLoop();
         List<ServiceRecord> copied = new ArrayList<>();
@@ -390,12 +357,11 @@ public final class RegistryShard {
                 state.services().all().iterator(),
                 COPY_SLICE,
                 service -> {
-                    if (!service.exists()) {
-                        return 1;
-                    }
                     ServiceRecord copy = service.copy();
-                    copied.add(copy);
-                    return 1 + copy.claims().size();
+                    if (!copy.claims().isEmpty()) {
+                        copied.add(copy);
+                    }
+                    return 1 + service.claimCount();
                 },
                 () -> done.accept(copied));
     }

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
-import io.roster.server.core.command.RecordHeartbeat;
+import io.roster.server.core.command.EphemeralCommand.RecordHeartbeat;
 import java.util.List;
 import java.util.Map;
 

@@ -4,7 +4,6 @@ package io.roster.server.core.state;
 
 import io.roster.server.core.command.HealthDecision;
 import io.roster.server.core.command.HeldRemovalsDecision;
-import io.roster.server.core.command.ResolveSuspicion.Finding;
 import io.roster.server.core.model.SelfPreservationLimits;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.RegistryException;

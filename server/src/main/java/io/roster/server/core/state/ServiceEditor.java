@@ -11,16 +11,13 @@ import io.roster.server.core.command.EditableService;
 import io.roster.server.core.command.HealthCheckPolicy;
 import io.roster.server.core.command.HealthDecision;
 import io.roster.server.core.command.HeldRemovalsDecision;
-import io.roster.server.core.command.InstanceMatch;
 import io.roster.server.core.command.RegistrationRequest;
 import io.roster.server.core.command.RemoteChange;
-import io.roster.server.core.command.ResolveSuspicion;
 import io.roster.server.core.model.HeartbeatLimits;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Lease;
-import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
@@ -28,14 +25,13 @@ import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Changes one service on behalf of one command. Confined to the shard's loop. */
+/** Changes one service, for a command or for the server's own work. Confined to the shard's loop. */
 final class ServiceEditor implements EditableService {
 
     private static final Logger log = LoggerFactory.getLogger(ServiceEditor.class);
@@ -73,16 +69,6 @@ final class ServiceEditor implements EditableService {
             state = present;
         }
         return present;
-    }
-
-    @Override
-    public boolean exists() {
-        return state != null && state.exists();
-    }
-
-    @Override
-    public Limits limits() {
-        return shard.limits();
     }
 
     @Override
@@ -160,8 +146,7 @@ final class ServiceEditor implements EditableService {
         claims.forEach(this::deregister);
     }
 
-    @Override
-    public void deregisterBefore(Client client, int sessionNumber) {
+    void deregisterBefore(Client client, int sessionNumber) {
         if (state != null) {
             Claims.of(client, state).stream()
                     .filter(claim -> claim.sessionNumber() < sessionNumber)
@@ -182,8 +167,7 @@ final class ServiceEditor implements EditableService {
         return claim.limits();
     }
 
-    @Override
-    public void adopt(Client former, Client successor, List<InstanceKey> keys) {
+    void adopt(Client former, Client successor, List<InstanceKey> keys) {
         for (InstanceKey key : keys) {
             Registration claim = state == null ? null : state.find(former, key);
             if (claim != null) {
@@ -209,8 +193,7 @@ final class ServiceEditor implements EditableService {
                 key.key() + " of " + name + " by client " + key.clientId() + ": not registered, register again");
     }
 
-    @Override
-    public void release(Client client, List<InstanceKey> keys, CloseReason reason) {
+    void release(Client client, List<InstanceKey> keys, CloseReason reason) {
         for (InstanceKey key : keys) {
             Registration claim = state == null ? null : state.find(client, key);
             if (claim == null) {
@@ -230,32 +213,8 @@ final class ServiceEditor implements EditableService {
         }
     }
 
-    @Override
-    public void registerPersistent(List<Instance> instances, InstanceMatch match) {
-        throw RegistryException.of(
-                RegistryException.Code.FAILED_PRECONDITION,
-                "this server keeps no durable data, so it has no persistent instances (expected: durable=true)");
-    }
-
-    @Override
-    public void deregisterPersistent(List<InstanceKey> keys, InstanceMatch match) {
-        throw notRegistered(keys.get(0));
-    }
-
-    @Override
-    public void setHealthy(InstanceKey key, boolean isHealthy) {
-        throw notRegistered(key);
-    }
-
-    private RegistryException notRegistered(InstanceKey key) {
-        return RegistryException.of(
-                RegistryException.Code.NOT_FOUND, "persistent instance " + key + " of " + name + " is not registered");
-    }
-
-    @Override
-    public void applyDurable(DurableChange change) {
-        ServiceState service = state == null ? shard.services().hold(name) : state;
-        state = service;
+    void applyDurable(DurableChange change) {
+        ServiceState service = held();
         for (ClaimKey key : change.deregistered()) {
             Registration claim = service.find(key.clientId(), key.key());
             if (claim != null) {
@@ -263,156 +222,60 @@ final class ServiceEditor implements EditableService {
             }
         }
         for (Instance instance : change.registered()) {
-            InstanceKey added = instance.key();
-            Client owner = change.owners().apply(added);
-            boolean isNew = service.find(owner.id(), added) == null;
-            if (isNew && service.override(added) != null && !change.overrides().containsKey(added)) {
-                // It belonged to an ephemeral instance with the same address.
-                removeOverride(service, added);
-            }
-            while (!shard.claims().register(service, new RegistrationRequest(owner, instance, null))) {
-                // It has ended as idle during a pause of this thread.
-                owner = change.owners().apply(added);
-            }
+            Client owner;
+            do {
+                // It may end as idle during a pause of this thread.
+                owner = change.owners().apply(instance.key());
+            } while (!shard.claims().register(service, new RegistrationRequest(owner, instance, null)));
         }
-        shard.overriddenServices().addOnDisk(service, (int) change.overrides().keySet().stream()
-                .filter(key -> service.override(key) == null)
-                .count());
-        putOverrides(service, change.overrides());
-        for (InstanceKey key : change.removedOverrides()) {
-            if (service.override(key) != null) {
-                removeOverride(service, key);
-            }
-        }
+        change.overrides().forEach((key, override) -> override(service, key, override));
+        change.removedOverrides().forEach(key -> override(service, key, null));
         ServiceSettings settings = change.settings();
         if (settings != null) {
-            settings(service, settings);
+            shard.addBytes(MemoryLimits.of(settings) - MemoryLimits.of(service.settings()));
+            service.settings(settings);
         }
         if (service.exists()) {
             shard.services().list(service);
         }
     }
 
-    @Override
-    public void applyRemote(RemoteChange change) {
-        ServiceState service = state == null ? shard.services().hold(name) : state;
-        state = service;
+    void applyRemote(RemoteChange change) {
+        ServiceState service = held();
         shard.remoteClaims().apply(service, change);
         if (service.exists()) {
             shard.services().list(service);
         }
     }
 
-    @Override
-    public void applyReport(ClaimKey key, long stamp, boolean isRemoved) {
+    void applyReport(ClaimKey key, long stamp, boolean isRemoved) {
         if (state != null) {
             shard.remoteClaims().applyReport(state, key, stamp, isRemoved);
         }
     }
 
-    @Override
-    public List<InstanceKey> registeredKeys() {
-        return state == null ? List.of() : state.keys();
-    }
-
-    @Override
-    public @Nullable InstanceOverride override(InstanceKey key) {
-        return state == null ? null : state.override(key);
-    }
-
-    @Override
-    public void setOverrides(Map<InstanceKey, InstanceOverride> overrides) {
-        if (overrides.isEmpty()) {
-            return;
-        }
-        ServiceState service = held();
-        int more = (int) overrides.keySet().stream()
-                .filter(key -> service.override(key) == null)
-                .count();
-        if (isLimited) {
-            shard.overriddenServices().add(service, more);
-        } else {
-            shard.overriddenServices().addOnDisk(service, more);
-        }
-        putOverrides(service, overrides);
-        shard.services().list(service);
-    }
-
-    private void putOverrides(ServiceState service, Map<InstanceKey, InstanceOverride> overrides) {
-        overrides.forEach((key, override) -> {
-            InstanceOverride former = service.override(key);
-            shard.addBytes(MemoryLimits.of(override) - (former == null ? 0 : MemoryLimits.of(former)));
-            service.override(key, override);
-            log.info("operator overrides {} of {}: {}", key, name, override);
-        });
-    }
-
-    @Override
-    public void removeOverride(InstanceKey key) {
-        if (state == null || state.override(key) == null) {
-            throw RegistryException.of(RegistryException.Code.NOT_FOUND, "no override of " + key + " in " + name);
-        }
-        removeOverride(state, key);
-        log.info("operator removes the override of {} in {}", key, name);
-    }
-
-    private void removeOverride(ServiceState service, InstanceKey key) {
+    /** Sets an override or, with null, removes it. */
+    private void override(ServiceState service, InstanceKey key, @Nullable InstanceOverride override) {
         InstanceOverride former = service.override(key);
-        shard.addBytes(former == null ? 0 : -MemoryLimits.of(former));
-        service.override(key, null);
-        shard.overriddenServices().remove(service);
-    }
-
-    @Override
-    public void expireOverrides(long elapsedMs) {
-        ServiceState service = state;
-        if (service != null) {
-            long expiryMs = shard.limits().overrides().expiryMs();
-            for (InstanceKey key : service.expiredOverrides(elapsedMs, expiryMs)) {
-                removeOverride(service, key);
-                log.info("the override of {} in {} ends: not registered for {} ms", key, name, expiryMs);
-            }
+        shard.addBytes(
+                (override == null ? 0 : MemoryLimits.of(override)) - (former == null ? 0 : MemoryLimits.of(former)));
+        service.override(key, override);
+        if (override == null) {
+            log.info("the override of {} in {} is removed", key, name);
+        } else {
+            log.info("operator overrides {} of {}: {}", key, name, override);
         }
     }
 
-    @Override
-    public ServiceSettings settings() {
-        return state == null ? ServiceSettings.DEFAULT : state.settings();
-    }
-
-    @Override
-    public ServiceSettings configure(ServiceSettings settings) {
-        ServiceState service = held();
-        ServiceSettings next = settings.withRevision(service.settings().revision() + 1);
-        settings(service, next);
-        log.info("operator configures {}: {}", name, next);
-        shard.services().list(service);
-        return next;
-    }
-
-    private void settings(ServiceState service, ServiceSettings settings) {
-        shard.addBytes(MemoryLimits.of(settings) - MemoryLimits.of(service.settings()));
-        service.settings(settings);
-    }
-
-    @Override
-    public void removeService() {
-        if (state == null || !state.exists()) {
-            if (shard.forgetEnded(name)) {
-                return;
-            }
-            throw RegistryException.of(RegistryException.Code.NOT_FOUND, "service " + name + " does not exist");
-        }
-        if (state.claimCount() > 0) {
+    /** The part of {@code RemoveService} that durable data does not decide. */
+    void forget() {
+        if (state != null && state.claimCount() > 0) {
             throw RegistryException.of(
                     RegistryException.Code.FAILED_PRECONDITION, "service " + name + " still has instances");
         }
-        for (InstanceKey key : List.copyOf(state.overrides().keySet())) {
-            removeOverride(key);
+        if (!shard.forgetEnded(name)) {
+            throw RegistryException.of(RegistryException.Code.NOT_FOUND, "service " + name + " does not exist");
         }
-        settings(state, ServiceSettings.DEFAULT);
-        state.isRemovedByOperator = true;
-        log.info("operator removes {}", name);
     }
 
     @Override
@@ -420,8 +283,7 @@ final class ServiceEditor implements EditableService {
         shard.selfPreservation().resolve(state, name, decision);
     }
 
-    @Override
-    public void setCheckResult(ClaimKey key, boolean isFailing) {
+    void setCheckResult(ClaimKey key, boolean isFailing) {
         Registration claim = state == null ? null : state.find(key.clientId(), key.key());
         if (claim == null) {
             throw notRegistered(key);
@@ -431,8 +293,7 @@ final class ServiceEditor implements EditableService {
         }
     }
 
-    @Override
-    public void resolveSuspicion(ClaimKey key, ResolveSuspicion.Finding finding) {
+    void resolveSuspicion(ClaimKey key, Finding finding) {
         Registration claim = find(key);
         if (claim.lease() == null) {
             shard.selfPreservation().resolve(claim, finding);
@@ -441,22 +302,19 @@ final class ServiceEditor implements EditableService {
         }
     }
 
-    @Override
-    public void checkHeartbeats(HealthCheckPolicy policy) {
+    void checkHeartbeats(HealthCheckPolicy policy) {
         if (state != null) {
             shard.heartbeats().check(state, policy);
         }
     }
 
-    @Override
-    public void forgiveSilence() {
+    void forgiveSilence() {
         if (state != null) {
             SelfPreservation.forgiveSilence(state);
         }
     }
 
-    @Override
-    public void expireHeldRemovals(long elapsedMs) {
+    void expireHeldRemovals(long elapsedMs) {
         if (state != null) {
             shard.selfPreservation().pass(state, elapsedMs);
         }

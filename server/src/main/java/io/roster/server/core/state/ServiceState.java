@@ -15,6 +15,7 @@ import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.VisibleInstance;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,16 +42,13 @@ public final class ServiceState {
 
     private volatile boolean hasEphemeral;
     private volatile boolean hasPersistent;
-    private @Nullable Overrides overrides;
+    private @Nullable Map<InstanceKey, InstanceOverride> overrides;
     private @Nullable RecentRemovals recentRemovals;
     private volatile ServiceSettings settings = ServiceSettings.DEFAULT;
     private final List<SnapshotListener> listeners = new ArrayList<>(1);
 
     /** Whether the service is in the shard's list of names. */
     boolean listed;
-
-    /** Whether an operator has removed the service while it had no instances. */
-    boolean isRemovedByOperator;
 
     /** When the last listener left, on the loop's clock; only used while there is none. */
     private long subscribedUntilMs = Long.MIN_VALUE;
@@ -371,20 +369,13 @@ public final class ServiceState {
                 overrides.remove(key);
             }
         } else {
-            overrides = overrides == null ? new Overrides() : overrides;
+            overrides = overrides == null ? new HashMap<>(4) : overrides;
             overrides.put(key, override);
         }
     }
 
-    /** The overrides whose instance has not been registered for {@code expiryMs}; see {@link Overrides#expired}. */
-    List<InstanceKey> expiredOverrides(long elapsedMs, long expiryMs) {
-        return overrides == null
-                ? List.of()
-                : overrides.expired(key -> instances.newest(key) != null, elapsedMs, expiryMs);
-    }
-
     Map<InstanceKey, InstanceOverride> overrides() {
-        return overrides == null ? Map.of() : overrides.all();
+        return overrides == null ? Map.of() : overrides;
     }
 
     /** What operators have set for the whole service. Any thread. */
@@ -438,14 +429,14 @@ public final class ServiceState {
         return instances.newest();
     }
 
-    /** A copy of the service without the claims of other servers' clients; takes time in proportion to its claims. */
+    /** A copy of the claims of this server's clients; takes time in proportion to all claims. */
     ServiceRecord copy() {
         List<Registration> all = new ArrayList<>(claims);
         for (Registration head : instances.newest()) {
             int first = all.size();
             for (Registration claim = head; claim != null; claim = claim.older) {
-                if (!claim.isRemote()) {
-                    claim.isSaved = claim.isOwn();
+                if (claim.isOwn()) {
+                    claim.isSaved = true;
                     all.add(claim);
                 }
             }
@@ -453,7 +444,7 @@ public final class ServiceState {
                 Collections.reverse(all.subList(first, all.size()));
             }
         }
-        return new ServiceRecord(name, settings, Map.copyOf(overrides()), all);
+        return new ServiceRecord(name, all);
     }
 
     /** The claims of a client, as a copy in no order. */

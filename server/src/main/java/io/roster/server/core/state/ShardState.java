@@ -18,7 +18,6 @@ final class ShardState {
     private final RemoteClaims remoteClaims;
     private final SelfPreservation selfPreservation;
     private final Heartbeats heartbeats;
-    private final OverriddenServices overriddenServices;
     private final RegistryCounters counters;
 
     ShardState(EventLoop loop, Limits limits, RegistryCounters counters, ServiceDirectory services, long epoch) {
@@ -32,7 +31,6 @@ final class ShardState {
         this.remoteClaims = new RemoteClaims(loop, limits, claims);
         this.selfPreservation = new SelfPreservation(limits.selfPreservation(), counters, claims);
         this.heartbeats = new Heartbeats(loop, claims, selfPreservation);
-        this.overriddenServices = new OverriddenServices(limits.overrides());
     }
 
     Limits limits() {
@@ -64,10 +62,6 @@ final class ShardState {
         counters.addBytes(more);
     }
 
-    OverriddenServices overriddenServices() {
-        return overriddenServices;
-    }
-
     /** Forgets that a service has ended; returns whether it has ended by itself within the last minute. */
     boolean forgetEnded(ServiceName name) {
         return ended.remove(name, loop.nowMs());
@@ -78,7 +72,7 @@ final class ShardState {
         if (service.exists() || service.isChanged()) {
             return;
         }
-        if (service.listed && !service.isRemovedByOperator) {
+        if (service.listed) {
             ended.add(service.name(), loop.nowMs());
         }
         services.unlist(service);

@@ -8,7 +8,7 @@ public interface SuspicionListener {
 
     /**
      * An instance would become unhealthy or be removed, because its client is lost. The listener may connect to the
-     * instance and then execute {@link io.roster.server.core.command.ResolveSuspicion}; nothing happens before.
+     * instance and then call {@link RegistryShard#resolveSuspicion}; nothing happens before.
      *
      * @return false if it does not
      */

@@ -31,6 +31,11 @@ final class OtherCopies {
 
     private static final long TIMEOUT_MS = 2_000;
 
+    /** How often a server that opens its log asks the others for their versions, and the time in between. */
+    private static final int ATTEMPTS = 40;
+
+    private static final long ATTEMPT_MS = 25;
+
     /** All released servers can apply it. */
     private static final int FIRST_VERSION = 1;
 
@@ -80,6 +85,18 @@ final class OtherCopies {
                     statuses.remove(member);
                 }
             });
+        }
+    }
+
+    /** Waits a moment until the members have said what they can apply. Otherwise the first commands would be written for version 1. */
+    void awaitVersions() throws IOException {
+        for (int i = 0;
+                i < ATTEMPTS
+                        && common < VersionTable.KNOWN.newest()
+                        && !statuses.keySet().containsAll(peers.others());
+                i++) {
+            ask();
+            LogPreparation.pause(ATTEMPT_MS);
         }
     }
 

@@ -205,6 +205,7 @@ public final class RatisLog implements CommandLog {
             peers.answerWith(new GroupCalls(server, group, machine, peers, promotion, health, copies, writes, threads));
             var unused = threads.scheduleWithFixedDelay(this::check, 0, CHECK_MS, TimeUnit.MILLISECONDS);
             awaitGroup();
+            copies.awaitVersions();
             unused = threads.scheduleWithFixedDelay(
                     () -> peers.update(group), COMPARE_MS, COMPARE_MS, TimeUnit.MILLISECONDS);
         }

@@ -3,11 +3,7 @@
 package io.roster.server.health.probe;
 
 import io.roster.server.client.Client;
-import io.roster.server.core.command.ClaimKey;
-import io.roster.server.core.command.RegistryCommand;
-import io.roster.server.core.command.SetCheckResult;
-import io.roster.server.core.command.SetHealth;
-import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.command.DurableCommand.SetHealth;
 import io.roster.server.core.state.CheckedInstance;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.RegistryShard;
@@ -108,14 +104,11 @@ final class HealthUpdater {
 
     /** Sets the result of the health check of an instance. */
     void set(Registration claim, boolean isHealthy, Ack<@Nullable Void> ack) {
-        context.executor().execute(command(claim, isHealthy), ack);
-    }
-
-    private static RegistryCommand<@Nullable Void> command(Registration claim, boolean isHealthy) {
-        InstanceKey key = claim.instance().key();
-        return claim.instance().isPersistent()
-                ? new SetHealth(claim.service(), key, isHealthy)
-                : new SetCheckResult(
-                        claim.service(), new ClaimKey(claim.client().id(), key), !isHealthy);
+        if (claim.instance().isPersistent()) {
+            context.executor()
+                    .execute(new SetHealth(claim.service(), claim.instance().key(), isHealthy), ack);
+        } else {
+            shard.setCheckResult(claim, !isHealthy, ack);
+        }
     }
 }

@@ -4,18 +4,15 @@ package io.roster.server.health.probe;
 
 import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.Reachability.Address;
-import io.roster.server.core.command.ClaimKey;
-import io.roster.server.core.command.ResolveSuspicion;
-import io.roster.server.core.command.ResolveSuspicion.Finding;
 import io.roster.server.core.model.CheckedNetworks;
 import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.state.CheckedInstance;
+import io.roster.server.core.state.Finding;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.RegistryShard;
 import io.roster.server.loop.EventLoop;
-import io.roster.server.outcome.Ack;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -87,17 +84,11 @@ final class LostInstances {
         if (!check.isSome() || !claim.client().reachability().covers(key.ip(), check.portOf(key))) {
             return false;
         }
-        // By the loop, because a full mailbox must not lose the answer.
+
         programs.ask(
                 new Address(key.ip(), check.portOf(key)),
                 check,
-                finding -> shard.loop()
-                        .execute(() -> registry.execute(
-                                new ResolveSuspicion(
-                                        claim.service(),
-                                        new ClaimKey(claim.client().id(), key),
-                                        finding),
-                                Ack.ignored())));
+                finding -> shard.loop().execute(() -> shard.resolveSuspicion(claim, finding)));
         return true;
     }
 }

@@ -3,9 +3,9 @@
 package io.roster.server.health.probe;
 
 import io.roster.server.client.Reachability.Address;
-import io.roster.server.core.command.ResolveSuspicion.Finding;
 import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.state.Finding;
 import io.roster.server.loop.EventLoop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

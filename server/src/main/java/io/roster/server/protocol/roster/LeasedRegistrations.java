@@ -4,9 +4,9 @@ package io.roster.server.protocol.roster;
 
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientManager;
-import io.roster.server.core.command.DeregisterInstances;
-import io.roster.server.core.command.RecordHeartbeat;
-import io.roster.server.core.command.RegisterInstances;
+import io.roster.server.core.command.EphemeralCommand.DeregisterInstances;
+import io.roster.server.core.command.EphemeralCommand.RecordHeartbeat;
+import io.roster.server.core.command.EphemeralCommand.RegisterInstances;
 import io.roster.server.core.command.RegistrationRequest;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.model.Instance;
@@ -137,7 +137,7 @@ final class LeasedRegistrations implements StreamRegistrations {
         String principal = stream.info().principal();
         for (Missing each : sent) {
             if (AddressClients.mayRenew(clients, each.service(), each.key(), principal)) {
-                registry.execute(
+                registry.apply(
                         new RecordHeartbeat(each.service(), AddressClients.claim(each.service(), each.key()), null),
                         outcome -> missing.add(outcome.isApplied() ? null : each));
             } else {

@@ -8,7 +8,7 @@ import io.roster.proto.v1.DeleteNamespaceResponse;
 import io.roster.proto.v1.ListNamespacesRequest;
 import io.roster.proto.v1.ListNamespacesResponse;
 import io.roster.proto.v1.SetNamespaceRequest;
-import io.roster.server.core.command.DeclareService;
+import io.roster.server.core.command.DurableCommand.DeclareService;
 import io.roster.server.core.command.NamespaceCommand;
 import io.roster.server.core.model.Namespace;
 import io.roster.server.operator.OperatorService;

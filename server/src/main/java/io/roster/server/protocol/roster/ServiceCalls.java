@@ -24,11 +24,11 @@ import io.roster.proto.v1.SetHealthRequest;
 import io.roster.proto.v1.SetHealthResponse;
 import io.roster.proto.v1.SetOverrideRequest;
 import io.roster.proto.v1.SetServiceRequest;
-import io.roster.server.core.command.ConfigureService;
-import io.roster.server.core.command.RemoveOverride;
-import io.roster.server.core.command.RemoveService;
-import io.roster.server.core.command.SetHealth;
-import io.roster.server.core.command.SetOverride;
+import io.roster.server.core.command.DurableCommand.ConfigureService;
+import io.roster.server.core.command.DurableCommand.RemoveOverride;
+import io.roster.server.core.command.DurableCommand.RemoveService;
+import io.roster.server.core.command.DurableCommand.SetHealth;
+import io.roster.server.core.command.DurableCommand.SetOverride;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.ServiceName;
@@ -84,7 +84,7 @@ final class ServiceCalls {
                 request.getMetadataCount() > 0 ? decoder.metadata(request.getMetadataMap()) : null);
         operator.execute(
                 caller,
-                new SetOverride(service, key, patch, SetOverride.Condition.INSTANCE_REGISTERED),
+                new SetOverride(service, key, patch, SetOverride.Condition.LASTING),
                 UnaryReplies.answering(
                         call, outcome -> OperatorEncoder.override(new OverrideView(service, key, outcome.result()))));
     }

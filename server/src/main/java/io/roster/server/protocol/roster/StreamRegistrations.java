@@ -4,9 +4,9 @@ package io.roster.server.protocol.roster;
 
 import io.roster.server.client.Client;
 import io.roster.server.core.command.ClaimKey;
-import io.roster.server.core.command.DeregisterAll;
-import io.roster.server.core.command.DeregisterInstances;
-import io.roster.server.core.command.RegisterInstances;
+import io.roster.server.core.command.EphemeralCommand.DeregisterAll;
+import io.roster.server.core.command.EphemeralCommand.DeregisterInstances;
+import io.roster.server.core.command.EphemeralCommand.RegisterInstances;
 import io.roster.server.core.command.RegistrationRequest;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.model.Instance;

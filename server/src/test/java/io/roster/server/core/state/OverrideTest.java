@@ -62,6 +62,22 @@ class OverrideTest {
     }
 
     @Test
+    void anOverrideEndsAMinuteAfterItsInstance() {
+        a.registers("orders", "10.0.0.1:80");
+        operator.disables("orders", "10.0.0.1:80");
+        a.deregisters("orders", "10.0.0.1:80");
+        node.advance(50_000);
+        a.registers("orders", "10.0.0.1:80");
+        node.advance(50_000);
+        assertThat(node.list("orders")).isEmpty();
+        a.deregisters("orders", "10.0.0.1:80");
+        node.advance(70_000);
+        a.registers("orders", "10.0.0.1:80");
+        node.settle();
+        assertThat(node.list("orders")).containsExactly("10.0.0.1:80");
+    }
+
+    @Test
     void anOverrideMayExistBeforeItsInstance() {
         operator.disables("orders", "10.0.0.1:80");
         node.settle();

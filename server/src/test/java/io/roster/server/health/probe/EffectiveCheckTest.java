@@ -6,9 +6,9 @@ import static io.roster.server.fixture.InstanceText.at;
 import static io.roster.server.fixture.InstanceText.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.server.core.command.ConfigureCluster;
-import io.roster.server.core.command.DeclareService;
-import io.roster.server.core.command.EditMetadata;
+import io.roster.server.core.command.DurableCommand.ConfigureCluster;
+import io.roster.server.core.command.DurableCommand.DeclareService;
+import io.roster.server.core.command.DurableCommand.EditMetadata;
 import io.roster.server.core.model.ClusterSettings;
 import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.InstanceKey;
@@ -76,8 +76,8 @@ class EffectiveCheckTest {
     }
 
     private void configure(String service, ClusterSettings settings) {
-        node.registry()
-                .execute(
+        node.commands()
+                .write(
                         new ConfigureCluster(service(service), InstanceKey.DEFAULT_CLUSTER, settings),
                         outcome -> assertThat(outcome.refusal()).isNull());
     }
@@ -172,8 +172,8 @@ class EffectiveCheckTest {
     }
 
     private void declare(Map<String, String> metadata) {
-        node.registry()
-                .execute(
+        node.commands()
+                .write(
                         new DeclareService(
                                 service("orders"), metadata, Map.of(), 0, DeclareService.Condition.ALWAYS, null),
                         outcome -> assertThat(outcome.refusal()).isNull());
@@ -184,8 +184,8 @@ class EffectiveCheckTest {
     void theCheckOfAnOverrideAppliesToLaterRegistrations() {
         prober.start(persistent, CheckPeers.NONE);
         provider.registers("orders", A);
-        node.registry()
-                .execute(
+        node.commands()
+                .write(
                         new EditMetadata(service("orders"), null, EditMetadata.Edit.PUT, EVERY_SECOND),
                         outcome -> assertThat(outcome.refusal()).isNull());
         node.advance(5_000);

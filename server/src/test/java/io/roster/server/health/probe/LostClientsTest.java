@@ -30,7 +30,7 @@ class LostClientsTest {
 
     @BeforeEach
     void start() {
-        prober.start(node.registry(), CheckPeers.NONE);
+        prober.start(node.commands()::write, CheckPeers.NONE);
     }
 
     private StreamClient connected(String address) {

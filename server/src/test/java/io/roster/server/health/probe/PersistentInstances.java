@@ -9,8 +9,8 @@ import static io.roster.server.fixture.InstanceText.service;
 import io.roster.server.client.IpPortBasedClient;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.command.DurableChange;
+import io.roster.server.core.command.DurableCommand.SetHealth;
 import io.roster.server.core.command.RegistryCommand;
-import io.roster.server.core.command.SetHealth;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
@@ -58,7 +58,7 @@ final class PersistentInstances implements CommandExecutor {
                     .find(key(set.key().ip() + ':' + set.key().port())));
             put(set.service(), present.withHealthy(set.isHealthy()), (Ack<@Nullable Void>) (Ack<?>) ack);
         } else {
-            node.registry().execute(command, ack);
+            node.commands().write(command, ack);
         }
     }
 }

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.dns;
 
-import io.roster.server.core.command.RegisterInstances;
+import io.roster.server.core.command.EphemeralCommand.RegisterInstances;
 import io.roster.server.core.command.RegistrationRequest;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.IpNetwork;
@@ -72,7 +72,7 @@ final class DnsFixture {
 
     void register(ServiceName service, Instance... instances) {
         node.registry()
-                .execute(
+                .apply(
                         new RegisterInstances(
                                 service,
                                 Arrays.stream(instances)

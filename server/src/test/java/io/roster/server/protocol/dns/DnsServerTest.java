@@ -4,7 +4,7 @@ package io.roster.server.protocol.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.server.core.command.ConfigureService;
+import io.roster.server.core.command.DurableCommand.ConfigureService;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
@@ -101,7 +101,7 @@ class DnsServerTest {
                 InstanceText.service("orders"),
                 InstanceText.at("10.0.0.1:80"),
                 InstanceText.at("10.0.0.2:80").withHealthy(false));
-        dns.node().registry().execute(new ConfigureService(InstanceText.service("orders"), 0.6, null), Ack.ignored());
+        dns.node().commands().write(new ConfigureService(InstanceText.service("orders"), 0.6, null), Ack.ignored());
         dns.node().settle();
         assertThat(dns.records("orders.svc.roster", Type.A)).containsExactly("10.0.0.1", "10.0.0.2");
     }

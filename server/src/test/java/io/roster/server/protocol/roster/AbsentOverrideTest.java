@@ -11,12 +11,9 @@ import io.roster.proto.v1.OperatorGrpc;
 import io.roster.proto.v1.SetOverrideRequest;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Test;
 
 /** Overrides of operators wait for their instance for 30 days. */
-@Disabled(
-        "Overrides do not know yet whether they came over Nacos's API, so all end after a minute without their instance")
 class AbsentOverrideTest {
 
     private static final SetOverrideRequest DISABLED = SetOverrideRequest.newBuilder()

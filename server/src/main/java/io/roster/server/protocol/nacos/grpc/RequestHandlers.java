@@ -5,10 +5,10 @@ package io.roster.server.protocol.nacos.grpc;
 import static java.util.Map.entry;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.roster.server.core.command.DeregisterPersistentInstances;
+import io.roster.server.core.command.DurableCommand.DeregisterPersistentInstances;
+import io.roster.server.core.command.DurableCommand.RegisterPersistentInstances;
+import io.roster.server.core.command.EphemeralCommand.ReplaceInstances;
 import io.roster.server.core.command.InstanceMatch;
-import io.roster.server.core.command.RegisterPersistentInstances;
-import io.roster.server.core.command.ReplaceInstances;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;

@@ -3,7 +3,7 @@
 package io.roster.server.protocol.nacos.http;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.roster.server.core.command.RemoveOverride;
+import io.roster.server.core.command.DurableCommand.RemoveOverride;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.OverrideView;

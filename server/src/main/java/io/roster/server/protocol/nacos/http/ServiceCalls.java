@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http;
 
-import io.roster.server.core.command.ConfigureCluster;
-import io.roster.server.core.command.DeclareService;
-import io.roster.server.core.command.RemoveService;
+import io.roster.server.core.command.DurableCommand.ConfigureCluster;
+import io.roster.server.core.command.DurableCommand.DeclareService;
+import io.roster.server.core.command.DurableCommand.RemoveService;
 import io.roster.server.core.model.ClusterSettings;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.RegistryException;

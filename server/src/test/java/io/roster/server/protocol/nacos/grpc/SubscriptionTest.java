@@ -4,7 +4,7 @@ package io.roster.server.protocol.nacos.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.server.core.command.ConfigureService;
+import io.roster.server.core.command.DurableCommand.ConfigureService;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.Ack;
 import io.roster.server.push.SubscriberProgress;
@@ -107,7 +107,7 @@ class SubscriptionTest {
                 "{\"serviceName\":\"orders\",\"type\":\"registerInstance\",\"instance\":{\"ip\":\"a\",\"healthy\":false}}");
         assertThat(query(false)).contains("\"healthy\":false", "\"reachProtectionThreshold\":false");
         assertThat(query(true)).contains("\"hosts\":[]");
-        server.registry.execute(new ConfigureService(ORDERS, 0.5, null), Ack.ignored());
+        server.node.commands().write(new ConfigureService(ORDERS, 0.5, null), Ack.ignored());
         server.loops.settle();
         assertThat(query(false)).contains("\"healthy\":true", "\"reachProtectionThreshold\":true");
     }

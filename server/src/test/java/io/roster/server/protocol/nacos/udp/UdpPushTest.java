@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.client.ConnectionBasedClient;
-import io.roster.server.core.command.ReplaceInstances;
+import io.roster.server.core.command.EphemeralCommand.ReplaceInstances;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.Limits;
@@ -92,7 +92,7 @@ class UdpPushTest {
         for (int i = 1; i <= instances; i++) {
             all.add(Instance.of("10.0.0." + i, 80));
         }
-        registry.execute(new ReplaceInstances(SERVICE, publisher, all), Ack.ignored());
+        registry.apply(new ReplaceInstances(SERVICE, publisher, all), Ack.ignored());
         loop.runUntilIdle();
     }
 

@@ -1,0 +1,112 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.core.command;
+
+import io.roster.server.client.Client;
+import io.roster.server.core.model.HeartbeatLimits;
+import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.Lease;
+import io.roster.server.core.model.ServiceName;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What can be asked of the ephemeral instances of a service. The loop that owns the service applies it at once.
+ *
+ * @param <T> what the command returns
+ */
+public sealed interface EphemeralCommand<T extends @Nullable Object> extends RegistryCommand<T> {
+
+    /**
+     * Applies the command.
+     *
+     * @throws io.roster.server.outcome.RegistryException if the command is refused; nothing was changed
+     */
+    @Nullable
+    T applyTo(EditableService target);
+
+    /**
+     * Registers instances: all of them or, if one is refused, none. An instance that the same client has registered under
+     * the same key is replaced. The keys of one client must be distinct.
+     */
+    record RegisterInstances(ServiceName service, List<RegistrationRequest> requests)
+            implements EphemeralCommand<@Nullable Void> {
+
+        @Override
+        public @Nullable Void applyTo(EditableService target) {
+            target.register(requests);
+            return null;
+        }
+    }
+
+    /**
+     * Replaces all registrations of a client in a service. An empty list removes them.
+     *
+     * @param lease the lease that heartbeats renew, or null if the client's stream keeps the instances alive
+     */
+    record ReplaceInstances(
+            ServiceName service,
+            Client client,
+            List<Instance> instances,
+            @Nullable Lease lease) implements EphemeralCommand<@Nullable Void> {
+
+        /** Replaces registrations that the client's stream keeps alive. */
+        public ReplaceInstances(ServiceName service, Client client, List<Instance> instances) {
+            this(service, client, instances, null);
+        }
+
+        @Override
+        public @Nullable Void applyTo(EditableService target) {
+            target.replace(client, instances, lease);
+            return null;
+        }
+    }
+
+    /** Removes registrations: all of them or, if one does not exist (NOT_FOUND), none. */
+    record DeregisterInstances(ServiceName service, List<ClaimKey> claims) implements EphemeralCommand<@Nullable Void> {
+
+        @Override
+        public @Nullable Void applyTo(EditableService target) {
+            target.deregister(claims);
+            return null;
+        }
+    }
+
+    /** Removes all registrations of a client in a service; NOT_FOUND if there are none. */
+    record DeregisterAll(ServiceName service, Client client) implements EphemeralCommand<@Nullable Void> {
+
+        @Override
+        public @Nullable Void applyTo(EditableService target) {
+            target.deregisterAll(client);
+            return null;
+        }
+    }
+
+    /**
+     * Renews the lease of one registration; NOT_FOUND if it does not exist. Returns how often its heartbeats must come.
+     *
+     * @param successor makes the client of this server that takes the registration over if the server that had it is lost; may throw
+     *     a RegistryException. Null if the client must register the instance again then.
+     */
+    record RecordHeartbeat(
+            ServiceName service, ClaimKey claim, @Nullable Supplier<? extends Client> successor)
+            implements EphemeralCommand<HeartbeatLimits> {
+
+        @Override
+        public HeartbeatLimits applyTo(EditableService target) {
+            return target.recordHeartbeat(claim, successor);
+        }
+    }
+
+    /** Decides on the removals that self-preservation holds back in a service; NOT_FOUND if it holds none. */
+    record ResolveHeldRemovals(ServiceName service, HeldRemovalsDecision decision)
+            implements EphemeralCommand<@Nullable Void> {
+
+        @Override
+        public @Nullable Void applyTo(EditableService target) {
+            target.resolveHeldRemovals(decision);
+            return null;
+        }
+    }
+}
