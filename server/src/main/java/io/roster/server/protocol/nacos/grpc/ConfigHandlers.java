@@ -51,7 +51,7 @@ final class ConfigHandlers {
                         "ConfigFuzzyWatchRequest",
                         handler(
                                 "ConfigFuzzyWatchResponse",
-                                request -> request.session().configWatches().onRequest(request))),
+                                ConfigHandlers::watch)),
                 entry("ConfigBatchListenRequest", handler("ConfigChangeBatchListenResponse", this::listen)));
     }
 
@@ -235,5 +235,11 @@ final class ConfigHandlers {
             }
             json.writeEndArray();
         });
+    }
+
+    private static void watch(RequestHandlers.Request request) {
+        ConfigBody body = request.body().config;
+        request.session().configWatches().onRequest(
+                new FuzzyWatches.Wish(body.watchType, body.pattern, body.receivedKeys, body.initializing), request.caller(), request.response());
     }
 }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.grpc;
 
+import io.roster.server.config.WaitingClients;
+
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigListener;
@@ -31,45 +33,25 @@ final class ConfigListeners implements ConfigListener, ListeningClients.Source {
 
     private final ConfigOperations configs;
 
-    /** For each configuration its clients, with the MD5 of what they have. */
-    private final ConcurrentMap<ConfigKey, Map<ConfigListening, String>> all = new ConcurrentHashMap<>();
+    private final WaitingClients<ConfigListening> all = new WaitingClients<>();
 
-    private final Set<ConfigFuzzyWatches> watching = ConcurrentHashMap.newKeySet();
 
     ConfigListeners(ConfigOperations configs) {
         this.configs = configs;
     }
 
-    /** Adds a client, or replaces what it has. */
-    void add(ConfigKey key, ConfigListening listening, String md5) {
-        all.compute(key, (same, present) -> {
-            Map<ConfigListening, String> clients = present == null ? new ConcurrentHashMap<>(2) : present;
-            clients.put(listening, md5);
-            return clients;
-        });
+    WaitingClients<ConfigListening> waiting() {
+        return all;
     }
 
-    void remove(ConfigKey key, ConfigListening listening) {
-        all.computeIfPresent(key, (same, present) -> {
-            present.remove(listening);
-            return present.isEmpty() ? null : present;
-        });
-    }
 
-    /** Adds the watches of a client on names. */
-    void add(ConfigFuzzyWatches watches) {
-        watching.add(watches);
-    }
 
-    void remove(ConfigFuzzyWatches watches) {
-        watching.remove(watches);
-    }
 
     @Override
     public void onChange(ConfigKey key) {
-        watching.forEach(watches -> watches.onChange(key));
+        
         Map<EventLoop, List<ConfigListening>> byLoop = new HashMap<>();
-        for (ConfigListening client : all.getOrDefault(key, Map.of()).keySet()) {
+        for (ConfigListening client : all.of(key).keySet()) {
             byLoop.computeIfAbsent(client.loop(), loop -> new ArrayList<>()).add(client);
         }
         // If each client had a task of its own, the first ones would read the content before the last ones are
@@ -91,18 +73,17 @@ final class ConfigListeners implements ConfigListener, ListeningClients.Source {
 
     @Override
     public long count() {
-        return all.values().stream().mapToLong(Map::size).sum();
+        return all.count();
     }
 
     @Override
     public Set<ConfigKey> keys() {
-        return Set.copyOf(all.keySet());
+        return all.keys();
     }
 
     @Override
     public CompletableFuture<Map<String, String>> reports(String address, @Nullable ConfigKey key) {
-        List<CompletableFuture<Map<String, String>>> answers = all.values().stream()
-                .flatMap(clients -> clients.keySet().stream())
+        List<CompletableFuture<Map<String, String>>> answers = all.all()
                 .filter(client -> client.address().equals(address))
                 .distinct()
                 .limit(MAX_REPORTS)
@@ -119,6 +100,6 @@ final class ConfigListeners implements ConfigListener, ListeningClients.Source {
     @Override
     public void forEach(ConfigKey key, Consumer<ListeningClient> visitor) {
         ConfigEntry entry = configs.all().find(key);
-        all.getOrDefault(key, Map.of()).forEach((listening, md5) -> visitor.accept(listening.describe(entry, md5)));
+        all.of(key).forEach((listening, md5) -> visitor.accept(listening.describe(entry, md5)));
     }
 }

@@ -194,14 +194,14 @@ final class ConfigListening {
         listener.md5 = name.md5();
         listener.earliestMs = 0;
         listener.knowsOfChange = false;
-        context.configs().add(key, this, name.md5());
+        context.configs().waiting().add(key, this, name.md5());
         return listener;
     }
 
     private void remove(ConfigKey key) {
         if (listeners.remove(key) != null && memory != null) {
             memory.remove(bytes(key));
-            context.configs().remove(key, this);
+            context.configs().waiting().remove(key, this);
         }
     }
 
@@ -300,7 +300,7 @@ final class ConfigListening {
             listener.md5 = md5;
             listener.earliestMs = loop.nowMs() + LISTEN_TIME_MS;
             listener.knowsOfChange = false;
-            context.configs().add(key, this, md5);
+            context.configs().waiting().add(key, this, md5);
         }
     }
 
@@ -338,7 +338,7 @@ final class ConfigListening {
     /** The connection has ended. */
     void close() {
         isClosed = true;
-        listeners.keySet().forEach(key -> context.configs().remove(key, this));
+        listeners.keySet().forEach(key -> context.configs().waiting().remove(key, this));
         listeners.clear();
         if (memory != null) {
             memory.end();

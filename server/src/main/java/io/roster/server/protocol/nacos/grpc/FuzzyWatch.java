@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.grpc;
 
+import java.util.Locale;
+
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
@@ -25,7 +27,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's watch on the names of services that match a pattern. The client first gets all names that it does not
+ * One client's watch on the names of services or configurations that match a pattern. The client first gets all names that it does not
  * know, in batches, and then each change. For a slow consumer the server queues names, not messages, and drops a change
  * that was undone in the meantime.
  *
@@ -34,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FuzzyWatch {
 
-    /** The most services that a client is sent. Nacos has the same limit. */
+    /** The most names that a client is sent. Nacos has the same limit. */
     static final int MAX_MATCHES = 500;
 
     /** The memory for names that the client does not know yet, by estimate: few watches match as many as they may. */
@@ -49,7 +51,8 @@ final class FuzzyWatch {
     private static final int NAMES_SLICE = 5_000;
 
     private final NacosContext context;
-    private final Registry registry;
+    private final FuzzyWatchIndex index;
+    private final WatchedNames names;
     private final EventLoop loop;
     private final OutboundStream out;
     private final FuzzyPattern pattern;
@@ -76,10 +79,11 @@ final class FuzzyWatch {
     /**
      * @param principal the name of the caller's principal, or empty
      */
-    FuzzyWatch(NacosContext context, EventLoop loop, OutboundStream out, FuzzyPattern pattern, String principal) {
+    FuzzyWatch(NacosContext context, FuzzyWatchIndex index, EventLoop loop, OutboundStream out, FuzzyPattern pattern, String principal) {
         this.principal = principal;
         this.context = context;
-        this.registry = context.shared().registry();
+        this.index = index;
+        this.names = index.names();
         this.loop = loop;
         this.out = out;
         this.pattern = pattern;
@@ -93,7 +97,7 @@ final class FuzzyWatch {
     /**
      * Reserves the memory that this watch needs.
      *
-     * @param known the names that the client has sent; others are shared with the registry
+     * @param known the names that the client has sent; others share their texts with the server
      * @throws RegistryException RESOURCE_EXHAUSTED if there is not enough
      */
     void reserve(List<ServiceName> known) {
@@ -113,7 +117,7 @@ final class FuzzyWatch {
         return principal;
     }
 
-    /** A service has begun or ceased to exist. Any thread. */
+    /** A name may have begun or ceased to exist. Any thread. */
     void onChange(ServiceName name) {
         arrived.add(name);
         if (isDrainPosted.compareAndSet(false, true)) {
@@ -138,7 +142,7 @@ final class FuzzyWatch {
     private void synchronizeAgain() {
         // The client may not know the names in unsent batches. It is better to send a name twice than not at all.
         List<ServiceName> known = sent.stream()
-                .filter(name -> batches.isEmpty() || !registry.exists(name))
+                .filter(name -> batches.isEmpty() || !names.exists(name))
                 .filter(readable)
                 .toList();
         synchronize(readable, known, false, isComplete -> {});
@@ -154,10 +158,10 @@ final class FuzzyWatch {
     /**
      * Sends the client all names that it does not know, and the removal of known names that no longer exist.
      *
-     * @param mayRead tests whether the client may see a service
+     * @param mayRead tests whether the client may see a name
      * @param known the names that the client knows
      * @param initially whether the client expects a message after the last batch
-     * @param done receives whether all matching services fit into the limit; called before anything is sent
+     * @param done receives whether all matching names fit into the limit; called before anything is sent
      */
     void synchronize(
             Predicate<ServiceName> mayRead, List<ServiceName> known, boolean initially, Consumer<Boolean> done) {
@@ -167,10 +171,10 @@ final class FuzzyWatch {
         changed.clear();
         List<ServiceName> matching = new ArrayList<>();
         loop.inSlices(
-                registry.names(pattern.namespace(), pattern.onlyGroup(), null),
+                names.candidates(pattern),
                 NAMES_SLICE,
                 name -> {
-                    if (matching.size() <= MAX_MATCHES && pattern.matches(name) && readable.test(name)) {
+                    if (matching.size() <= MAX_MATCHES && pattern.matches(name) && readable.test(name) && names.exists(name)) {
                         matching.add(name);
                     }
                     return 1;
@@ -187,14 +191,15 @@ final class FuzzyWatch {
         sent.clear();
         List<Change> changes = new ArrayList<>();
         for (ServiceName name : known) {
-            if (!registry.exists(name) && !context.shared().startupGrace().mayMissInstances()) {
+            if (!names.exists(name) && !names.mayBeIncomplete()) {
                 changes.add(new Change(name, false));
             } else if (sent.size() < MAX_MATCHES) {
                 sent.add(name);
             }
         }
         for (ServiceName name : matching) {
-            if (sent.size() < MAX_MATCHES && readable.test(name) && sent.add(name)) {
+            // It may have changed since it was found.
+            if (sent.size() < MAX_MATCHES && readable.test(name) && names.exists(name) && sent.add(name)) {
                 changes.add(new Change(name, true));
             }
         }
@@ -212,7 +217,7 @@ final class FuzzyWatch {
 
     /** Startup grace has ended: sends the removal of names that the client knows and that do not exist. */
     void endStartupGrace() {
-        sent.stream().filter(name -> !registry.exists(name)).forEach(changed::add);
+        sent.stream().filter(name -> !names.exists(name)).forEach(changed::add);
         send();
     }
 
@@ -238,7 +243,7 @@ final class FuzzyWatch {
             if (!readable.test(name)) {
                 continue;
             }
-            boolean exists = registry.exists(name);
+            boolean exists = names.exists(name);
             boolean isNew = exists ? sent.size() < MAX_MATCHES && sent.add(name) : sent.remove(name);
             if (isNew) {
                 return change(new Change(name, exists));
@@ -250,25 +255,21 @@ final class FuzzyWatch {
     void close() {
         isClosed = true;
         memory.end();
-        context.watches().remove(this);
+        index.remove(this);
     }
 
-    /** A service that began or ceased to exist. */
-    private record Change(ServiceName name, boolean exists) {
-        void write(JsonGenerator json) throws IOException {
-            json.writeStringField("serviceKey", FuzzyPattern.key(name));
-            json.writeStringField("changedType", exists ? "ADD_SERVICE" : "DELETE_SERVICE");
-        }
-    }
+    /** A name that began or ceased to exist. */
+    private record Change(ServiceName name, boolean exists) {}
 
     private EncodedMessage batch(String syncType, List<Change> changes, int total, int current) {
-        return Payloads.of("NamingFuzzyWatchSyncRequest", json -> {
-            start(json, syncType);
+        return Payloads.of(names.module() + "FuzzyWatchSyncRequest", json -> {
+            start(json);
+            json.writeStringField("syncType", syncType);
             json.writeStringField("groupKeyPattern", pattern.toString());
             json.writeArrayFieldStart("contexts");
             for (Change change : changes) {
                 json.writeStartObject();
-                change.write(json);
+                names.write(json, change.name(), change.exists(), true);
                 json.writeEndObject();
             }
             json.writeEndArray();
@@ -278,17 +279,16 @@ final class FuzzyWatch {
     }
 
     private EncodedMessage change(Change change) {
-        return Payloads.of("NamingFuzzyWatchChangeNotifyRequest", json -> {
-            start(json, "FUZZY_WATCH_RESOURCE_CHANGED");
-            change.write(json);
+        return Payloads.of(names.module() + "FuzzyWatchChangeNotifyRequest", json -> {
+            start(json);
+            names.write(json, change.name(), change.exists(), false);
         });
     }
 
-    private void start(JsonGenerator json, String syncType) throws IOException {
+    private void start(JsonGenerator json) throws IOException {
         json.writeObjectFieldStart("headers");
         json.writeEndObject();
         json.writeStringField("requestId", context.requestIds().get());
-        json.writeStringField("syncType", syncType);
-        json.writeStringField("module", "naming");
+        json.writeStringField("module", names.module().toLowerCase(Locale.ROOT));
     }
 }

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The fuzzy watches of all clients, by pattern. Thread: any. */
+/** The fuzzy watches of all clients on one kind of names, by pattern. Thread: any. */
 final class FuzzyWatchIndex implements ServiceNamesListener {
 
     /**
@@ -23,6 +23,20 @@ final class FuzzyWatchIndex implements ServiceNamesListener {
     private static final int MAX_PATTERNS_PER_PRINCIPAL = MAX_PATTERNS / 2;
 
     private final Map<FuzzyPattern, Set<FuzzyWatch>> watches = new ConcurrentHashMap<>();
+    private final WatchedNames names;
+
+    FuzzyWatchIndex(WatchedNames names) {
+        this.names = names;
+    }
+
+    WatchedNames names() {
+        return names;
+    }
+
+    /** Configurations change seldom, so only the patterns of each client are limited. */
+    boolean isOfConfigs() {
+        return names instanceof WatchedNames.Configs;
+    }
 
     /**
      * Adds a watch.
@@ -30,8 +44,7 @@ final class FuzzyWatchIndex implements ServiceNamesListener {
      * @return false if there would be too many patterns, in all or of the watch's principal
      */
     synchronized boolean add(FuzzyWatch watch) {
-        if (!watches.containsKey(watch.pattern())
-                && (watches.size() >= MAX_PATTERNS || patternsOf(watch.principal()) >= MAX_PATTERNS_PER_PRINCIPAL)) {
+        if (!isOfConfigs() && !watches.containsKey(watch.pattern()) && (watches.size() >= MAX_PATTERNS || patternsOf(watch.principal()) >= MAX_PATTERNS_PER_PRINCIPAL)) {
             return false;
         }
         watches.computeIfAbsent(watch.pattern(), pattern -> ConcurrentHashMap.newKeySet())
@@ -58,15 +71,16 @@ final class FuzzyWatchIndex implements ServiceNamesListener {
 
     @Override
     public void onListed(ServiceName service) {
-        notifyWatches(service);
+        onChange(service);
     }
 
     @Override
     public void onUnlisted(ServiceName service) {
-        notifyWatches(service);
+        onChange(service);
     }
 
-    private void notifyWatches(ServiceName service) {
+    /** A name may have begun or ceased to exist. */
+    void onChange(ServiceName service) {
         watches.forEach((pattern, watching) -> {
             if (pattern.matches(service)) {
                 watching.forEach(watch -> watch.onChange(service));

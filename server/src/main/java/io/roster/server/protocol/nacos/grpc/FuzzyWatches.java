@@ -2,108 +2,98 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.grpc;
 
-import io.roster.server.core.model.ServiceName;
+import io.roster.server.security.Caller;
 import io.roster.server.loop.EventLoop;
-import io.roster.server.outcome.RegistryException;
-import io.roster.server.push.OutboundStream;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import io.roster.server.push.OutboundStream;
 import java.util.function.Predicate;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.core.model.ServiceName;
 
-/** The fuzzy watches of one client, at most one for each pattern. Confined to the session's loop. */
+/** The fuzzy watches of one client on one kind of names, at most one for each pattern. Confined to the session's loop. */
 final class FuzzyWatches {
 
     private final NacosContext context;
+    private final FuzzyWatchIndex index;
     private final EventLoop loop;
     private final OutboundStream out;
-    private final Map<FuzzyPattern, FuzzyWatch> watches = new HashMap<>(2);
+    private final Map<FuzzyPattern, FuzzyWatch> watches = new HashMap<>(0);
 
-    FuzzyWatches(NacosContext context, EventLoop loop, OutboundStream out) {
+    FuzzyWatches(NacosContext context, FuzzyWatchIndex index, EventLoop loop, OutboundStream out) {
         this.context = context;
+        this.index = index;
         this.loop = loop;
         this.out = out;
     }
 
     /**
-     * Starts or ends a watch.
+     * What a client wants.
      *
-     * @param readable tests whether the caller may see a service
-     * @param principal the name of the caller's principal, or empty
+     * @param receivedKeys the names that it knows already
      */
-    void onRequest(RequestBody body, Predicate<ServiceName> readable, String principal, ResponseWriter response) {
-        FuzzyPattern pattern = FuzzyPattern.parse(body.pattern);
-        switch (body.watchType) {
+    record Wish(String watchType, String pattern, List<String> receivedKeys, boolean isInitializing) {}
+
+    /** Starts or ends a watch. */
+    void onRequest(Wish wish, Caller caller, ResponseWriter response) {
+        FuzzyPattern pattern = FuzzyPattern.parse(wish.pattern());
+        switch (wish.watchType()) {
             case "WATCH" -> {
-                if (!watches.containsKey(pattern) && !add(pattern, principal)) {
-                    response.refuse(
-                            GrpcErrorCode.TOO_MANY_PATTERNS,
-                            "fuzzy watch pattern count is over limit: " + FuzzyWatchIndex.MAX_PATTERNS + ", "
-                                    + FuzzyWatchIndex.MAX_PATTERNS_PER_CLIENT + " for one client");
-                    return;
-                }
-                FuzzyWatch watch = Objects.requireNonNull(watches.get(pattern));
                 try {
-                    watch(watch, readable, body, response);
+                    watch(pattern, wish, caller, response);
                 } catch (RegistryException refusal) {
-                    watches.remove(pattern);
-                    watch.close();
+                    remove(pattern);
                     throw refusal;
                 }
             }
             case "CANCEL_WATCH" -> {
-                FuzzyWatch watch = watches.remove(pattern);
-                if (watch != null) {
-                    watch.close();
-                }
+                remove(pattern);
                 response.ok(json -> {});
             }
-            default -> throw RegistryException.invalid("watchType", body.watchType, "WATCH or CANCEL_WATCH");
+            default -> throw RegistryException.invalid("watchType", wish.watchType(), "WATCH or CANCEL_WATCH");
         }
     }
 
-    /** Adds a watch; false if there are too many patterns. */
-    private boolean add(FuzzyPattern pattern, String principal) {
-        FuzzyWatch watch = new FuzzyWatch(context, loop, out, pattern, principal);
-        if (watches.size() >= FuzzyWatchIndex.MAX_PATTERNS_PER_CLIENT
-                || !context.watches().add(watch)) {
-            return false;
+    private void remove(FuzzyPattern pattern) {
+        FuzzyWatch watch = watches.remove(pattern);
+        if (watch != null) {
+            watch.close();
+        }
+    }
+
+    private void watch(FuzzyPattern pattern, Wish wish, Caller caller, ResponseWriter response) {
+        FuzzyWatch present = watches.get(pattern);
+        FuzzyWatch watch = present == null ? new FuzzyWatch(context, index, loop, out, pattern, caller.authenticatedName()) : present;
+        int most = index.isOfConfigs() ? FuzzyWatchIndex.MAX_PATTERNS : FuzzyWatchIndex.MAX_PATTERNS_PER_CLIENT;
+        if (present == null && (watches.size() >= most || !index.add(watch))) {
+            response.refuse(GrpcErrorCode.TOO_MANY_PATTERNS,
+                    "fuzzy watch pattern count is over limit: " + FuzzyWatchIndex.MAX_PATTERNS + ", " + most + " for one client");
+            return;
         }
         watches.put(pattern, watch);
-        return true;
-    }
-
-    private static void watch(
-            FuzzyWatch watch, Predicate<ServiceName> readable, RequestBody body, ResponseWriter response) {
-        List<ServiceName> known = known(watch.pattern(), body.receivedKeys).stream()
-                .filter(readable)
-                .toList();
-        watch.reserve(known);
-        watch.synchronize(
-                readable,
-                known,
-                body.initializing,
-                isComplete -> response.guard(() -> {
-                    if (isComplete) {
-                        response.ok(json -> {});
-                    } else {
-                        response.refuse(
-                                GrpcErrorCode.TOO_MANY_MATCHES,
-                                "fuzzy watch pattern matched service count is over limit: " + FuzzyWatch.MAX_MATCHES);
-                    }
-                }));
-    }
-
-    /** The services that the client knows already. */
-    private static List<ServiceName> known(FuzzyPattern pattern, List<String> keys) {
-        return keys.stream()
-                .map(FuzzyPattern::parseKey)
+        Predicate<ServiceName> readable = index.names().readable(caller);
+        List<ServiceName> known = wish.receivedKeys().stream()
+                .map(index.names()::parse)
                 .filter(Objects::nonNull)
                 .filter(pattern::matches)
                 .distinct()
                 .limit(2L * FuzzyWatch.MAX_MATCHES)
+                .filter(readable)
                 .toList();
+        watch.reserve(known);
+        watch.synchronize(readable, known, wish.isInitializing(), isComplete -> response.guard(() -> {
+            if (isComplete) {
+                response.ok(json -> {});
+                return;
+            }
+            if (index.isOfConfigs() && present == null && watches.remove(pattern, watch)) {
+                watch.close();
+            }
+            response.refuse(GrpcErrorCode.TOO_MANY_MATCHES, "fuzzy watch pattern matched " + (index.isOfConfigs() ? "config" : "service")
+                    + " count is over limit: " + FuzzyWatch.MAX_MATCHES);
+        }));
     }
 
     /** The stream can take messages again. */

@@ -30,6 +30,7 @@ record NacosContext(
         StreamLimits limits,
         Map<Fanout, SessionKeepAlive> keepAlives,
         FuzzyWatchIndex watches,
+        FuzzyWatchIndex configWatches,
         NacosDecoder decoder,
         InstanceKinds kinds,
         ServiceInfoEncoder lists,

@@ -44,18 +44,21 @@ public final class NacosServices {
         Supplier<String> requestIds = () -> Long.toString(serial.incrementAndGet());
         Map<Fanout, SessionKeepAlive> keepAlives = new HashMap<>();
         shared.fanouts().all().forEach(fanout -> keepAlives.put(fanout, new SessionKeepAlive(fanout.loop())));
-        FuzzyWatchIndex watches = new FuzzyWatchIndex();
+        FuzzyWatchIndex watches = new FuzzyWatchIndex(new WatchedNames.Services(shared));
         shared.registry().onServiceNames(watches);
         ConfigListeners configs = new ConfigListeners(shared.operator().configs());
         shared.operator().configs().clients().add(configs);
         shared.operator().configs().listen(configs);
+        FuzzyWatchIndex configWatches = new FuzzyWatchIndex(new WatchedNames.Configs(shared.operator().configs()));
+        shared.operator().configs().listen(key -> configWatches.onChange(WatchedNames.Configs.name(key)));
         Limits registryLimits = shared.registry().limits();
         this.context = new NacosContext(
                 shared,
                 limits,
                 Map.copyOf(keepAlives),
                 watches,
-                new NacosDecoder(registryLimits),
+ configWatches,
+ new NacosDecoder(registryLimits),
                 kinds,
                 new ServiceInfoEncoder(requestIds, registryLimits),
                 configs,

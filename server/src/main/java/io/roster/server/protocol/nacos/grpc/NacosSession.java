@@ -58,7 +58,7 @@ final class NacosSession implements OutboundStream {
     private final ClientDetection detection = new ClientDetection();
     private final FuzzyWatches watches;
     private final ConfigListening configs;
-    private final ConfigFuzzyWatches configWatches;
+    private final FuzzyWatches configWatches;
     private boolean hasEnded;
 
     /** Whether the client was asked to connect to another server because this one stops. */
@@ -81,10 +81,10 @@ final class NacosSession implements OutboundStream {
         this.out = out;
         this.outbox = fanout.open(client, context.lists(), this);
         outbox.confirmBy((service, view) -> pendingAcks.receipt(new PendingAcks.ListKey(service, view)));
-        this.watches = new FuzzyWatches(context, loop, out);
+        this.watches = new FuzzyWatches(context, context.watches(), loop, out);
         this.configs = new ConfigListening(
                 context, loop, out, connection.peer().host(), client.info().labels());
-        this.configWatches = new ConfigFuzzyWatches(context, loop, out);
+        this.configWatches = new FuzzyWatches(context, context.configWatches(), loop, out);
         context.keepAlive(fanout).add(this);
     }
 
@@ -100,7 +100,7 @@ final class NacosSession implements OutboundStream {
         return watches;
     }
 
-    ConfigFuzzyWatches configWatches() {
+    FuzzyWatches configWatches() {
         return configWatches;
     }
 
@@ -176,6 +176,7 @@ final class NacosSession implements OutboundStream {
             }
         }
         watches.reauthorize();
+        configWatches.reauthorize();
         if (isRefused) {
             isReplaced = true;
             askToReconnect(RECONNECT_MS, "its permissions have changed");

@@ -119,14 +119,14 @@ final class RequestHandlers {
                         "NamingFuzzyWatchRequest",
                         new Handler(
                                 "NamingFuzzyWatchResponse",
-                                forReaders(request -> request.session()
-                                        .watches()
-                                        .onRequest(
-                                                request.body(),
-                                                access.readable(request.caller()),
-                                                request.caller().authenticatedName(),
-                                                request.response()))))));
+                                forReaders(RequestHandlers::watch)))));
         this.handlers = Map.copyOf(all);
+    }
+
+    private static void watch(Request request) {
+        RequestBody body = request.body();
+        request.session().watches().onRequest(
+                new FuzzyWatches.Wish(body.watchType, body.pattern, body.receivedKeys, body.initializing), request.caller(), request.response());
     }
 
     /** The handler of a type of request, or null. */

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http;
 
+import io.roster.server.config.WaitingClients;
+
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigListener;
@@ -37,7 +39,7 @@ final class ConfigPolls implements ConfigListener, ListeningClients.Source {
 
     private final ProtocolContext shared;
     private final ConfigOperations configs;
-    private final ConcurrentMap<ConfigKey, Set<Poll>> waiting = new ConcurrentHashMap<>();
+    private final WaitingClients<Poll> waiting = new WaitingClients<>();
 
     /** The last polls of such clients. */
     private final ConcurrentMap<Sender, Absent> absent = new ConcurrentHashMap<>();
@@ -162,10 +164,7 @@ final class ConfigPolls implements ConfigListener, ListeningClients.Source {
             boolean isFirst = hasEnded.compareAndSet(false, true);
             if (isFirst) {
                 listened.keySet()
-                        .forEach(key -> waiting.computeIfPresent(key, (same, polls) -> {
-                            polls.remove(this);
-                            return polls.isEmpty() ? null : polls;
-                        }));
+                        .forEach(key -> waiting.remove(key, this));
             }
             return isFirst;
         }
@@ -193,19 +192,13 @@ final class ConfigPolls implements ConfigListener, ListeningClients.Source {
             forgetAbsent(any -> true);
             poll.memory.add(bytes);
         }
-        for (ConfigKey key : listened.keySet()) {
-            waiting.compute(key, (same, present) -> {
-                Set<Poll> polls = present == null ? ConcurrentHashMap.newKeySet(2) : present;
-                polls.add(poll);
-                return polls;
-            });
-        }
+        listened.forEach((key, each) -> waiting.add(key, poll, each.md5()));
         return poll;
     }
 
     @Override
     public void onChange(ConfigKey key) {
-        Set<Poll> polls = waiting.getOrDefault(key, Set.of());
+        Set<Poll> polls = waiting.of(key).keySet();
         ConfigEntry entry = polls.isEmpty() ? null : configs.all().find(key);
         for (Poll poll : polls) {
             if (poll.differs(key, entry)) {
@@ -221,18 +214,18 @@ final class ConfigPolls implements ConfigListener, ListeningClients.Source {
 
     @Override
     public long count() {
-        return waiting.values().stream().mapToLong(Set::size).sum();
+        return waiting.count();
     }
 
     @Override
     public Set<ConfigKey> keys() {
-        return Set.copyOf(waiting.keySet());
+        return waiting.keys();
     }
 
     @Override
     public void forEach(ConfigKey key, Consumer<ListeningClient> visitor) {
         ConfigEntry entry = configs.all().find(key);
-        List<Poll> polls = new ArrayList<>(waiting.getOrDefault(key, Set.of()));
+        List<Poll> polls = new ArrayList<>(waiting.of(key).keySet());
         Set<String> present = polls.stream().map(poll -> poll.address).collect(Collectors.toSet());
         long nowNs = System.nanoTime();
         absent.values().stream()

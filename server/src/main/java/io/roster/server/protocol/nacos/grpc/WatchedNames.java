@@ -1,0 +1,141 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.nacos.grpc;
+
+import io.roster.server.security.Caller;
+import java.util.stream.Collectors;
+import io.roster.server.config.ConfigEntry;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.operator.ConfigOperations;
+import java.io.IOException;
+import java.util.Iterator;
+import com.google.common.collect.Iterators;
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
+import io.roster.server.protocol.ProtocolContext;
+import io.roster.server.core.model.ServiceName;
+import java.util.stream.Stream;
+
+/**
+ * The names that fuzzy watches follow, and Nacos's words for them. Services and configurations both have names of three parts, so a
+ * {@link ServiceName} stands for either. Thread: any.
+ */
+sealed interface WatchedNames {
+
+    /** Those that may match a pattern. */
+    Iterator<ServiceName> candidates(FuzzyPattern pattern);
+
+    boolean exists(ServiceName name);
+
+    /** Whether a name that does not exist may only be late. */
+    boolean mayBeIncomplete();
+
+    Predicate<ServiceName> readable(Caller caller);
+
+    /** Reads the key of a name; null if it is not one. */
+    @Nullable
+    ServiceName parse(String key);
+
+    /** The beginning of the types of messages, and in lower case their module. */
+    String module();
+
+    /** Writes a name that has begun or ceased to exist: within a batch, or as a message of its own. */
+    void write(JsonGenerator json, ServiceName name, boolean exists, boolean isInBatch) throws IOException;
+
+    /** The names of services. */
+    record Services(ProtocolContext shared) implements WatchedNames {
+
+        @Override
+        public Iterator<ServiceName> candidates(FuzzyPattern pattern) {
+            return shared.registry().names(pattern.namespace(), pattern.onlyGroup(), null);
+        }
+
+        @Override
+        public boolean exists(ServiceName name) {
+            return shared.registry().exists(name);
+        }
+
+        @Override
+        public boolean mayBeIncomplete() {
+            return shared.startupGrace().mayMissInstances();
+        }
+
+        @Override
+        public Predicate<ServiceName> readable(Caller caller) {
+            return shared.access().readable(caller);
+        }
+
+        @Override
+        public @Nullable ServiceName parse(String key) {
+            return FuzzyPattern.parseKey(key);
+        }
+
+        @Override
+        public String module() {
+            return "Naming";
+        }
+
+        @Override
+        public void write(JsonGenerator json, ServiceName name, boolean exists, boolean isInBatch) throws IOException {
+            if (!isInBatch) {
+                json.writeStringField("syncType", "FUZZY_WATCH_RESOURCE_CHANGED");
+            }
+            json.writeStringField("serviceKey", FuzzyPattern.key(name));
+            json.writeStringField("changedType", exists ? "ADD_SERVICE" : "DELETE_SERVICE");
+        }
+    }
+
+    /** The names of configurations; their keys are {@code dataId+group+namespace}. */
+    record Configs(ConfigOperations configs) implements WatchedNames {
+
+        static ServiceName name(ConfigKey key) {
+            return new ServiceName(key.namespace(), key.group(), key.dataId());
+        }
+
+        private static ConfigKey key(ServiceName name) {
+            return new ConfigKey(name.namespace(), name.group(), name.name());
+        }
+
+        @Override
+        public Iterator<ServiceName> candidates(FuzzyPattern pattern) {
+            return Iterators.transform(configs.all().ofNamespace(pattern.namespace()).iterator(), entry -> name(entry.key()));
+        }
+
+        @Override
+        public boolean exists(ServiceName name) {
+            ConfigEntry entry = configs.all().find(key(name));
+            return entry != null && entry.current() != null;
+        }
+
+        @Override
+        public boolean mayBeIncomplete() {
+            return false;
+        }
+
+        @Override
+        public Predicate<ServiceName> readable(Caller caller) {
+            Predicate<ConfigKey> readable = configs.readable(caller);
+            return name -> readable.test(key(name));
+        }
+
+        @Override
+        public @Nullable ServiceName parse(String key) {
+            List<String> parts = Stream.of(key.split("\\+", 4)).map(part -> part.replace("%2B", "+").replace("%25", "%")).toList();
+            return parts.size() == 3 ? new ServiceName(parts.get(2), parts.get(1), parts.get(0)) : null;
+        }
+
+        @Override
+        public String module() {
+            return "Config";
+        }
+
+        @Override
+        public void write(JsonGenerator json, ServiceName name, boolean exists, boolean isInBatch) throws IOException {
+            json.writeStringField("groupKey", Stream.of(name.name(), name.group(), name.namespace())
+                    .map(part -> part.replace("%", "%25").replace("+", "%2B")).collect(Collectors.joining("+")));
+            json.writeStringField(isInBatch ? "changedType" : "changeType", !exists ? "DELETE_CONFIG" : isInBatch ? "ADD_CONFIG" : "CONFIG_CHANGED");
+        }
+    }
+}
