@@ -63,13 +63,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class Cluster implements Members, AutoCloseable {
 
-    private static final int MAX_CONNECTIONS = 1_000;
 
-    /** The longest entry of the durable log, and what a call adds to it. */
-    private static final int MAX_REQUEST_BYTES = CommandLog.MAX_COMMAND_BYTES + (1 << 20);
 
-    /** Finds members that have vanished without closing their connections. */
-    private static final long PING_EVERY_S = 10;
 
     private static final long LOG_CHECK_MS = 3_000;
 
@@ -82,14 +77,11 @@ public final class Cluster implements Members, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(Cluster.class);
 
-    private final NettyEventLoops loops;
     private final String nodeName;
-    private final @Nullable ServerTls tls;
-    private final @Nullable SslContext calls;
-    private final @Nullable KeyProofs proofs;
     private final Membership membership;
     private final SavedCopies saved;
-    private final Map<String, GrpcTransport> transports = new ConcurrentHashMap<>();
+    private final MemberCalls calls = new MemberCalls(this::connect);
+    private final ClusterPort port;
     private final LogMembers logMembers;
     private final MemberWatcher watcher;
     private final MemberChanges changes;
@@ -98,7 +90,6 @@ public final class Cluster implements Members, AutoCloseable {
     private final SubscriberReports subscribers;
     private final ConfigClients configClients;
     private final Registry registry;
-    private @Nullable Server server;
 
     /** Null if this server keeps no durable data. Written once, by {@link #start}. */
     private volatile @Nullable DurableStore durable;
@@ -133,31 +124,30 @@ public final class Cluster implements Members, AutoCloseable {
             AccessControl access,
             IntSupplier streams)
             throws IOException {
-        this.loops = loops;
+        
         this.nodeName = config.nodeName();
         this.registry = registry;
         this.checks = checks;
-        this.tls = tls;
-        this.calls = tls == null ? null : ClusterTls.client(tls);
-        this.logMembers = new LogMembers(members, transports);
+        
+        this.logMembers = new LogMembers(members, calls);
         this.watcher = new MemberWatcher(source, members, this::update);
-        this.proofs = tls == null ? proofs(data) : null;
+        this.port = new ClusterPort(loops, tls, tls == null ? proofs(data) : null);
         this.membership = new Membership(
                 members,
                 config,
                 registry,
                 clients,
-                this::transport,
+                calls::transport,
                 version,
                 tls == null ? AccessControl.off() : access,
                 streams,
                 access::auditJoin);
-        this.saved = new SavedCopies(data, membership::copies);
+        this.saved = new SavedCopies(data, () -> membership.view().copies());
         this.progress = new LogProgress(loops.all().get(0));
         this.subscribers = new SubscriberReports(
-                membership, transports, registry, propagation, loops.all().get(0), progress);
-        this.configClients = new ConfigClients(membership, transports, progress, configClients);
-        this.changes = new MemberChanges(source, logMembers, watcher);
+                membership, calls, registry, propagation, loops.all().get(0), progress);
+        this.configClients = new ConfigClients(membership, calls, progress, configClients);
+        this.changes = new MemberChanges(source, logMembers, calls, watcher);
         warnIfEven(members);
     }
 
@@ -171,13 +161,10 @@ public final class Cluster implements Members, AutoCloseable {
         return new KeyProofs(new ClusterKey(key, data, logMembers::list, watcher.thread()), logMembers.self());
     }
 
-    private GrpcTransport transport(Member member) {
-        return transports.compute(
-                member.name(),
-                (name, present) -> present == null || present.isClosed()
-                        ? new GrpcTransport(member, loops, calls, proofs)
-                        : present);
-    }
+
+    private GrpcTransport connect(Member member) {
+ return port.connect(member);
+}
 
     private static void warnIfEven(MemberList members) {
         if (members.size() % 2 == 0) {
@@ -193,7 +180,7 @@ public final class Cluster implements Members, AutoCloseable {
      * {@link #start}.
      */
     public Optional<List<Record>> findFormerClients() throws IOException {
-        return new FormerClients(logMembers.self(), nodeName, transports.values()).find(saved.ageMs());
+        return new FormerClients(logMembers.self(), nodeName, calls.all().values()).find(saved.ageMs());
     }
 
     /** Other servers belong to the cluster from now on. */
@@ -267,12 +254,12 @@ public final class Cluster implements Members, AutoCloseable {
      */
     public CommandExecutor confirming(CommandExecutor next, boolean isDefault) {
         return new SharedDecisions(
-                new ConfirmedCommands(next, membership, isDefault)::confirm, membership, transports, registry)::share;
+                new ConfirmedCommands(next, membership, isDefault)::confirm, membership, calls, registry)::share;
     }
 
     /** The members as servers that share the checks of persistent instances. */
     public CheckPeers checkPeers() {
-        return new SharedChecks(membership::views, transports);
+        return new SharedChecks(() -> membership.view().members(), calls);
     }
 
     /** The members as servers that keep the same durable log. */
@@ -289,43 +276,15 @@ public final class Cluster implements Members, AutoCloseable {
      * @throws IOException if the port cannot be bound
      */
     public void start(InetSocketAddress bind, @Nullable DurableStore durable, boolean isSaved) throws IOException {
-        ConnectionLimit limit = new ConnectionLimit(
-                "connections of the cluster port", MAX_CONNECTIONS, MAX_CONNECTIONS, System::nanoTime);
-        NettyServerBuilder builder = NettyServerBuilder.forAddress(bind)
-                .bossEventLoopGroup(loops.group())
-                .workerEventLoopGroup(loops.group())
-                .channelFactory(() -> loops.newListener(limit, new NewConnections()))
-                .directExecutor()
-                .maxInboundMessageSize(MAX_REQUEST_BYTES)
-                .keepAliveTime(PING_EVERY_S, TimeUnit.SECONDS)
-                .addService(ServerInterceptors.intercept(
-                        SharedMarshaller.of(
-                                new FeedService(
-                                        membership.server(),
-                                        changes,
-                                        membership,
-                                        checks,
-                                        subscribers,
-                                        configClients,
-                                        registry,
-                                        watcher.thread()),
-                                FeedMessage.class),
-                        new MemberPeer()));
         this.durable = durable;
         if (durable != null) {
             progress.use(() -> durable.view().committed(), () -> durable.view().applied());
             logMembers.whileClosed(durable::hasLog, durable::openForOthers);
             membership.reportLog(durable::isOpen);
-            builder.addService(logMembers);
-            timer = loops.all().get(0).every(LOG_CHECK_MS, () -> joinLogOfOthers(durable));
+            
+            timer = registry.shards().get(0).loop().every(LOG_CHECK_MS, () -> joinLogOfOthers(durable));
         }
-        if (tls != null) {
-            builder.sslContext(ClusterTls.server(tls));
-        }
-        if (proofs != null) {
-            builder.intercept(proofs);
-        }
-        this.server = builder.build().start();
+        port.open(bind, new FeedService(membership.server(), changes, membership, checks, subscribers, configClients, registry, watcher.thread()), durable == null ? null : logMembers);
         membership.start(isSaved ? saved.read() : Map.of());
         if (isSaved) {
             var unused = membership.copied().thenRun(saved::start);
@@ -388,14 +347,14 @@ public final class Cluster implements Members, AutoCloseable {
 
     /** A member may get its log later than this server starts, for example from a backup. */
     private void joinLogOfOthers(DurableStore durable) {
-        if (membership.isLogElsewhere() && !durable.isOpen()) {
+        if (membership.view().isLogElsewhere() && !durable.isOpen()) {
             durable.openForOthers();
         }
     }
 
     /** How many clients should connect to other members within the next second, because those have fewer. */
     public int leavingClients() {
-        return membership.leavingClients();
+        return membership.view().leavingClients();
     }
 
     @Override
@@ -405,13 +364,13 @@ public final class Cluster implements Members, AutoCloseable {
 
     @Override
     public List<MemberView> all() {
-        return membership.views();
+        return membership.view().members();
     }
 
     @Override
     public String problem() {
-        String certificate = tls == null ? "" : tls.problem();
-        return certificate.isEmpty() ? membership.problem() : "other servers refuse this one: " + certificate;
+        String certificate = port.problem();
+        return certificate.isEmpty() ? membership.view().problem() : "other servers refuse this one: " + certificate;
     }
 
     /** This server accepts clients from now on: the other ones may send it theirs. */
@@ -431,7 +390,7 @@ public final class Cluster implements Members, AutoCloseable {
 
     /** Whether no member may have instances that this server does not list. */
     public boolean knowsAllInstances() {
-        return membership.knowsAllInstances();
+        return membership.view().knowsAllInstances();
     }
 
     /** Ends all connections. The other members keep the registrations of this server's clients for a while. */
@@ -443,14 +402,7 @@ public final class Cluster implements Members, AutoCloseable {
         watcher.close();
         saved.close();
         membership.close();
-        transports.values().forEach(GrpcTransport::close);
-        if (server == null) {
-            return;
-        }
-        try {
-            server.shutdownNow().awaitTermination(1, TimeUnit.SECONDS);
-        } catch (InterruptedException interruption) {
-            Thread.currentThread().interrupt();
-        }
+        calls.close();
+        port.close();
     }
 }

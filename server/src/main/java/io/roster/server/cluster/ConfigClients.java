@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster;
 
+import io.roster.proto.cluster.v1.ClusterGrpc;
+
 import io.roster.proto.cluster.v1.ClientReportsRequest;
 import io.roster.proto.cluster.v1.ClientReportsResult;
 import io.roster.proto.cluster.v1.ListeningClientsRequest;
@@ -13,6 +15,7 @@ import io.roster.server.operator.MemberView;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.storage.ConfigMapper;
 import java.util.HashMap;
+import com.google.common.collect.Maps;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,31 +31,20 @@ final class ConfigClients {
     private static final long CALL_MS = 500;
 
     private final Membership membership;
-    private final Map<String, GrpcTransport> transports;
+    private final MemberCalls calls;
     private final LogProgress log;
     private final ListeningClients own;
 
     /**
      * @param own the clients of this server
      */
-    ConfigClients(Membership membership, Map<String, GrpcTransport> transports, LogProgress log, ListeningClients own) {
+    ConfigClients(Membership membership, MemberCalls calls, LogProgress log, ListeningClients own) {
         this.membership = membership;
-        this.transports = transports;
+        this.calls = calls;
         this.log = log;
         this.own = own;
     }
 
-    /** The connected members by their names. */
-    private Map<String, GrpcTransport> connected() {
-        Map<String, GrpcTransport> connected = new LinkedHashMap<>();
-        for (MemberView member : membership.views()) {
-            GrpcTransport transport = transports.get(member.name());
-            if (member.state() == MemberView.State.CONNECTED && transport != null) {
-                connected.put(member.name(), transport);
-            }
-        }
-        return connected;
-    }
 
     /** See {@link io.roster.server.operator.Members#listening}. */
     CompletableFuture<Map<String, List<ListeningClient>>> ofOthers(ConfigKey key) {
@@ -70,22 +62,13 @@ final class ConfigClients {
     }
 
     private CompletableFuture<Map<String, List<ListeningClient>>> ask(ListeningClientsRequest request) {
-        Map<String, CompletableFuture<List<ListeningClient>>> answers = new LinkedHashMap<>();
-        connected()
-                .forEach((member, transport) -> answers.put(
-                        member,
-                        transport
-                                .listeningClients(request, TIMEOUT_MS + CALL_MS)
-                                .thenApply(ConfigClients::clients)
-                                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(RegistryException.of(
-                                        RegistryException.Code.UNAVAILABLE,
-                                        "server " + member + " has not applied the latest changes within " + TIMEOUT_MS
-                                                + " ms")))));
-        return CompletableFuture.allOf(answers.values().toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> {
-                    Map<String, List<ListeningClient>> all = new LinkedHashMap<>();
-                    answers.forEach((member, clients) -> all.put(member, clients.join()));
-                    return all;
+        return calls.ask(membership.view().connected(), ClusterGrpc.getGetListeningClientsMethod(), request, TIMEOUT_MS + CALL_MS)
+                .thenApply(answers -> {
+                    if (!answers.missing().isEmpty()) {
+                        throw RegistryException.of(RegistryException.Code.UNAVAILABLE,
+                                "server " + answers.missing().get(0) + " has not applied the latest changes within " + TIMEOUT_MS + " ms");
+                    }
+                    return Maps.transformValues(answers.given(), ConfigClients::clients);
                 });
     }
 
@@ -107,19 +90,11 @@ final class ConfigClients {
         if (key != null) {
             request.setKey(ConfigMapper.stored(key));
         }
-        CompletableFuture<Map<String, String>> all = CompletableFuture.completedFuture(new HashMap<>());
-        for (GrpcTransport transport : connected().values()) {
-            all = all.thenCombine(
-                    transport
-                            .clientReports(request.build(), TIMEOUT_MS)
-                            .thenApply(ClientReportsResult::getReportsMap)
-                            .exceptionally(unreachable -> Map.of()),
-                    (found, more) -> {
-                        found.putAll(more);
-                        return found;
-                    });
-        }
-        return all;
+        return calls.ask(membership.view().connected(), ClusterGrpc.getGetClientReportsMethod(), request.build(), TIMEOUT_MS).thenApply(answers -> {
+            Map<String, String> all = new HashMap<>();
+            answers.given().values().forEach(result -> all.putAll(result.getReportsMap()));
+            return all;
+        });
     }
 
     /** Answers another member. */

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster;
 
+import io.roster.proto.cluster.v1.ClusterGrpc;
+
 import io.grpc.Status;
 import io.roster.proto.cluster.v1.FormerClaims;
 import io.roster.proto.cluster.v1.FormerClaimsRequest;
@@ -75,7 +77,7 @@ final class FormerClients {
                 .setNodeName(nodeName)
                 .build();
         List<CompletableFuture<List<FormerClaims>>> answers = others.stream()
-                .map(member -> member.formerClaims(request, TIMEOUT_MS))
+                .map(member -> member.call(ClusterGrpc.getGetFormerClaimsMethod(), request, TIMEOUT_MS))
                 .toList();
         long startNs = System.nanoTime();
         Optional<List<Record>> found = latest(answers, startNs + TimeUnit.MILLISECONDS.toNanos(ALL_MS))

@@ -2,6 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster;
 
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.stub.ClientCalls;
+import io.grpc.MethodDescriptor;
+
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -86,33 +91,31 @@ final class GrpcTransport implements MemberTransport {
         channel.enterIdle();
     }
 
-    private ClusterGrpc.ClusterStub stub(long timeoutMs) {
-        return ClusterGrpc.newStub(channel).withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS);
-    }
 
-    /** Makes a call that has one answer. */
-    private static <T> CompletableFuture<T> answer(Consumer<StreamObserver<T>> call) {
-        return answers(call).thenApply(all -> all.get(0));
-    }
 
-    /** Makes a call, and repeats it if the member needs a new proof; see {@link KeyProofs}. */
-    private static <T> CompletableFuture<List<T>> answers(Consumer<StreamObserver<T>> call) {
-        return Answers.of(call)
+    /** Makes a call and collects the parts of its answer. Repeats it if the member needs a new proof; see {@link KeyProofs}. */
+    <Q, A> CompletableFuture<List<A>> call(MethodDescriptor<Q, A> method, Q question, long timeoutMs) {
+        return callOnce(method, question, timeoutMs)
                 .exceptionallyCompose(failure -> Status.fromThrowable(failure).getCode() == Status.Code.UNAUTHENTICATED
-                        ? Answers.of(call)
+                        ? callOnce(method, question, timeoutMs)
                         : CompletableFuture.failedFuture(failure));
     }
 
-    /** Makes a call about the durable log; see {@link io.roster.server.durable.LogPeers#call}. */
-    CompletableFuture<LogAnswer> call(LogCall call, long timeoutMs) {
-        return answer(response -> DurableLogGrpc.newStub(channel)
-                .withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS)
-                .call(call, response));
+    private <Q, A> CompletableFuture<List<A>> callOnce(MethodDescriptor<Q, A> method, Q question, long timeoutMs) {
+        Answers<A> answers = new Answers<>(new ArrayList<>(), new CompletableFuture<>());
+        ClientCall<Q, A> call = channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS));
+        if (method.getType() == MethodDescriptor.MethodType.UNARY) {
+            ClientCalls.asyncUnaryCall(call, question, answers);
+        } else {
+            ClientCalls.asyncServerStreamingCall(call, question, answers);
+        }
+        return answers.all;
     }
+
 
     @Override
     public CompletableFuture<List<Answer>> ask(Question question, long timeoutMs) {
-        return answers(response -> stub(timeoutMs).ask(question, response));
+        return call(ClusterGrpc.getAskMethod(), question, timeoutMs);
     }
 
     /** A member of 83492b7 knows no questions, but passes on what it has first hand. */
@@ -122,7 +125,7 @@ final class GrpcTransport implements MemberTransport {
                 .askForClaims(question, timeoutMs)
                 .exceptionallyCompose(failure ->
                         question.hasCopyOf() && Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
-                                ? formerClaims(
+                                ? call(ClusterGrpc.getGetFormerClaimsMethod(),
                                         FormerClaimsRequest.newBuilder()
                                                 .setMember(question.getCopyOf())
                                                 .build(),
@@ -130,54 +133,17 @@ final class GrpcTransport implements MemberTransport {
                                 : CompletableFuture.failedFuture(failure));
     }
 
-    /** Asks the member what it knows first hand of the last run of a server. */
-    CompletableFuture<List<FormerClaims>> formerClaims(FormerClaimsRequest request, long timeoutMs) {
-        return answers(response -> stub(timeoutMs).getFormerClaims(request, response));
-    }
 
-    /** Asks the member to change its file with the members. */
-    CompletableFuture<MemberChangeResult> change(MemberChange change, long timeoutMs) {
-        return answer(response -> stub(timeoutMs).changeMembers(change, response));
-    }
 
-    /** Asks the member to connect to an instance. */
-    CompletableFuture<ProbeAnswer> probe(ProbeRequest request, long timeoutMs) {
-        return answer(response -> stub(timeoutMs).probe(request, response));
-    }
 
-    /** Asks the member whether all others list what its clients have registered. */
-    CompletableFuture<ConfirmChangesResult> confirmChanges(ConfirmChangesRequest request, long timeoutMs) {
-        return answer(response -> stub(timeoutMs).confirmChanges(request, response));
-    }
 
-    /** Asks the member which of its clients listen to a configuration. */
-    CompletableFuture<ListeningClientsResult> listeningClients(ListeningClientsRequest request, long timeoutMs) {
-        return answer(response -> stub(timeoutMs).getListeningClients(request, response));
-    }
 
-    /** Asks the member for what its clients report about themselves. */
-    CompletableFuture<ClientReportsResult> clientReports(ClientReportsRequest request, long timeoutMs) {
-        return answer(response -> stub(timeoutMs).getClientReports(request, response));
-    }
 
-    /** Sends an operator's decision about removals that the member holds back. */
-    CompletableFuture<HeldRemovalsResult> resolveHeldRemovals(HeldRemovalsRequest request, long timeoutMs) {
-        return answer(response -> stub(timeoutMs).resolveHeldRemovals(request, response));
-    }
 
-    /** Asks the member whether its subscribers have its list of a service. */
-    CompletableFuture<SubscriberReport> awaitSubscribers(AwaitSubscribersRequest request, long timeoutMs) {
-        return answer(response -> stub(timeoutMs).awaitSubscribers(request, response));
-    }
 
     /** Collects the answers to a call. */
     private record Answers<T>(List<T> received, CompletableFuture<List<T>> all) implements StreamObserver<T> {
 
-        static <T> CompletableFuture<List<T>> of(Consumer<StreamObserver<T>> call) {
-            Answers<T> answers = new Answers<>(new ArrayList<>(), new CompletableFuture<>());
-            call.accept(answers);
-            return answers.all;
-        }
 
         @Override
         public void onNext(T answer) {

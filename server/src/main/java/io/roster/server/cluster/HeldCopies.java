@@ -33,10 +33,10 @@ final class HeldCopies {
 
     void ask() {
         Map<Long, Link> holders = new HashMap<>();
-        links.forEach(link -> link.runsHeldThere().forEach(epoch -> holders.put(epoch, link)));
+        links.forEach(link -> link.beacon().getHeldRunsList().forEach(epoch -> holders.put(epoch, link)));
         holders.keySet()
                 .removeIf(epoch ->
-                        epoch == context.registry().epoch() || links.stream().anyMatch(link -> link.hasHad(epoch)));
+                        epoch == context.registry().epoch() || links.stream().anyMatch(link -> link.runs().hasHad(epoch)));
         for (Mirror copy : List.copyOf(copies.values())) {
             if (holders.containsKey(copy.epoch())) {
                 continue;
@@ -61,7 +61,7 @@ final class HeldCopies {
     /** What this server holds back of a run, for another member. */
     MemberCopy heldHere(long epoch) {
         List<RemoteClients> held = links.stream()
-                .flatMap(link -> link.heldRuns().stream())
+                .flatMap(link -> link.runs().lost().heldRuns().stream())
                 .filter(run -> run.epoch() == epoch)
                 .map(Mirror::clients)
                 .toList();

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster;
 
+import java.util.Optional;
+
 import com.google.common.collect.EvictingQueue;
 import io.roster.proto.cluster.v1.Beacon;
 import io.roster.proto.cluster.v1.ClaimChanges;
@@ -55,8 +57,6 @@ final class Link {
     /** Reasons may contain times or ports, and there is an attempt every second. */
     private static final int MAX_REPORTED = 5;
 
-    /** Copying again is expensive and may not help. */
-    private static final long REPAIR_PAUSE_MS = 600_000;
 
     private final Member member;
     private final MemberTransport transport;
@@ -65,27 +65,16 @@ final class Link {
 
     private final LinkCalls calls;
 
-    private @Nullable Mirror mirror;
+    private final MemberRuns runs;
 
-    private final MovedClients moved;
-    private final LostClients lost;
     private final ReportSender reports = new ReportSender();
     private final CatchUpRequests catchUps = new CatchUpRequests();
     private final CompletableFuture<Boolean> firstCopy = new CompletableFuture<>();
 
-    /** The first message of the newest call. */
-    private FeedStart known = FeedStart.getDefaultInstance();
 
-    /** The latest run of which all registrations were known; 0 if there is none. */
-    private long completeEpoch;
 
-    /** The first message of the second-hand copy in use, and when it came. */
-    private FormerClaims secondHand = FormerClaims.getDefaultInstance();
 
-    private long secondHandMs;
 
-    /** The member's latest runs. */
-    private final Queue<Long> epochs = EvictingQueue.create(100);
 
     private Beacon beacon = Beacon.getDefaultInstance();
     private long lastMessageMs;
@@ -102,18 +91,12 @@ final class Link {
     private boolean isLeaving;
 
     private final DigestCheck digests = new DigestCheck();
-    private int repairs;
 
-    /** When registrations were last compared and found equal, or null. */
-    private @Nullable Long comparedMs;
 
-    private long nextRepairMs;
 
     /** Whether the member has answered on the present connection. */
     private boolean isConnected;
 
-    /** Whether it counted as lost at the last check. */
-    private boolean isLost;
 
     Link(Member member, MemberTransport transport, LinkContext context) {
         this.member = member;
@@ -121,8 +104,7 @@ final class Link {
         this.context = context;
         this.loop = context.loop();
         this.calls = new LinkCalls(transport, context, this::handle, this::onEnd);
-        this.moved = new MovedClients(member.name(), this::onHeartbeat, context);
-        this.lost = new LostClients(member, context);
+        this.runs = new MemberRuns(member, context, this::onHeartbeat);
     }
 
     /** Connects to the member. Any thread. */
@@ -145,7 +127,7 @@ final class Link {
 
     /** Connects if there is no connection. */
     void connect() {
-        boolean isWanted = !isLeaving || (mirror != null && !lost.hasEnded());
+        boolean isWanted = !isLeaving || (runs.mirror() != null && !runs.lost().hasEnded());
         if (!isClosed && isWanted && calls.isEmpty()) {
             lastMessageMs = loop.nowMs();
             calls.open(0);
@@ -156,7 +138,7 @@ final class Link {
     private void onEnd(String reason, MemberTransport.Ending ending) {
         boolean wasDirect = calls.route() == null;
         if (wasDirect) {
-            lost.onDisconnect(ending == MemberTransport.Ending.ENDED);
+            runs.lost().onDisconnect(ending == MemberTransport.Ending.ENDED);
         }
         // A connection that has worked until now is tried once more.
         disconnect(reason, wasDirect && !isConnected && ending != MemberTransport.Ending.REJECTED);
@@ -167,7 +149,7 @@ final class Link {
 
     private void handle(int part, MemberTransport.Call call, FeedMessage message) {
         lastMessageMs = loop.nowMs();
-        Mirror present = mirror;
+        Mirror present = runs.mirror();
         switch (message.getBodyCase()) {
             case START -> {
                 if (part == 0) {
@@ -198,7 +180,7 @@ final class Link {
                             call.send(FollowerMessage.newBuilder()
                                     .setApplied(number)
                                     .build());
-                            difference.ifPresent(value -> check(part, value));
+                            difference.ifPresent(value -> compare(part, value));
                         }
                     });
                 }
@@ -224,20 +206,13 @@ final class Link {
         }
     }
 
+
     /** Copies everything again if the registrations of a part are wrong. */
-    private void check(int part, long difference) {
+    private void compare(int part, long difference) {
         // If two others are not connected, one of them may not know that a client of its own has moved to the other.
-        boolean isComparable = context.connected().get().stream()
-                .allMatch(other ->
-                        other.equals(member.name()) || beacon.getConnectedList().contains(other));
-        if (isComparable && difference == 0) {
-            comparedMs = loop.nowMs();
-        }
-        if (!isComparable) {
+        if (!context.connected().get().stream().allMatch(other -> other.equals(member.name()) || beacon.getConnectedList().contains(other))) {
             digests.clear();
-        } else if (digests.isWrong(part, difference) && loop.nowMs() >= nextRepairMs) {
-            repairs++;
-            nextRepairMs = loop.nowMs() + REPAIR_PAUSE_MS;
+        } else if (digests.needsRepair(part, difference, loop.nowMs())) {
             log.error("this server has other registrations of {} than {} itself; it copies all again", member, member);
             disconnect("its registrations are copied again");
         }
@@ -251,72 +226,36 @@ final class Link {
             disconnect(problem);
             return;
         }
-        Mirror present = mirrorOf(start.getEpoch());
-        present.beginCopy(start.getParts());
+        runs.onStart(start);
         digests.clear();
         isConnected = true;
-        lost.onConnect();
+        
         reports.use(calls.first());
-        present.clients().connected(true);
+        
         if (!isLeaving) {
             context.access().acceptTokensOf(member.name(), start.getTokenKey().toByteArray());
         }
-        if (!start.getSettingsMap().equals(known.getSettingsMap())
-                && !differentSettings(start).isEmpty()) {
-            log.warn("member {} has other values of {}", member, String.join(", ", differentSettings(start)));
-        }
-        known = start;
         changedMs = loop.nowMs();
         for (int part = 1; part < start.getParts(); part++) {
             calls.open(part);
         }
     }
 
-    /** The registrations of a run of the member, which is its latest one from now on. */
-    private Mirror mirrorOf(long epoch) {
-        Mirror present = mirror;
-        if (present == null || present.epoch() != epoch) {
-            if (present != null) {
-                lost.addEarlierRun(present);
-            }
-            epochs.add(epoch);
-            RemoteClients ofRun = new RemoteClients(member.name(), this::onHeartbeat);
-            context.clients().add(ofRun);
-            present = new Mirror(context.registry(), ofRun, moved, epoch);
-            mirror = present;
-        }
-        return present;
-    }
 
     /** Whether this server has not had the member's registrations from the member itself, and does not receive them now. */
     boolean needsSecondHand() {
-        return completeEpoch == 0 && !isConnected && !isForgotten();
+        return !runs.wasComplete() && !isConnected && !isForgotten();
     }
 
-    /** Lists what a third member or the disk has of the member. The time of its clients starts again. */
-    void useSecondHand(List<FormerClaims> copy) {
-        secondHand = copy.get(0).toBuilder().setSecondHand(true).build();
-        secondHandMs = loop.nowMs();
-        lost.keep();
-        mirrorOf(secondHand.getEpoch()).replace(copy, loop);
-    }
 
-    /** The settings of the member that should have the same values as here. */
-    private List<String> differentSettings(FeedStart of) {
-        return context.config().settings().entrySet().stream()
-                .filter(setting -> !setting.getValue().equals(of.getSettingsOrDefault(setting.getKey(), "")))
-                .map(Map.Entry::getKey)
-                .sorted()
-                .toList();
-    }
 
     private void complete(Mirror copied) {
-        if (!isConnected || copied != mirror) {
+        if (!isConnected || copied != runs.mirror()) {
             return;
         }
         retryMs = FIRST_RETRY_MS;
         changedMs = loop.nowMs();
-        completeEpoch = copied.epoch();
+        runs.onComplete(copied);
         Route route = calls.route();
         if (route == null) {
             log.info("member {} is connected: its registrations are complete", member);
@@ -339,9 +278,7 @@ final class Link {
     private void disconnect(String reason, boolean needsRelay) {
         boolean wasConnected = isConnected;
         isConnected = false;
-        if (mirror != null) {
-            mirror.clients().connected(false);
-        }
+        Optional.ofNullable(runs.mirror()).ifPresent(present -> present.clients().connected(false));
         calls.cancel(reason);
         reports.use(null);
         catchUps.endAll();
@@ -366,7 +303,8 @@ final class Link {
 
     /** Whether it is connected and all its registrations are known. */
     boolean isComplete() {
-        return isConnected && mirror != null && mirror.isComplete();
+        Mirror present = runs.mirror();
+ return isConnected && present != null && present.isComplete();
     }
 
     /** Whether it is {@linkplain #isComplete complete} without the help of other members. */
@@ -380,7 +318,7 @@ final class Link {
     }
 
     boolean canRelay() {
-        return isCurrent() && known.getProtocolVersion() >= ProtocolVersion.RELAYS_AND_TOMBSTONES;
+        return isCurrent() && runs.known().getProtocolVersion() >= ProtocolVersion.RELAYS_AND_TOMBSTONES;
     }
 
     MemberTransport transport() {
@@ -392,19 +330,15 @@ final class Link {
         return isComplete() ? beacon.getConnectedList() : List.of();
     }
 
-    /** Whether it has reported that another member will not return. */
-    boolean hasForgotten(Member other) {
-        return beacon.getForgottenList().contains(other.name());
+
+
+    /** Its last beacon; empty if it is not connected. */
+    Beacon beacon() {
+        return beacon;
     }
 
-    /** The time of day in its last beacon; 0 if it is not known. */
-    long clockMs() {
-        return beacon.getClockMs();
-    }
-
-    /** Whether the member has a durable log. */
-    boolean hasLog() {
-        return beacon.getHasLog();
+    MemberRuns runs() {
+        return runs;
     }
 
     /** The number of the member's gRPC streams; -1 if it is not known or has not been connected for long. */
@@ -421,31 +355,32 @@ final class Link {
     void check(boolean seesMoves, boolean isElsewhere) {
         long nowMs = loop.nowMs();
         if (!calls.isEmpty() && nowMs - lastMessageMs > SILENCE_MS) {
-            lost.onDisconnect(false);
+            runs.lost().onDisconnect(false);
             disconnect("it has sent nothing for " + SILENCE_MS + " ms", calls.route() == null);
             firstCopy.complete(false);
             transport.reconnect();
         } else if (isConnected && calls.route() != null) {
             calls.ping(() -> disconnect("the direct connection works again"));
         }
-        if (!seesMoves) {
-            moved.keep();
-            lost.keepEarlierRuns();
-        }
-        if (!seesMoves || isElsewhere || isConnected) {
-            lost.keep();
-        }
-        moved.endAfter(context.config().lossGraceMs());
-        isLost = !isConnected && (isForgotten() || (seesMoves && !isElsewhere));
-        if (lost.endLate(mirror, isLost)) {
-            mirror = null;
-        }
+        runs.endLate(isConnected, seesMoves, isElsewhere);
     }
 
     /** Whether this server lists all instances of the member: it has them from the member, or they have ended with it. */
     boolean isKnown() {
-        return isComplete() || (isLost && mirror == null);
+        return isComplete() || runs.isOver();
     }
+
+    /** See {@link MemberRuns#copy}. */
+    @Nullable
+    MemberCopy copy() {
+        return runs.copy(isConnected ? 0 : loop.nowMs() - changedMs);
+    }
+
+    /** Whether the server is connected, or clients of it may still have registrations here. */
+    boolean isNeeded() {
+        return isConnected || runs.hasClients();
+    }
+
 
     /**
      * The member will not return: its clients end at the next check, and it does not count for the majority until it connects
@@ -455,48 +390,17 @@ final class Link {
      */
     boolean forget() {
         if (!isConnected) {
-            lost.forget();
+            runs.lost().forget();
         }
         return !isConnected;
     }
 
-    /** What this server has of the member; null if it has never known all registrations of its latest run. */
-    @Nullable
-    MemberCopy copy() {
-        FormerClaims.Builder head;
-        if (completeEpoch != 0 && completeEpoch == known.getEpoch()) {
-            head = FormerClaims.newBuilder()
-                    .setKnown(true)
-                    .setEpoch(completeEpoch)
-                    .setAgeMs(isConnected ? 0 : loop.nowMs() - changedMs);
-        } else if (completeEpoch == 0 && secondHand.getKnown()) {
-            head = secondHand.toBuilder().setAgeMs(secondHand.getAgeMs() + loop.nowMs() - secondHandMs);
-        } else {
-            return null;
-        }
-        return new MemberCopy(
-                head.setMember(member.name()).build(),
-                context.clients().remote(member.name()),
-                lost.heldRuns().stream().map(Mirror::clients).toList());
-    }
 
-    /** See {@link LostClients#heldRuns}. */
-    List<Mirror> heldRuns() {
-        return lost.heldRuns();
-    }
 
-    /** The epochs of the runs that the member itself holds back. */
-    List<Long> runsHeldThere() {
-        return beacon.getHeldRunsList();
-    }
 
-    /** Whether this server has had registrations of this run of the member. */
-    boolean hasHad(long epoch) {
-        return epochs.contains(epoch);
-    }
 
     boolean isForgotten() {
-        return lost.isForgotten();
+        return runs.lost().isForgotten();
     }
 
     /**
@@ -508,15 +412,11 @@ final class Link {
         if (isLeaving) {
             context.access().refuseTokensOf(member.name());
         } else {
-            context.access().acceptTokensOf(member.name(), known.getTokenKey().toByteArray());
+            context.access().acceptTokensOf(member.name(), runs.known().getTokenKey().toByteArray());
         }
         connect();
     }
 
-    /** Whether the server is connected, or clients of it may still have registrations here. */
-    boolean isNeeded() {
-        return isConnected || mirror != null || lost.hasEarlierRuns();
-    }
 
     /** A client of the member has sent a heartbeat to this server. Called on the loops of services. */
     private void onHeartbeat(ClientRegistration registration) {
@@ -526,34 +426,30 @@ final class Link {
 
     /** Sends a deregistration if the member is connected and knows no tombstones. */
     void send(ClientReport report) {
-        if (known.getProtocolVersion() < ProtocolVersion.RELAYS_AND_TOMBSTONES) {
+        if (runs.known().getProtocolVersion() < ProtocolVersion.RELAYS_AND_TOMBSTONES) {
             reports.send(report);
         }
     }
 
     MemberView view(Follower.Progress progress) {
-        Mirror present = mirror;
+        Mirror present = runs.mirror();
         MemberView.State state = isDirect()
                 ? MemberView.State.CONNECTED
                 : isConnected && calls.route() == null
                         ? MemberView.State.COPYING
-                        : lost.hasEnded() ? MemberView.State.ENDED : MemberView.State.LOST;
+                        : runs.lost().hasEnded() ? MemberView.State.ENDED : MemberView.State.LOST;
         long nowMs = loop.nowMs();
         return new MemberView(
                 member.name(),
                 state,
                 nowMs - changedMs,
-                MemberMapper.info(member, known, beacon),
+                MemberMapper.info(member, runs.known(), beacon),
                 present == null ? 0 : present.clients().all().size(),
                 present == null ? 0 : present.clients().digests().count(),
-                new MemberView.Replication(
-                        progress.lag(), progress.services(), repairs, comparedMs == null ? -1 : nowMs - comparedMs),
-                isConnected ? differentSettings(known) : List.of());
+                digests.describe(progress, nowMs),
+                isConnected ? runs.differentSettings() : List.of());
     }
 
-    String nodeName() {
-        return MemberMapper.nodeName(member, known);
-    }
 
     /** Whether its registrations were not complete yet since this server has started, although it may be reached. */
     boolean isAwaited() {

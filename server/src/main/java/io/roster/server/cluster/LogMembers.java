@@ -31,17 +31,14 @@ final class LogMembers extends DurableLogGrpc.DurableLogImplBase implements LogP
     private static final long STATUS_TIMEOUT_MS = 10_000;
 
     private volatile MemberList members;
-    private final Map<String, GrpcTransport> others;
+    private final MemberCalls calls;
     private volatile @Nullable Handler handler;
     private volatile BooleanSupplier hasLog = () -> false;
     private volatile Runnable opening = () -> {};
 
-    /**
-     * @param others the connections to the other members by their names
-     */
-    LogMembers(MemberList members, Map<String, GrpcTransport> others) {
+    LogMembers(MemberList members, MemberCalls calls) {
         this.members = members;
-        this.others = others;
+        this.calls = calls;
     }
 
     MemberList list() {
@@ -80,20 +77,9 @@ final class LogMembers extends DurableLogGrpc.DurableLogImplBase implements LogP
 
     @Override
     public CompletableFuture<LogAnswer> call(String member, LogCall call, long timeoutMs) {
-        GrpcTransport transport = others.get(member);
-        if (transport == null) {
-            return CompletableFuture.failedFuture(new IOException(member + " does not belong to the cluster"));
-        }
-        return transport.call(call, timeoutMs);
+        return calls.ask(member, DurableLogGrpc.getCallMethod(), call, timeoutMs);
     }
 
-    /** See {@link GrpcTransport#change}. */
-    CompletableFuture<MemberChangeResult> change(String member, MemberChange change, long timeoutMs) {
-        GrpcTransport transport = others.get(member);
-        return transport == null
-                ? CompletableFuture.failedFuture(new IOException(member + " is not connected yet"))
-                : transport.change(change, timeoutMs);
-    }
 
     /** Completes with whether another member has a log; empty if too few answer to know. */
     CompletableFuture<Optional<Boolean>> isLogElsewhere() {
@@ -114,16 +100,8 @@ final class LogMembers extends DurableLogGrpc.DurableLogImplBase implements LogP
         LogCall question = LogCall.newBuilder()
                 .setStatus(LogStatusRequest.getDefaultInstance())
                 .build();
-        List<CompletableFuture<Optional<LogStatus>>> answers = others.values().stream()
-                .map(member -> member.call(question, STATUS_TIMEOUT_MS)
-                        .handle((answer, failure) ->
-                                failure == null ? Optional.of(answer.getStatus()) : Optional.<LogStatus>empty()))
-                .toList();
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-                .thenApply(all -> answers.stream()
-                        .map(CompletableFuture::join)
-                        .flatMap(Optional::stream)
-                        .toList());
+        return calls.ask(calls.all().keySet(), DurableLogGrpc.getCallMethod(), question, STATUS_TIMEOUT_MS)
+                .thenApply(answers -> answers.given().values().stream().map(LogAnswer::getStatus).toList());
     }
 
     @Override

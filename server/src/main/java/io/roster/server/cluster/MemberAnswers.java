@@ -49,7 +49,7 @@ record MemberAnswers(EventLoop loop, Supplier<Stream<Link>> links, HeldCopies he
     private Stream<MemberCopy> copies(String member, String nodeName) {
         return links.get()
                 .filter(link ->
-                        link.member().name().equals(member) || link.nodeName().equals(nodeName))
+                        link.member().name().equals(member) || MemberMapper.nodeName(link.member(), link.runs().known()).equals(nodeName))
                 .map(Link::copy)
                 .filter(Objects::nonNull);
     }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster;
 
+import io.roster.proto.cluster.v1.ClusterGrpc;
+
 import io.roster.proto.cluster.v1.MemberChange;
 import io.roster.server.outcome.RegistryException;
 import java.io.IOException;
@@ -19,13 +21,15 @@ final class MemberChanges {
 
     private final MemberSource source;
     private final LogMembers members;
+    private final MemberCalls calls;
     private final MemberWatcher watcher;
 
     /**
-     * @param members the present members and the connections to them
+     * @param members the present members
      * @param watcher reads the changed file, on its thread
      */
-    MemberChanges(MemberSource source, LogMembers members, MemberWatcher watcher) {
+    MemberChanges(MemberSource source, LogMembers members, MemberCalls calls, MemberWatcher watcher) {
+ this.calls = calls;
         this.source = source;
         this.members = members;
         this.watcher = watcher;
@@ -49,25 +53,10 @@ final class MemberChanges {
 
     /** Changes the files of all servers; see {@link io.roster.server.operator.Members#change}. */
     CompletableFuture<List<String>> apply(MemberChange change) {
-        return applyHere(change).thenCompose(unused -> {
-            Map<String, CompletableFuture<Boolean>> answers = new TreeMap<>();
-            for (String name : members.others()) {
-                if (!name.equals(change.getMember())) {
-                    answers.put(
-                            name,
-                            members.change(name, change, TIMEOUT_MS).handle((answer, failure) -> failure == null));
-                }
-            }
-            return CompletableFuture.allOf(answers.values().toArray(CompletableFuture<?>[]::new))
-                    .thenApply(all -> {
-                        List<String> failed = new ArrayList<>();
-                        answers.forEach((name, isDone) -> {
-                            if (!isDone.join()) {
-                                failed.add(name);
-                            }
-                        });
-                        return failed;
-                    });
-        });
+        return applyHere(change)
+                .thenCompose(unused -> calls.ask(
+                        members.others().stream().filter(name -> !name.equals(change.getMember())).sorted().toList(),
+                        ClusterGrpc.getChangeMembersMethod(), change, TIMEOUT_MS))
+                .thenApply(MemberCalls.Answers::missing);
     }
 }

@@ -37,7 +37,6 @@ import org.jspecify.annotations.Nullable;
 final class Membership {
 
     private static final long CHECK_MS = 500;
-    private static final long MAX_CLOCK_ERROR_MS = 600_000;
 
     private final ClusterConfig config;
     private final Registry registry;
@@ -60,42 +59,26 @@ final class Membership {
     /** Written by the loop. */
     private volatile MemberList members;
 
-    /** The newest beacon for the other members. Written by the loop. */
-    private volatile Beacon beacon = Beacon.getDefaultInstance();
+    /** Written by the loop. */
+    private volatile ClusterView view = ClusterView.EMPTY;
 
     /** Whether this server has a durable log. */
     private volatile BooleanSupplier hasLog = () -> false;
 
-    /** Written by the loop. */
-    private volatile boolean isLogElsewhere;
 
-    /** Written by the loop. */
-    private volatile List<MemberCopy> copies = List.of();
 
     private final CompletableFuture<Void> copied = new CompletableFuture<>();
     private long checkedMs;
 
-    /** The times of day on the other members, a moment ago. Written by the loop. */
-    private volatile List<Long> clocks = List.of();
 
     private final Majority majority = new Majority();
 
-    /** Written by the loop. */
-    private volatile int leaving;
 
     private volatile MemberInfo.Phase phase = MemberInfo.Phase.JOINING;
 
-    /** The names of this server and of the connected ones, and the members that have them. Written by the loop. */
-    private volatile Map<String, String> nodeNames = Map.of();
 
-    /** Written by the loop. */
-    private volatile boolean knowsAllInstances;
 
-    /** See {@link #problem}. Written by the loop. */
-    private volatile String problem = "";
 
-    /** Written by the loop. */
-    private volatile List<MemberView> views = List.of();
 
     /**
      * @param transports opens calls to a member
@@ -124,7 +107,7 @@ final class Membership {
         this.startMs = loop.nowMs();
         this.catchUp = new CatchUp(loop, () -> links);
         this.feeds = IntStream.range(0, registry.shards().size())
-                .mapToObj(part -> new Feed(registry, part, this::reportToAll, () -> beacon))
+                .mapToObj(part -> new Feed(registry, part, this::reportToAll, () -> view.beacon()))
                 .toList();
         FeedStart start = FeedStart.newBuilder()
                 .setProtocolVersion(ProtocolVersion.NEWEST)
@@ -146,7 +129,7 @@ final class Membership {
                 () -> start.toBuilder()
                         .setTokenKey(ByteString.copyFrom(access.tokenKey()))
                         .build(),
-                this::owner,
+                nodeName -> view.owner(nodeName),
                 this::onFollower,
                 joins,
                 transports);
@@ -166,7 +149,7 @@ final class Membership {
                 clients,
                 member -> Route.to(member, links),
                 access,
-                () -> beacon.getConnectedList());
+                () -> view.beacon().getConnectedList());
         this.held = new HeldCopies(context, links);
         members.others().forEach(this::addLink);
     }
@@ -178,10 +161,6 @@ final class Membership {
                 .forEach(Link::connect));
     }
 
-    /** The connected member with a name, or null. Any thread. */
-    private @Nullable String owner(String nodeName) {
-        return nodeNames.get(nodeName);
-    }
 
     /** This server accepts clients from now on, or sends them away. Any thread. */
     void phase(MemberInfo.Phase next) {
@@ -222,10 +201,6 @@ final class Membership {
         hasLog = isOpen;
     }
 
-    /** Whether a connected member has a durable log. Any thread. */
-    boolean isLogElsewhere() {
-        return isLogElsewhere;
-    }
 
     /** The members have changed. Any thread. */
     void update(MemberList next) {
@@ -311,14 +286,14 @@ final class Membership {
     private void check() {
         for (Link link : links) {
             if (!isConnectedElsewhere(link.member())
-                    && links.stream().anyMatch(other -> other.hasForgotten(link.member()))) {
+                    && links.stream().anyMatch(other -> other.beacon().getForgottenList().contains(link.member().name()))) {
                 link.forget();
             }
         }
         Beacon next = Beacon.newBuilder()
                 .addAllConnected(names(Link::isDirect))
                 .addAllHeldRuns(links.stream()
-                        .flatMap(link -> link.heldRuns().stream())
+                        .flatMap(link -> link.runs().lost().heldRuns().stream())
                         .map(Mirror::epoch)
                         .toList())
                 .setClockMs(loop.wallClockMs())
@@ -327,10 +302,7 @@ final class Membership {
                 .setHasLog(hasLog.getAsBoolean())
                 .setPhase(MemberMapper.phase(phase))
                 .build();
-        isLogElsewhere = links.stream().anyMatch(Link::hasLog);
-        leaving = StreamBalance.leaving(
-                next.getStreams(),
-                links.stream().map(Link::streams).filter(count -> count >= 0).toList());
+        
         int size =
                 members.size() - (int) links.stream().filter(Link::isForgotten).count();
         majority.update(next.getConnectedCount() + 1, size);
@@ -344,18 +316,10 @@ final class Membership {
                 .forEach(link -> link.check(seesMoves, isConnectedElsewhere(link.member())));
         context.clients()
                 .expectMoves(links.stream().anyMatch(link -> !link.isCurrent() && isConnectedElsewhere(link.member())));
-        copies = links.stream().map(Link::copy).filter(Objects::nonNull).toList();
+        
         former.stream().filter(link -> !link.isNeeded()).forEach(Link::close);
         former.removeIf(link -> !link.isNeeded());
-        clocks = links.stream().map(Link::clockMs).filter(ms -> ms != 0).toList();
-        knowsAllInstances = links.stream().allMatch(Link::isKnown);
-        views = newViews();
-        nodeNames = views.stream()
-                .filter(MemberView::isKnown)
-                .collect(Collectors.toMap(view -> view.info().nodeName(), MemberView::name, (first, second) -> first));
-        problem = newProblem();
-        // Last: a member that reads in it that it is connected may rely on the views.
-        beacon = next;
+        view = ClusterView.of(newViews(), next, newProblem(), links);
     }
 
     private String newProblem() {
@@ -366,13 +330,6 @@ final class Membership {
         return majority.problem();
     }
 
-    /**
-     * Why this server does not know what the whole cluster knows, or what it cannot do therefore; empty if there is no problem. Any
-     * thread.
-     */
-    String problem() {
-        return problem;
-    }
 
     /**
      * Whether each member that this server is connected to is also connected to this server. Only then does it wait for this
@@ -406,33 +363,17 @@ final class Membership {
         return copied;
     }
 
-    /** Whether no member may have instances that this server does not list. Any thread. */
-    boolean knowsAllInstances() {
-        return knowsAllInstances;
-    }
 
-    /** What this server has of the other members. Any thread. */
-    List<MemberCopy> copies() {
-        return copies;
-    }
 
-    /** The time of day here or, if that is far off, the median of all members. Of two, the earlier one counts. Any thread. */
+    /** See {@link ClusterView#wallClockMs}. Any thread. */
     long wallClockMs() {
-        long ownMs = loop.wallClockMs();
-        List<Long> sorted =
-                Stream.concat(Stream.of(ownMs), clocks.stream()).sorted().toList();
-        long medianMs = sorted.get((sorted.size() - 1) / 2);
-        return Math.abs(medianMs - ownMs) < MAX_CLOCK_ERROR_MS ? ownMs : medianMs;
+        return view.wallClockMs(loop.wallClockMs());
     }
 
-    /** How many clients should connect to other members within the next second. Any thread. */
-    int leavingClients() {
-        return leaving;
-    }
 
-    /** All members, this server first, as they were up to half a second ago. Any thread. */
-    List<MemberView> views() {
-        return views;
+    /** Any thread. */
+    ClusterView view() {
+        return view;
     }
 
     private List<MemberView> newViews() {

@@ -90,7 +90,7 @@ final class SecondHandCopies {
         List<FormerClaims> best = isOwnBetter ? own : ofOthers;
         if (best != null && missing.needsSecondHand()) {
             try {
-                missing.useSecondHand(best);
+                missing.runs().useSecondHand(best);
             } catch (IllegalArgumentException malformed) {
                 log.warn(
                         "a copy of the registrations of {} cannot be read: {}",

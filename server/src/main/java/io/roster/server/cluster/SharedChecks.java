@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster;
 
+import io.roster.proto.cluster.v1.ClusterGrpc;
+
 import io.roster.proto.cluster.v1.ProbeAnswer;
 import io.roster.proto.cluster.v1.ProbeRequest;
 import io.roster.server.core.model.Digest;
@@ -27,14 +29,14 @@ final class SharedChecks implements CheckPeers {
     private static final long CALL_MS = 500;
 
     private final Supplier<List<MemberView>> members;
-    private final Map<String, GrpcTransport> transports;
+    private final MemberCalls calls;
 
     /**
      * @param members all members, this server first
      */
-    SharedChecks(Supplier<List<MemberView>> members, Map<String, GrpcTransport> transports) {
+    SharedChecks(Supplier<List<MemberView>> members, MemberCalls calls) {
         this.members = members;
-        this.transports = transports;
+        this.calls = calls;
     }
 
     @Override
@@ -45,8 +47,7 @@ final class SharedChecks implements CheckPeers {
     @Override
     public void confirm(InstanceKey instance, HealthCheck check, Consumer<ProbeResult> done) {
         String other = highest(instance.hashCode(), false);
-        GrpcTransport transport = transports.get(other);
-        if (transport == null) {
+        if (other.isEmpty()) {
             done.accept(ProbeResult.notRun("no other server is connected"));
             return;
         }
@@ -55,8 +56,7 @@ final class SharedChecks implements CheckPeers {
                 .setPort(instance.port())
                 .setCheck(check.toString())
                 .build();
-        var unused = transport
-                .probe(request, check.timeoutMs() + CALL_MS)
+        var unused = calls.ask(other, ClusterGrpc.getProbeMethod(), request, check.timeoutMs() + CALL_MS)
                 .whenComplete((answer, failure) -> done.accept(
                         failure == null ? result(answer) : ProbeResult.notRun("server " + other + " did not answer")));
     }

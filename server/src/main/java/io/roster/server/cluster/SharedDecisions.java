@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster;
 
+import io.roster.proto.cluster.v1.ClusterGrpc;
+
 import io.roster.proto.cluster.v1.HeldRemovalsRequest;
 import io.roster.proto.cluster.v1.HeldRemovalsResult;
 import io.roster.server.core.command.CommandExecutor;
@@ -30,22 +32,20 @@ final class SharedDecisions {
 
     private final CommandExecutor next;
     private final Membership membership;
-    private final Map<String, GrpcTransport> transports;
+    private final MemberCalls calls;
     private final Registry registry;
 
     /**
      * @param next executes the commands on this server
      */
     SharedDecisions(
-            CommandExecutor next, Membership membership, Map<String, GrpcTransport> transports, Registry registry) {
+            CommandExecutor next, Membership membership, MemberCalls calls, Registry registry) {
         this.next = next;
         this.membership = membership;
-        this.transports = transports;
+        this.calls = calls;
         this.registry = registry;
     }
 
-    /** What another member has done: whether it had held removals, or that it did not answer. */
-    private record Answer(String member, boolean isApplied, boolean isMissing) {}
 
     /** See {@link CommandExecutor}. */
     <T extends @Nullable Object> void share(RegistryCommand<T> command, Ack<T> ack) {
@@ -53,45 +53,28 @@ final class SharedDecisions {
             next.execute(command, ack);
             return;
         }
-        List<CompletableFuture<Answer>> answers = ask(decision);
-        next.execute(command, outcome -> {
-            var unused = CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-                    .thenAccept(done -> ack.done(combined(
-                            decision,
-                            outcome,
-                            answers.stream().map(CompletableFuture::join).toList())));
-        });
-    }
-
-    private List<CompletableFuture<Answer>> ask(ResolveHeldRemovals decision) {
         HeldRemovalsRequest request = HeldRemovalsRequest.newBuilder()
                 .setService(ClaimMapper.stored(decision.service()))
                 .setRemove(decision.decision() == HeldRemovalsDecision.REMOVE)
                 .build();
-        List<CompletableFuture<Answer>> answers = new ArrayList<>();
-        for (MemberView member : membership.views()) {
-            GrpcTransport transport = transports.get(member.name());
-            if (member.state() == MemberView.State.CONNECTED && transport != null) {
-                answers.add(transport
-                        .resolveHeldRemovals(request, TIMEOUT_MS)
-                        .handle((result, failure) ->
-                                new Answer(member.name(), failure == null && result.getApplied(), failure != null)));
-            }
-        }
-        return answers;
+        var answers = calls.ask(membership.view().connected(), ClusterGrpc.getResolveHeldRemovalsMethod(), request, TIMEOUT_MS);
+        next.execute(command, outcome -> {
+            var unused = answers.thenAccept(elsewhere -> ack.done(combined(decision, outcome, elsewhere)));
+        });
     }
+
 
     /** The decision has taken effect if one of the servers held something back. */
     private <T extends @Nullable Object> Outcome<T> combined(
-            ResolveHeldRemovals decision, Outcome<T> here, List<Answer> elsewhere) {
+            ResolveHeldRemovals decision, Outcome<T> here, MemberCalls.Answers<HeldRemovalsResult> elsewhere) {
         String missing =
-                elsewhere.stream().filter(Answer::isMissing).map(Answer::member).collect(Collectors.joining(", "));
+                String.join(", ", elsewhere.missing());
         if (!missing.isEmpty()) {
             return Outcome.refused(RegistryException.of(
                     RegistryException.Code.UNAVAILABLE,
                     "server " + missing + " did not answer; the others have the decision (expected: repeat it)"));
         }
-        return !here.isApplied() && elsewhere.stream().anyMatch(Answer::isApplied)
+        return !here.isApplied() && elsewhere.given().values().stream().anyMatch(HeldRemovalsResult::getApplied)
                 ? Outcome.applied(registry.snapshot(decision.service()).revision(), here.value())
                 : here;
     }

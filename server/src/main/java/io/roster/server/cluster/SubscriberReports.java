@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster;
 
+import io.roster.proto.cluster.v1.ClusterGrpc;
+import io.roster.proto.cluster.v1.ConfirmChangesResult;
+
 import io.roster.proto.cluster.v1.AwaitSubscribersRequest;
 import io.roster.proto.cluster.v1.ConfirmChangesRequest;
 import io.roster.proto.cluster.v1.SubscriberState;
@@ -40,7 +43,7 @@ final class SubscriberReports {
     private static final long RECONNECT_MS = 5_000;
 
     private final Membership membership;
-    private final Map<String, GrpcTransport> transports;
+    private final MemberCalls calls;
     private final Registry registry;
     private final Propagation propagation;
     private final EventLoop loop;
@@ -48,14 +51,14 @@ final class SubscriberReports {
 
     SubscriberReports(
             Membership membership,
-            Map<String, GrpcTransport> transports,
+            MemberCalls calls,
             Registry registry,
             Propagation propagation,
             EventLoop loop,
             LogProgress log) {
         this.log = log;
         this.membership = membership;
-        this.transports = transports;
+        this.calls = calls;
         this.registry = registry;
         this.propagation = propagation;
         this.loop = loop;
@@ -67,7 +70,7 @@ final class SubscriberReports {
         long index = log.committed();
         List<String> connected = new ArrayList<>();
         List<CompletableFuture<SubscriberReport>> reports = new ArrayList<>();
-        for (MemberView member : membership.views()) {
+        for (MemberView member : membership.view().members()) {
             switch (member.state()) {
                 case CONNECTED -> connected.add(member.name());
                 case COPYING, LOST ->
@@ -80,32 +83,16 @@ final class SubscriberReports {
         ConfirmChangesRequest confirm = ConfirmChangesRequest.newBuilder()
                 .setService(ClaimMapper.stored(service))
                 .build();
-        CompletableFuture<?>[] confirmed = Stream.concat(
-                        Stream.of(membership
-                                .confirmed(service)
-                                .completeOnTimeout(
-                                        "not all servers have confirmed the changes in time",
-                                        timeoutMs,
-                                        TimeUnit.MILLISECONDS)),
-                        connected.stream()
-                                .map(name -> transport(name)
-                                        .confirmChanges(confirm, timeoutMs + CALL_MS)
-                                        .thenApply(result -> result.getProblem())))
-                .toArray(CompletableFuture<?>[]::new);
-        CompletableFuture<Void> all = CompletableFuture.allOf(confirmed);
+        CompletableFuture<String> confirmed = membership.confirmed(service)
+                .completeOnTimeout("not all servers have confirmed the changes in time", timeoutMs, TimeUnit.MILLISECONDS)
+                .thenCombine(calls.ask(connected, ClusterGrpc.getConfirmChangesMethod(), confirm, timeoutMs + CALL_MS), SubscriberReports::problem);
         for (String name : connected) {
-            reports.add(all.thenCompose(done -> {
-                        String problem = Stream.of(confirmed)
-                                .map(each -> String.valueOf(each.join()))
-                                .filter(text -> !text.isEmpty())
-                                .findFirst()
-                                .orElse("");
+            reports.add(confirmed.thenCompose(problem -> {
                         if (!problem.isEmpty()) {
                             return CompletableFuture.completedFuture(SubscriberReport.unknown(problem));
                         }
                         long leftMs = Math.max(1, timeoutMs - (loop.nowMs() - startMs));
-                        return transport(name)
-                                .awaitSubscribers(
+                        return calls.ask(name, ClusterGrpc.getAwaitSubscribersMethod(),
                                         AwaitSubscribersRequest.newBuilder()
                                                 .setService(ClaimMapper.stored(service))
                                                 .setLogIndex(index)
@@ -119,6 +106,17 @@ final class SubscriberReports {
         return CompletableFuture.allOf(reports.toArray(new CompletableFuture<?>[0]))
                 .thenApply(done -> SubscriberReport.sum(
                         reports.stream().map(CompletableFuture::join).toList()));
+    }
+
+    /** The first reason why not all members list all changes; empty if they do. */
+    private static String problem(String here, MemberCalls.Answers<ConfirmChangesResult> others) {
+        if (!others.missing().isEmpty()) {
+            return "server " + others.missing().get(0) + " did not answer in time";
+        }
+        return Stream.concat(Stream.of(here), others.given().values().stream().map(ConfirmChangesResult::getProblem))
+                .filter(text -> !text.isEmpty())
+                .findFirst()
+                .orElse("");
     }
 
     /** A member has ended. Its subscribers need a moment to connect to another one. */
@@ -135,13 +133,6 @@ final class SubscriberReports {
         return report;
     }
 
-    private GrpcTransport transport(String member) {
-        GrpcTransport transport = transports.get(member);
-        if (transport == null) {
-            throw new IllegalStateException("no connection to " + member);
-        }
-        return transport;
-    }
 
     /** Completes with an empty text when the other members list what this server's clients have registered, or with a problem. */
     CompletableFuture<String> confirmed(ConfirmChangesRequest request) {

@@ -54,7 +54,7 @@ public final class DurableCommands {
         this.quota = quota;
     }
 
-    /** See {@link CommandExecutor}. */
+    /** Applies a command of any kind; its outcome comes after every reader can see the effect. */
     public <T extends @Nullable Object> void write(RegistryCommand<T> command, Ack<T> ack) {
         if (command instanceof EphemeralCommand<T> ephemeral) {
             registry.apply(ephemeral, ack);

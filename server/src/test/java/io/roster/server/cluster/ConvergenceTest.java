@@ -111,7 +111,7 @@ class ConvergenceTest {
 
     private void check(TestCluster cluster) {
         for (int member = 0; member < cluster.size(); member++) {
-            assertThat(cluster.membership(member).views()).allSatisfy(view -> {
+            assertThat(cluster.membership(member).view().members()).allSatisfy(view -> {
                 assertThat(view.replication().repairs()).isZero();
                 assertThat(view.replication().waitingServices()).isZero();
             });

@@ -118,8 +118,8 @@ class DeregistrationTest {
         four.node(2).provider("a").registers("s", "127.0.0.1:80");
         four.settle();
         List<String> lost = List.of(
-                four.membership(2).views().get(0).name(),
-                four.membership(3).views().get(0).name());
+                four.membership(2).view().members().get(0).name(),
+                four.membership(3).view().members().get(0).name());
         four.kill(2);
         four.kill(3);
         four.pass(5_000);

@@ -106,7 +106,7 @@ class MembershipTest {
     }
 
     private String name(int member) {
-        return cluster.membership(member).views().get(0).name();
+        return cluster.membership(member).view().members().get(0).name();
     }
 
     @Test
@@ -155,7 +155,7 @@ class MembershipTest {
         assertThat(cluster.node(1).list("s")).containsExactly("10.0.0.2:80");
         cluster.pass(20_000);
         assertListed("s", "10.0.0.1:80", "10.0.0.2:80");
-        assertThat(cluster.membership(1).views().get(1).replication().repairs()).isEqualTo(1);
+        assertThat(cluster.membership(1).view().members().get(1).replication().repairs()).isEqualTo(1);
     }
 
     @Test
@@ -164,7 +164,7 @@ class MembershipTest {
         cluster.settle();
         Membership twin = cluster.startTwin(2);
         cluster.pass(10_000);
-        assertThat(twin.views()).noneMatch(view -> view.state() == MemberView.State.CONNECTED);
+        assertThat(twin.view().members()).noneMatch(view -> view.state() == MemberView.State.CONNECTED);
         cluster.node(0).provider("b").registers("s", "10.0.0.2:80");
         cluster.settle();
         assertListed("s", "10.0.0.1:80", "10.0.0.2:80");
@@ -199,7 +199,7 @@ class MembershipTest {
         cluster.kill(2);
         cluster.pass(5_000);
         return FollowRequest.newBuilder()
-                .setMember(cluster.membership(0).views().get(2).name())
+                .setMember(cluster.membership(0).view().members().get(2).name())
                 .setProtocolVersion(ProtocolVersion.NEWEST)
                 .setEpoch(1);
     }
@@ -217,7 +217,7 @@ class MembershipTest {
 
     @Test
     void aServerWithTheNodeNameOfAnotherIsRefused() {
-        String taken = cluster.membership(0).views().get(1).name();
+        String taken = cluster.membership(0).view().members().get(1).name();
         FollowRequest.Builder request = requestOfThirdMember();
         assertThat(answerTo(request.setNodeName("third").build())).isEmpty();
         assertThat(answerTo(request.setNodeName(taken).build())).contains("another name for each server");
@@ -225,11 +225,11 @@ class MembershipTest {
 
     @Test
     void aMinoritySaysWhatItCannotDo() {
-        assertThat(cluster.membership(0).problem()).isEmpty();
+        assertThat(cluster.membership(0).view().problem()).isEmpty();
         cluster.kill(1);
         cluster.kill(2);
         cluster.pass(10_000);
-        assertThat(cluster.membership(0).problem()).startsWith("only 1 of 3 servers are connected");
+        assertThat(cluster.membership(0).view().problem()).startsWith("only 1 of 3 servers are connected");
     }
 
     @Test
@@ -388,7 +388,7 @@ class MembershipTest {
     void everyMemberKnowsTheOthers() {
         cluster.kill(2);
         cluster.pass(1_000);
-        assertThat(cluster.membership(0).views())
+        assertThat(cluster.membership(0).view().members())
                 .extracting(MemberView::state)
                 .containsExactly(MemberView.State.SELF, MemberView.State.CONNECTED, MemberView.State.ENDED);
     }

@@ -134,7 +134,7 @@ final class Promises {
                                         .toList())
                                 .toList())
                 .isTrue();
-        assertThat(members().boxed().flatMap(member -> cluster.membership(member).views().stream()))
+        assertThat(members().boxed().flatMap(member -> cluster.membership(member).view().members().stream()))
                 .as("after a fault, all servers are connected directly")
                 .allMatch(MemberView::isKnown);
     }

@@ -115,7 +115,7 @@ final class TestCluster {
         node(i).settle();
         return new Disk(
                 RestoredNode.save(own.join()),
-                membership(i).copies().stream()
+                membership(i).view().copies().stream()
                         .collect(Collectors.toMap(
                                 copy -> copy.head().getMember(), copy -> ImmutableList.copyOf(copy.messages()))));
     }
