@@ -45,13 +45,13 @@ final class ClusterGroup implements ServerGroup {
         this.config = base.config();
         RegistryNode node = base.node();
         MemberList members = MemberWatcher.first(source);
-        TlsFiles tlsFiles = config.clusterTls();
+        TlsFiles tlsFiles = config.cluster().tls();
         ServerTls tls = tlsFiles == null ? null : ServerTls.open(tlsFiles, Setting.CLUSTER_CA.key(), base.files());
         this.cluster = base.resources()
                 .add(new Cluster(
                         source,
                         members,
-                        config.cluster(members.self()),
+                        config.cluster().of(members.self()),
                         tls,
                         config.dataDirectory(),
                         base.loops(),
@@ -92,17 +92,18 @@ final class ClusterGroup implements ServerGroup {
 
     @Override
     public CommandExecutor confirming(CommandExecutor own) {
-        return cluster.confirming(own, config.isAcknowledgedByAll());
+        return cluster.confirming(own, config.cluster().isAcknowledgedByAll());
     }
 
     @Override
     public ConfigStore confirming(ConfigStore own) {
-        return config.isAcknowledgedByAll() ? cluster.confirming(own) : own;
+        return config.cluster().isAcknowledgedByAll() ? cluster.confirming(own) : own;
     }
 
     @Override
     public void connect(ServerData data) throws IOException {
-        InetSocketAddress address = new InetSocketAddress(config.clusterBind(), config.clusterPort());
+        InetSocketAddress address =
+                new InetSocketAddress(config.cluster().bind(), config.cluster().port());
         try {
             cluster.start(address, data.durable(), data.saved().isOn());
         } catch (IOException failure) {
@@ -122,7 +123,7 @@ final class ClusterGroup implements ServerGroup {
         if (!cluster.awaitCopies(JOIN_TIMEOUT_MS)) {
             log.warn("the lists are incomplete: other members have not sent all within {} ms", JOIN_TIMEOUT_MS);
         }
-        if (config.isAcknowledgedByAll() && !cluster.awaitAcknowledgedChanges()) {
+        if (config.cluster().isAcknowledgedByAll() && !cluster.awaitAcknowledgedChanges()) {
             log.warn("this server may return older configurations for a moment: other members do not answer");
         }
     }

@@ -36,11 +36,12 @@ final class DnsPort implements AutoCloseable {
      * @throws BindFailedException if the address cannot be bound
      */
     static @Nullable DnsPort open(ServerConfig config, ProtocolContext context) throws IOException {
-        DnsSettings settings = config.dns();
+        DnsSettings settings = config.dns().answers();
         if (settings == null) {
             return null;
         }
-        InetSocketAddress address = new InetSocketAddress(config.bind(), config.dnsPort());
+        InetSocketAddress address =
+                new InetSocketAddress(config.bind(), config.dns().port());
         DnsServer server = new DnsServer(
                 context.registry(),
                 settings,

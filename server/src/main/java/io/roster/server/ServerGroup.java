@@ -20,7 +20,7 @@ interface ServerGroup {
     ServerGroup ALONE = new ServerGroup() {};
 
     static ServerGroup of(ServerBase base) throws IOException {
-        MemberSource source = base.config().members();
+        MemberSource source = base.config().cluster().members();
         return source == null ? ALONE : new ClusterGroup(base, source);
     }
 

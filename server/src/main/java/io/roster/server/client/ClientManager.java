@@ -2,10 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.client;
 
-import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.RegistryException;
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +12,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
@@ -42,14 +39,7 @@ public final class ClientManager {
     /** Clients checked by one call of {@link #removeIdleAddresses}: a million at once would block a loop for 0.3 s. */
     private static final int CHECKED_AT_ONCE = 2_000;
 
-    /** See {@link #expectMoves}. The limit is longer than a server needs to replace a silent connection to another one. */
-    private static final long MAX_EXTENSION_MS = 15_000;
-
-    private static final long EXTENSION_MS = 500;
     private static final int SESSION_BYTES = 16;
-
-    /** Clients of a lost server that end at once: releasing them takes about a millisecond. */
-    private static final int ENDED_AT_ONCE = 500;
 
     private final ConcurrentNavigableMap<String, Client> clients = new ConcurrentSkipListMap<>();
 
@@ -59,9 +49,6 @@ public final class ClientManager {
     /** Where {@link #removeIdleAddresses} continues; confined to its loop. */
     private String lastChecked = "";
 
-    /** The clients of other servers of the cluster. */
-    private final List<RemoteClients> homes = new CopyOnWriteArrayList<>();
-
     private final LongAdder connects = new LongAdder();
     private final SecureRandom random = new SecureRandom();
     private final int maxClients;
@@ -70,13 +57,10 @@ public final class ClientManager {
     private final AtomicInteger persistentCount = new AtomicInteger();
 
     private final BiConsumer<Client, CloseReason> release;
-    private final PauseDetector pauses;
-
-    /** Gets each client whose grace period begins, and what ends the client unless it has returned. */
-    private volatile BiConsumer<ConnectionBasedClient, Runnable> lost = (client, end) -> {};
 
     private final PrincipalUsages usages;
-    private volatile boolean expectsMoves;
+    private final ClientsElsewhere elsewhere = new ClientsElsewhere(this);
+    private final GracePeriods gracePeriods;
 
     /**
      * @param maxClients how many clients there may be at once
@@ -88,7 +72,7 @@ public final class ClientManager {
             int maxClients, BiConsumer<Client, CloseReason> release, PauseDetector pauses, PrincipalUsages usages) {
         this.maxClients = maxClients;
         this.release = release;
-        this.pauses = pauses;
+        this.gracePeriods = new GracePeriods(this, pauses);
         this.usages = usages;
     }
 
@@ -223,45 +207,6 @@ public final class ClientManager {
         return clients.size() - persistentCount.get() >= maxClients;
     }
 
-    /**
-     * A principal registers instances of a client: they count to its quota from now on, and only its heartbeats renew
-     * their leases.
-     *
-     * @param principal the name of the principal, or empty
-     */
-    public void assign(IpPortBasedClient client, String principal) {
-        PrincipalUsage former = client.usage();
-        if (!principal.isEmpty() && former != null && !former.principal().equals(principal)) {
-            moveUsage(client, former, principal);
-        }
-    }
-
-    private void moveUsage(Client client, PrincipalUsage former, String principal) {
-        synchronized (client) {
-            if (client.usage() == former) {
-                PrincipalUsage usage = usages.of(principal);
-                // The client is not ended if there are too many; the next one is refused.
-                usage.countClient();
-                client.usage(usage);
-                former.removeClient();
-            }
-        }
-    }
-
-    /**
-     * A client has authenticated after it had connected, or after it was restored from a snapshot. Only its first principal
-     * counts.
-     *
-     * @param principal the name of the principal, or empty
-     */
-    public void identify(Client client, String principal) {
-        PrincipalUsage former = client.usage();
-        if (principal.isEmpty() || former == null || !former.principal().isEmpty()) {
-            return;
-        }
-        moveUsage(client, former, principal);
-    }
-
     /** What the clients of each principal use. */
     public PrincipalUsages usages() {
         return usages;
@@ -270,40 +215,15 @@ public final class ClientManager {
     /** The client with this id, or null. It may belong to another server of the cluster. */
     public @Nullable Client find(String id) {
         Client client = clients.get(id);
-        if (client == null || client.registrationCount() == 0) {
-            for (RemoteClients home : homes) {
-                Client remote = home.find(id);
-                if (remote != null && (client == null || remote.registrationCount() > 0)) {
-                    client = remote;
-                }
-            }
-        }
-        return client;
+        return client == null || client.registrationCount() == 0 ? elsewhere.find(id, client) : client;
     }
 
-    /** The clients of all runs of another server that are known here. */
-    public List<RemoteClients> remote(String member) {
-        return homes.stream().filter(home -> home.member().equals(member)).toList();
+    public ClientsElsewhere elsewhere() {
+        return elsewhere;
     }
 
-    /** Adds the clients of another server of the cluster. */
-    public void add(RemoteClients home) {
-        homes.add(home);
-    }
-
-    /**
-     * Another server of the cluster is lost: ends those of its clients that it still had, in slices. They end in the order of their
-     * ids, so that self-preservation holds back the same removals on all servers.
-     */
-    public void end(RemoteClients home, EventLoop loop) {
-        loop.run(() -> loop.inSlices(
-                home.all().iterator(),
-                ENDED_AT_ONCE,
-                client -> {
-                    close(client, CloseReason.LOST, "it did not come back after " + home.member() + " was lost");
-                    return 1;
-                },
-                () -> homes.remove(home)));
+    public GracePeriods gracePeriods() {
+        return gracePeriods;
     }
 
     /** An id for a new session that cannot be guessed. */
@@ -326,7 +246,7 @@ public final class ClientManager {
         if (client == null || !client.takeOver(stream, info, gracePeriodMs, then)) {
             return null;
         }
-        identify(client, info.principal());
+        usages.identify(client, info.principal());
         connects.increment();
         log.info(ClientNetwork.logMarker(info.address()), "client {} is back, from {}", client.id(), info.address());
         return client;
@@ -340,7 +260,7 @@ public final class ClientManager {
      */
     public @Nullable ConnectionBasedClient adopt(
             SessionHash session, ClientStream stream, ClientInfo info, long nowMs, long gracePeriodMs) {
-        List<RemoteClient> former = elsewhere(session);
+        List<RemoteClient> former = elsewhere.of(session);
         if (former.isEmpty()) {
             return null;
         }
@@ -352,7 +272,7 @@ public final class ClientManager {
     /** The highest number that a stream of this session is known to have had, with any server. */
     public int highestNumber(SessionHash session) {
         ConnectionBasedClient own = sessions.get(session);
-        return elsewhere(session).stream()
+        return elsewhere.of(session).stream()
                 .flatMap(remote -> remote.registrations().stream())
                 .mapToInt(ClientRegistration::sessionNumber)
                 .reduce(own == null ? 0 : own.highestNumber(), Math::max);
@@ -368,23 +288,6 @@ public final class ClientManager {
         client.sessionNumber(requested != 0 ? requested : Math.min(Math.max(highest, 1), Integer.MAX_VALUE - 1) + 1);
     }
 
-    /** Sets whether this server will soon learn of clients that have moved to other ones. Grace periods last a little longer then. */
-    public void expectMoves(boolean isExpected) {
-        expectsMoves = isExpected;
-    }
-
-    /** What other servers of the cluster have of the client with this session. */
-    public List<RemoteClient> elsewhere(SessionHash session) {
-        List<RemoteClient> found = new ArrayList<>(0);
-        for (RemoteClients home : homes) {
-            RemoteClient client = home.find(session);
-            if (client != null) {
-                found.add(client);
-            }
-        }
-        return found;
-    }
-
     /** Ends a client and releases what it has registered. Calling it again has no effect. */
     public void close(Client client, CloseReason reason, String message) {
         if (client.close()) {
@@ -392,83 +295,11 @@ public final class ClientManager {
         }
     }
 
-    /** Whether clients may just have left because this server was paused; see {@link PauseDetector}. */
-    public boolean isAfterPause(EventLoop loop) {
-        return pauses.graceAfterPauseMs(loop) > 0;
-    }
-
     /** Ends a client that has closed its stream. Has no effect if the client has another stream. */
     public void onStreamClosed(ConnectionBasedClient client, ClientStream stream, String message) {
         if (client.closeWith(stream)) {
             release(client, CloseReason.GRACEFUL, message);
         }
-    }
-
-    /**
-     * Ends a client whose stream has broken: after its grace period, or at once if it has none. Has no effect if the
-     * client has another stream.
-     *
-     * @param stream the broken stream, or null if the protocol's streams cannot be taken over
-     * @param loop the loop whose clock is used
-     */
-    public void onStreamLost(
-            ConnectionBasedClient client, @Nullable ClientStream stream, EventLoop loop, String message) {
-        GracePeriod begun = client.startGracePeriod(stream, loop.nowMs(), pauses.graceAfterPauseMs(loop));
-        if (begun != null && begun.lengthMs() > 0) {
-            log.info(
-                    ClientNetwork.logMarker(client.info().address()),
-                    "client {} may come back within {} ms: {}",
-                    client.id(),
-                    begun.lengthMs(),
-                    message);
-        }
-        endAfter(client, begun, loop, message);
-        if (begun != null && begun.lengthMs() > 0) {
-            lost.accept(client, () -> {
-                if (client.closeAfter(begun)) {
-                    release(client, CloseReason.ENDED, "its stream broke, and its instances refuse connections");
-                }
-            });
-        }
-    }
-
-    /**
-     * Lets a listener find out from now on whether lost clients have ended.
-     *
-     * @param listener gets each client whose grace period begins, and what ends the client unless it has returned. Called on
-     *     any thread; must not block.
-     */
-    public void onStreamLost(BiConsumer<ConnectionBasedClient, Runnable> listener) {
-        lost = listener;
-    }
-
-    /**
-     * The stream of a client has ended because the server asked the client to connect again. Its registrations stay for a
-     * time, in which its new stream registers them again.
-     */
-    public void onStreamReplaced(ConnectionBasedClient client, EventLoop loop, long graceMs, String message) {
-        endAfter(client, client.startGracePeriod(null, loop.nowMs(), graceMs), loop, message);
-    }
-
-    private void endAfter(ConnectionBasedClient client, @Nullable GracePeriod begun, EventLoop loop, String message) {
-        if (begun == null) {
-            return;
-        }
-        if (begun.lengthMs() == 0) {
-            release(client, CloseReason.LOST, message);
-            return;
-        }
-        endIn(begun.lengthMs(), client, begun, loop, message);
-    }
-
-    private void endIn(long delayMs, ConnectionBasedClient client, GracePeriod begun, EventLoop loop, String message) {
-        client.timer(begun, loop.after(delayMs, () -> {
-            if (expectsMoves && loop.nowMs() - begun.startMs() - begun.lengthMs() < MAX_EXTENSION_MS) {
-                endIn(EXTENSION_MS, client, begun, loop, message);
-            } else if (client.closeAfter(begun)) {
-                release(client, CloseReason.LOST, message);
-            }
-        }));
     }
 
     /** Releases what an ended client has registered. */

@@ -67,4 +67,43 @@ public final class PrincipalUsages {
                 .limit(most)
                 .toList();
     }
+
+    /**
+     * A principal registers instances of a client: they count to its quota from now on, and only its heartbeats renew
+     * their leases.
+     *
+     * @param principal the name of the principal, or empty
+     */
+    public void assign(IpPortBasedClient client, String principal) {
+        PrincipalUsage former = client.usage();
+        if (!principal.isEmpty() && former != null && !former.principal().equals(principal)) {
+            moveUsage(client, former, principal);
+        }
+    }
+
+    private void moveUsage(Client client, PrincipalUsage former, String principal) {
+        synchronized (client) {
+            if (client.usage() == former) {
+                PrincipalUsage usage = of(principal);
+                // The client is not ended if there are too many; the next one is refused.
+                usage.countClient();
+                client.usage(usage);
+                former.removeClient();
+            }
+        }
+    }
+
+    /**
+     * A client has authenticated after it had connected, or after it was restored from a snapshot. Only its first principal
+     * counts.
+     *
+     * @param principal the name of the principal, or empty
+     */
+    public void identify(Client client, String principal) {
+        PrincipalUsage former = client.usage();
+        if (principal.isEmpty() || former == null || !former.principal().isEmpty()) {
+            return;
+        }
+        moveUsage(client, former, principal);
+    }
 }

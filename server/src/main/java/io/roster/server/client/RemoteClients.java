@@ -21,7 +21,7 @@ public final class RemoteClients {
     private final Consumer<ClientRegistration> heartbeats;
     private final long connectedAtMs;
 
-    /** Sorted by id, so that all servers remove the clients of a lost one in the same order: see {@link ClientManager#end}. */
+    /** Sorted by id, so that all servers remove the clients of a lost one in the same order: see {@link ClientsElsewhere#end}. */
     private final ConcurrentMap<String, RemoteClient> clients = new ConcurrentSkipListMap<>();
 
     private final ConcurrentMap<SessionHash, RemoteClient> sessions = new ConcurrentHashMap<>();

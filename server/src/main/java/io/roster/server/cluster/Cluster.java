@@ -2,11 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster;
 
-import io.grpc.Server;
-import io.grpc.ServerInterceptors;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
-import io.roster.proto.cluster.v1.FeedMessage;
 import io.roster.proto.cluster.v1.MemberChange;
 import io.roster.proto.storage.v1.Record;
 import io.roster.server.client.ClientManager;
@@ -17,7 +12,6 @@ import io.roster.server.config.ListeningClients;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
-import io.roster.server.durable.CommandLog;
 import io.roster.server.durable.DurableStore;
 import io.roster.server.durable.LogPeers;
 import io.roster.server.health.probe.ActiveChecks;
@@ -32,9 +26,7 @@ import io.roster.server.push.SubscriberReport;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.TokenKey;
 import io.roster.server.security.tls.ServerTls;
-import io.roster.server.transport.ConnectionLimit;
 import io.roster.server.transport.netty.NettyEventLoops;
-import io.roster.server.transport.netty.NewConnections;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -42,7 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -63,17 +54,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class Cluster implements Members, AutoCloseable {
 
-
-
-
     private static final long LOG_CHECK_MS = 3_000;
 
     private static final long LOG_SEARCH_MS = 200;
 
-    /** Members need about a second to connect to each other. */
-    private static final long KNOWN_TIMEOUT_MS = 10_000;
 
-    private static final long KNOWN_CHECK_MS = 20;
 
     private static final Logger log = LoggerFactory.getLogger(Cluster.class);
 
@@ -124,11 +109,11 @@ public final class Cluster implements Members, AutoCloseable {
             AccessControl access,
             IntSupplier streams)
             throws IOException {
-        
+
         this.nodeName = config.nodeName();
         this.registry = registry;
         this.checks = checks;
-        
+
         this.logMembers = new LogMembers(members, calls);
         this.watcher = new MemberWatcher(source, members, this::update);
         this.port = new ClusterPort(loops, tls, tls == null ? proofs(data) : null);
@@ -161,10 +146,9 @@ public final class Cluster implements Members, AutoCloseable {
         return new KeyProofs(new ClusterKey(key, data, logMembers::list, watcher.thread()), logMembers.self());
     }
 
-
     private GrpcTransport connect(Member member) {
- return port.connect(member);
-}
+        return port.connect(member);
+    }
 
     private static void warnIfEven(MemberList members) {
         if (members.size() % 2 == 0) {
@@ -281,10 +265,21 @@ public final class Cluster implements Members, AutoCloseable {
             progress.use(() -> durable.view().committed(), () -> durable.view().applied());
             logMembers.whileClosed(durable::hasLog, durable::openForOthers);
             membership.reportLog(durable::isOpen);
-            
+
             timer = registry.shards().get(0).loop().every(LOG_CHECK_MS, () -> joinLogOfOthers(durable));
         }
-        port.open(bind, new FeedService(membership.server(), changes, membership, checks, subscribers, configClients, registry, watcher.thread()), durable == null ? null : logMembers);
+        port.open(
+                bind,
+                new FeedService(
+                        membership.server(),
+                        changes,
+                        membership,
+                        checks,
+                        subscribers,
+                        configClients,
+                        registry,
+                        watcher.thread()),
+                durable == null ? null : logMembers);
         membership.start(isSaved ? saved.read() : Map.of());
         if (isSaved) {
             var unused = membership.copied().thenRun(saved::start);
@@ -305,31 +300,10 @@ public final class Cluster implements Members, AutoCloseable {
         }
     }
 
-    /**
-     * Waits until this server has all acknowledged changes of durable data, and until the other members wait for this server
-     * before they acknowledge a change. Needed if all members must have a change before it is acknowledged.
-     *
-     * @return false if this takes longer than {@link #KNOWN_TIMEOUT_MS}
-     */
+
+    /** Waits until this server has all acknowledged changes of durable data; false if this takes too long. */
     public boolean awaitAcknowledgedChanges() throws IOException {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(KNOWN_TIMEOUT_MS);
-        try {
-            while (!membership.isKnownToOthers().get()) {
-                if (System.nanoTime() - deadline > 0) {
-                    return false;
-                }
-                TimeUnit.MILLISECONDS.sleep(KNOWN_CHECK_MS);
-            }
-            return logMembers
-                    .committed()
-                    .thenCompose(index -> progress.whenApplied(Math.max(index, progress.committed()), KNOWN_TIMEOUT_MS))
-                    .get();
-        } catch (InterruptedException interruption) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while joining the cluster", interruption);
-        } catch (ExecutionException failure) {
-            throw new IOException(failure.getCause());
-        }
+        return AcknowledgedChanges.await(membership, logMembers, progress);
     }
 
     /** Asks the others whether they have a durable log, until that is known. Completes after their first answers. */

@@ -2,21 +2,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster;
 
-import io.roster.server.durable.CommandLog;
-import io.roster.server.transport.ConnectionLimit;
+import io.grpc.Server;
+import io.grpc.ServerInterceptors;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.roster.proto.cluster.v1.FeedMessage;
+import io.roster.server.durable.CommandLog;
+import io.roster.server.security.tls.ServerTls;
+import io.roster.server.transport.ConnectionLimit;
+import io.roster.server.transport.netty.NettyEventLoops;
+import io.roster.server.transport.netty.NewConnections;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import io.roster.server.transport.netty.NettyEventLoops;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
-import io.roster.server.transport.netty.NewConnections;
-import org.jspecify.annotations.Nullable;
-import io.grpc.ServerInterceptors;
-import io.roster.server.security.tls.ServerTls;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import java.util.concurrent.TimeUnit;
-
-import io.grpc.Server;
+import org.jspecify.annotations.Nullable;
 
 /** The port on which a server receives the calls of the other members, and how members recognize each other. Thread: any. */
 final class ClusterPort {
@@ -28,7 +27,6 @@ final class ClusterPort {
 
     /** Finds members that have vanished without closing their connections. */
     private static final long PING_EVERY_S = 10;
-
 
     private final NettyEventLoops loops;
     private final @Nullable ServerTls tls;
@@ -66,7 +64,8 @@ final class ClusterPort {
                 .directExecutor()
                 .maxInboundMessageSize(MAX_REQUEST_BYTES)
                 .keepAliveTime(PING_EVERY_S, TimeUnit.SECONDS)
-                .addService(ServerInterceptors.intercept(SharedMarshaller.of(feeds, FeedMessage.class), new MemberPeer()));
+                .addService(
+                        ServerInterceptors.intercept(SharedMarshaller.of(feeds, FeedMessage.class), new MemberPeer()));
         if (log != null) {
             builder.addService(log);
         }

@@ -3,11 +3,11 @@
 package io.roster.server.cluster;
 
 import io.roster.proto.cluster.v1.Beacon;
-import java.util.List;
 import io.roster.server.operator.MemberView;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a server knew of its cluster at one moment, at most half a second ago. Immutable.
@@ -21,10 +21,18 @@ import java.util.stream.Stream;
  * @param isLogElsewhere whether a connected member has a durable log
  * @param knowsAllInstances whether no member may have instances that this server does not list
  */
-record ClusterView(List<MemberView> members, Beacon beacon, String problem, List<MemberCopy> copies, List<Long> clocks, int leavingClients,
-        boolean isLogElsewhere, boolean knowsAllInstances) {
+record ClusterView(
+        List<MemberView> members,
+        Beacon beacon,
+        String problem,
+        List<MemberCopy> copies,
+        List<Long> clocks,
+        int leavingClients,
+        boolean isLogElsewhere,
+        boolean knowsAllInstances) {
 
-    static final ClusterView EMPTY = new ClusterView(List.of(), Beacon.getDefaultInstance(), "", List.of(), List.of(), 0, false, false);
+    static final ClusterView EMPTY =
+            new ClusterView(List.of(), Beacon.getDefaultInstance(), "", List.of(), List.of(), 0, false, false);
 
     private static final long MAX_CLOCK_ERROR_MS = 600_000;
 
@@ -35,26 +43,42 @@ record ClusterView(List<MemberView> members, Beacon beacon, String problem, List
                 beacon,
                 problem,
                 links.stream().map(Link::copy).filter(Objects::nonNull).toList(),
-                links.stream().map(link -> link.beacon().getClockMs()).filter(ms -> ms != 0).toList(),
-                StreamBalance.leaving(beacon.getStreams(), links.stream().map(Link::streams).filter(count -> count >= 0).toList()),
+                links.stream()
+                        .map(link -> link.beacon().getClockMs())
+                        .filter(ms -> ms != 0)
+                        .toList(),
+                StreamBalance.leaving(
+                        beacon.getStreams(),
+                        links.stream()
+                                .map(Link::streams)
+                                .filter(count -> count >= 0)
+                                .toList()),
                 links.stream().anyMatch(link -> link.beacon().getHasLog()),
                 links.stream().allMatch(Link::isKnown));
     }
 
     /** The other members that are connected directly. */
     List<String> connected() {
-        return members.stream().filter(member -> member.state() == MemberView.State.CONNECTED).map(MemberView::name).toList();
+        return members.stream()
+                .filter(member -> member.state() == MemberView.State.CONNECTED)
+                .map(MemberView::name)
+                .toList();
     }
 
     /** This server or the connected member that has a {@code node-name}; null if none has. */
     @Nullable
     String owner(String nodeName) {
-        return members.stream().filter(member -> member.isKnown() && member.info().nodeName().equals(nodeName)).map(MemberView::name).findFirst().orElse(null);
+        return members.stream()
+                .filter(member -> member.isKnown() && member.info().nodeName().equals(nodeName))
+                .map(MemberView::name)
+                .findFirst()
+                .orElse(null);
     }
 
     /** The time of day here or, if that is far off, the median of all members. Of two, the earlier one counts. */
     long wallClockMs(long ownMs) {
-        List<Long> sorted = Stream.concat(Stream.of(ownMs), clocks.stream()).sorted().toList();
+        List<Long> sorted =
+                Stream.concat(Stream.of(ownMs), clocks.stream()).sorted().toList();
         long medianMs = sorted.get((sorted.size() - 1) / 2);
         return Math.abs(medianMs - ownMs) < MAX_CLOCK_ERROR_MS ? ownMs : medianMs;
     }

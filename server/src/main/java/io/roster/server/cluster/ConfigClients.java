@@ -2,21 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster;
 
-import io.roster.proto.cluster.v1.ClusterGrpc;
-
+import com.google.common.collect.Maps;
 import io.roster.proto.cluster.v1.ClientReportsRequest;
 import io.roster.proto.cluster.v1.ClientReportsResult;
+import io.roster.proto.cluster.v1.ClusterGrpc;
 import io.roster.proto.cluster.v1.ListeningClientsRequest;
 import io.roster.proto.cluster.v1.ListeningClientsResult;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
-import io.roster.server.operator.MemberView;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.storage.ConfigMapper;
 import java.util.HashMap;
-import com.google.common.collect.Maps;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +42,6 @@ final class ConfigClients {
         this.own = own;
     }
 
-
     /** See {@link io.roster.server.operator.Members#listening}. */
     CompletableFuture<Map<String, List<ListeningClient>>> ofOthers(ConfigKey key) {
         return ask(ListeningClientsRequest.newBuilder()
@@ -62,11 +58,17 @@ final class ConfigClients {
     }
 
     private CompletableFuture<Map<String, List<ListeningClient>>> ask(ListeningClientsRequest request) {
-        return calls.ask(membership.view().connected(), ClusterGrpc.getGetListeningClientsMethod(), request, TIMEOUT_MS + CALL_MS)
+        return calls.ask(
+                        membership.view().connected(),
+                        ClusterGrpc.getGetListeningClientsMethod(),
+                        request,
+                        TIMEOUT_MS + CALL_MS)
                 .thenApply(answers -> {
                     if (!answers.missing().isEmpty()) {
-                        throw RegistryException.of(RegistryException.Code.UNAVAILABLE,
-                                "server " + answers.missing().get(0) + " has not applied the latest changes within " + TIMEOUT_MS + " ms");
+                        throw RegistryException.of(
+                                RegistryException.Code.UNAVAILABLE,
+                                "server " + answers.missing().get(0) + " has not applied the latest changes within "
+                                        + TIMEOUT_MS + " ms");
                     }
                     return Maps.transformValues(answers.given(), ConfigClients::clients);
                 });
@@ -90,11 +92,16 @@ final class ConfigClients {
         if (key != null) {
             request.setKey(ConfigMapper.stored(key));
         }
-        return calls.ask(membership.view().connected(), ClusterGrpc.getGetClientReportsMethod(), request.build(), TIMEOUT_MS).thenApply(answers -> {
-            Map<String, String> all = new HashMap<>();
-            answers.given().values().forEach(result -> all.putAll(result.getReportsMap()));
-            return all;
-        });
+        return calls.ask(
+                        membership.view().connected(),
+                        ClusterGrpc.getGetClientReportsMethod(),
+                        request.build(),
+                        TIMEOUT_MS)
+                .thenApply(answers -> {
+                    Map<String, String> all = new HashMap<>();
+                    answers.given().values().forEach(result -> all.putAll(result.getReportsMap()));
+                    return all;
+                });
     }
 
     /** Answers another member. */

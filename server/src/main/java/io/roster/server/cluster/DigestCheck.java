@@ -3,10 +3,9 @@
 package io.roster.server.cluster;
 
 import io.roster.server.operator.MemberView;
-import org.jspecify.annotations.Nullable;
-
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds registrations that this server lacks, or has too many, although every message has arrived. While registrations change,
@@ -54,7 +53,8 @@ final class DigestCheck {
     }
 
     MemberView.Replication describe(Follower.Progress progress, long nowMs) {
-        return new MemberView.Replication(progress.lag(), progress.services(), repairs, comparedMs == null ? -1 : nowMs - comparedMs);
+        return new MemberView.Replication(
+                progress.lag(), progress.services(), repairs, comparedMs == null ? -1 : nowMs - comparedMs);
     }
 
     /** A new copy begins. */

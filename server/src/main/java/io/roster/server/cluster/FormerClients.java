@@ -2,9 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster;
 
-import io.roster.proto.cluster.v1.ClusterGrpc;
-
 import io.grpc.Status;
+import io.roster.proto.cluster.v1.ClusterGrpc;
 import io.roster.proto.cluster.v1.FormerClaims;
 import io.roster.proto.cluster.v1.FormerClaimsRequest;
 import io.roster.proto.storage.v1.Record;
@@ -42,11 +41,7 @@ final class FormerClients {
     /** Longer than a busy server needs to answer; a server that has ended refuses the connection at once. */
     private static final long TIMEOUT_MS = 15_000;
 
-    /** Clients have found another server by then, or have ended. */
-    private static final long MAX_SAVED_AGE_MS = 120_000;
 
-    /** A server that stops ends its connections a moment before its last write. */
-    private static final long SAME_AGE_MS = 3_000;
 
     private final String self;
     private final String nodeName;
@@ -82,7 +77,7 @@ final class FormerClients {
         long startNs = System.nanoTime();
         Optional<List<Record>> found = latest(answers, startNs + TimeUnit.MILLISECONDS.toNanos(ALL_MS))
                 .or(() -> latest(answers, startNs + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS)))
-                .filter(parts -> !isSavedNewer(savedAgeMs, parts.get(0)))
+                .filter(parts -> !MemberCopy.isSavedNewer(savedAgeMs, parts.get(0)))
                 .flatMap(FormerClients::records);
         for (CompletableFuture<List<FormerClaims>> answer : answers) {
             Status status = answer.handle(
@@ -96,10 +91,6 @@ final class FormerClients {
         return found;
     }
 
-    /** Whether what this server has saved is better than what a member knows, because the member was cut off earlier. */
-    static boolean isSavedNewer(long savedAgeMs, FormerClaims known) {
-        return savedAgeMs < MAX_SAVED_AGE_MS && savedAgeMs + SAME_AGE_MS < known.getAgeMs();
-    }
 
     private static Optional<List<FormerClaims>> latest(
             List<CompletableFuture<List<FormerClaims>>> answers, long untilNs) {

@@ -4,47 +4,28 @@ package io.roster.server.cluster;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
-import io.grpc.stub.ClientCalls;
-import io.grpc.MethodDescriptor;
-
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.StreamObserver;
 import io.roster.proto.cluster.v1.Answer;
-import io.roster.proto.cluster.v1.AwaitSubscribersRequest;
-import io.roster.proto.cluster.v1.ClientReportsRequest;
-import io.roster.proto.cluster.v1.ClientReportsResult;
 import io.roster.proto.cluster.v1.ClusterGrpc;
-import io.roster.proto.cluster.v1.ConfirmChangesRequest;
-import io.roster.proto.cluster.v1.ConfirmChangesResult;
-import io.roster.proto.cluster.v1.DurableLogGrpc;
 import io.roster.proto.cluster.v1.FeedMessage;
 import io.roster.proto.cluster.v1.FollowerMessage;
 import io.roster.proto.cluster.v1.FormerClaims;
 import io.roster.proto.cluster.v1.FormerClaimsRequest;
-import io.roster.proto.cluster.v1.HeldRemovalsRequest;
-import io.roster.proto.cluster.v1.HeldRemovalsResult;
-import io.roster.proto.cluster.v1.ListeningClientsRequest;
-import io.roster.proto.cluster.v1.ListeningClientsResult;
-import io.roster.proto.cluster.v1.LogAnswer;
-import io.roster.proto.cluster.v1.LogCall;
-import io.roster.proto.cluster.v1.MemberChange;
-import io.roster.proto.cluster.v1.MemberChangeResult;
-import io.roster.proto.cluster.v1.ProbeAnswer;
-import io.roster.proto.cluster.v1.ProbeRequest;
 import io.roster.proto.cluster.v1.Question;
-import io.roster.proto.cluster.v1.SubscriberReport;
 import io.roster.server.transport.netty.NettyEventLoops;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Opens calls to another member over gRPC. Thread: any. */
@@ -91,8 +72,6 @@ final class GrpcTransport implements MemberTransport {
         channel.enterIdle();
     }
 
-
-
     /** Makes a call and collects the parts of its answer. Repeats it if the member needs a new proof; see {@link KeyProofs}. */
     <Q, A> CompletableFuture<List<A>> call(MethodDescriptor<Q, A> method, Q question, long timeoutMs) {
         return callOnce(method, question, timeoutMs)
@@ -103,7 +82,8 @@ final class GrpcTransport implements MemberTransport {
 
     private <Q, A> CompletableFuture<List<A>> callOnce(MethodDescriptor<Q, A> method, Q question, long timeoutMs) {
         Answers<A> answers = new Answers<>(new ArrayList<>(), new CompletableFuture<>());
-        ClientCall<Q, A> call = channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS));
+        ClientCall<Q, A> call =
+                channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS));
         if (method.getType() == MethodDescriptor.MethodType.UNARY) {
             ClientCalls.asyncUnaryCall(call, question, answers);
         } else {
@@ -111,7 +91,6 @@ final class GrpcTransport implements MemberTransport {
         }
         return answers.all;
     }
-
 
     @Override
     public CompletableFuture<List<Answer>> ask(Question question, long timeoutMs) {
@@ -125,7 +104,8 @@ final class GrpcTransport implements MemberTransport {
                 .askForClaims(question, timeoutMs)
                 .exceptionallyCompose(failure ->
                         question.hasCopyOf() && Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
-                                ? call(ClusterGrpc.getGetFormerClaimsMethod(),
+                                ? call(
+                                        ClusterGrpc.getGetFormerClaimsMethod(),
                                         FormerClaimsRequest.newBuilder()
                                                 .setMember(question.getCopyOf())
                                                 .build(),
@@ -133,17 +113,8 @@ final class GrpcTransport implements MemberTransport {
                                 : CompletableFuture.failedFuture(failure));
     }
 
-
-
-
-
-
-
-
-
     /** Collects the answers to a call. */
     private record Answers<T>(List<T> received, CompletableFuture<List<T>> all) implements StreamObserver<T> {
-
 
         @Override
         public void onNext(T answer) {

@@ -35,15 +35,15 @@ final class HeldCopies {
         Map<Long, Link> holders = new HashMap<>();
         links.forEach(link -> link.beacon().getHeldRunsList().forEach(epoch -> holders.put(epoch, link)));
         holders.keySet()
-                .removeIf(epoch ->
-                        epoch == context.registry().epoch() || links.stream().anyMatch(link -> link.runs().hasHad(epoch)));
+                .removeIf(epoch -> epoch == context.registry().epoch()
+                        || links.stream().anyMatch(link -> link.runs().hasHad(epoch)));
         for (Mirror copy : List.copyOf(copies.values())) {
             if (holders.containsKey(copy.epoch())) {
                 continue;
             }
             if (copy.clients().all().isEmpty()) {
                 copies.remove(copy.epoch());
-                context.clients().end(copy.clients(), context.loop());
+                context.clients().elsewhere().end(copy.clients(), context.loop());
             } else {
                 // Not as lost clients: this server would hold them back once more.
                 copy.replace(List.of(), context.loop());
@@ -70,7 +70,7 @@ final class HeldCopies {
 
     private Mirror create(long epoch) {
         RemoteClients clients = new RemoteClients("an ended member", heartbeat -> {});
-        context.clients().add(clients);
+        context.clients().elsewhere().add(clients);
         return new Mirror(context.registry(), clients, () -> clients, epoch);
     }
 }

@@ -2,26 +2,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster;
 
-import java.util.Optional;
-
-import com.google.common.collect.EvictingQueue;
 import io.roster.proto.cluster.v1.Beacon;
 import io.roster.proto.cluster.v1.ClaimChanges;
 import io.roster.proto.cluster.v1.ClientReport;
 import io.roster.proto.cluster.v1.FeedMessage;
 import io.roster.proto.cluster.v1.FeedStart;
 import io.roster.proto.cluster.v1.FollowerMessage;
-import io.roster.proto.cluster.v1.FormerClaims;
 import io.roster.proto.cluster.v1.Mark;
 import io.roster.server.client.ClientRegistration;
-import io.roster.server.client.RemoteClients;
 import io.roster.server.core.state.Registration;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.operator.MemberView;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Queue;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -57,26 +51,19 @@ final class Link {
     /** Reasons may contain times or ports, and there is an attempt every second. */
     private static final int MAX_REPORTED = 5;
 
-
     private final Member member;
     private final MemberTransport transport;
     private final LinkContext context;
     private final EventLoop loop;
 
     private final LinkCalls calls;
+    private final FeedReceiver receiver;
 
     private final MemberRuns runs;
 
     private final ReportSender reports = new ReportSender();
-    private final CatchUpRequests catchUps = new CatchUpRequests();
     private final CompletableFuture<Boolean> firstCopy = new CompletableFuture<>();
 
-
-
-
-
-
-    private Beacon beacon = Beacon.getDefaultInstance();
     private long lastMessageMs;
     private long changedMs;
     private long retryMs = FIRST_RETRY_MS;
@@ -90,20 +77,17 @@ final class Link {
     /** Whether the server has left the cluster: after its end, this one does not connect to it again. */
     private boolean isLeaving;
 
-    private final DigestCheck digests = new DigestCheck();
-
-
 
     /** Whether the member has answered on the present connection. */
     private boolean isConnected;
-
 
     Link(Member member, MemberTransport transport, LinkContext context) {
         this.member = member;
         this.transport = transport;
         this.context = context;
         this.loop = context.loop();
-        this.calls = new LinkCalls(transport, context, this::handle, this::onEnd);
+        this.receiver = new FeedReceiver(this, context);
+ this.calls = new LinkCalls(transport, context, this::handle, this::onEnd);
         this.runs = new MemberRuns(member, context, this::onHeartbeat);
     }
 
@@ -147,78 +131,19 @@ final class Link {
         }
     }
 
+
+
+
     private void handle(int part, MemberTransport.Call call, FeedMessage message) {
         lastMessageMs = loop.nowMs();
-        Mirror present = runs.mirror();
-        switch (message.getBodyCase()) {
-            case START -> {
-                if (part == 0) {
-                    start(message.getStart());
-                }
-                call.requestOne();
-            }
-            case CHANGES -> {
-                if (present != null) {
-                    apply(present, part, message.getChanges(), call);
-                }
-            }
-            case COMPLETE -> {
-                if (present != null) {
-                    present.completePart(loop, () -> complete(present));
-                }
-                call.requestOne();
-            }
-            case BEACON -> {
-                beacon = message.getBeacon();
-                call.requestOne();
-            }
-            case MARK -> {
-                long number = message.getMark().getNumber();
-                if (present != null) {
-                    present.apply(part, message.getMark(), loop, difference -> {
-                        if (calls.isOpen(part, call)) {
-                            call.send(FollowerMessage.newBuilder()
-                                    .setApplied(number)
-                                    .build());
-                            difference.ifPresent(value -> compare(part, value));
-                        }
-                    });
-                }
-                call.requestOne();
-            }
-            case CAUGHT_UP -> {
-                long number = message.getCaughtUp();
-                if (present != null) {
-                    present.apply(part, Mark.getDefaultInstance(), loop, unused -> catchUps.onPart(number));
-                }
-                call.requestOne();
-            }
-            case BODY_NOT_SET -> call.requestOne();
-        }
+        receiver.handle(part, call, message);
     }
 
-    /** If the changes are malformed, the whole copy begins again, after a pause. */
-    private void apply(Mirror to, int part, ClaimChanges changes, MemberTransport.Call call) {
-        try {
-            to.apply(part, changes, call::requestOne);
-        } catch (IllegalArgumentException malformed) {
-            disconnect("its changes cannot be read: " + malformed.getMessage());
-        }
+    boolean isOpen(int part, MemberTransport.Call call) {
+        return calls.isOpen(part, call);
     }
 
-
-    /** Copies everything again if the registrations of a part are wrong. */
-    private void compare(int part, long difference) {
-        // If two others are not connected, one of them may not know that a client of its own has moved to the other.
-        if (!context.connected().get().stream().allMatch(other -> other.equals(member.name()) || beacon.getConnectedList().contains(other))) {
-            digests.clear();
-        } else if (digests.needsRepair(part, difference, loop.nowMs())) {
-            log.error("this server has other registrations of {} than {} itself; it copies all again", member, member);
-            disconnect("its registrations are copied again");
-        }
-    }
-
-    private void start(FeedStart start) {
+    void start(FeedStart start) {
         String problem = start.getMember().equals(member.name())
                 ? ProtocolVersion.problem(start.getProtocolVersion(), start.getOldestVersion())
                 : "it is " + start.getMember() + " (expected: " + member + ")";
@@ -227,11 +152,11 @@ final class Link {
             return;
         }
         runs.onStart(start);
-        digests.clear();
+        receiver.digests().clear();
         isConnected = true;
-        
+
         reports.use(calls.first());
-        
+
         if (!isLeaving) {
             context.access().acceptTokensOf(member.name(), start.getTokenKey().toByteArray());
         }
@@ -241,15 +166,12 @@ final class Link {
         }
     }
 
-
     /** Whether this server has not had the member's registrations from the member itself, and does not receive them now. */
     boolean needsSecondHand() {
         return !runs.wasComplete() && !isConnected && !isForgotten();
     }
 
-
-
-    private void complete(Mirror copied) {
+    void complete(Mirror copied) {
         if (!isConnected || copied != runs.mirror()) {
             return;
         }
@@ -268,7 +190,7 @@ final class Link {
         firstCopy.complete(true);
     }
 
-    private void disconnect(String reason) {
+    void disconnect(String reason) {
         disconnect(reason, false);
     }
 
@@ -278,10 +200,11 @@ final class Link {
     private void disconnect(String reason, boolean needsRelay) {
         boolean wasConnected = isConnected;
         isConnected = false;
-        Optional.ofNullable(runs.mirror()).ifPresent(present -> present.clients().connected(false));
+        Optional.ofNullable(runs.mirror())
+                .ifPresent(present -> present.clients().connected(false));
         calls.cancel(reason);
         reports.use(null);
-        catchUps.endAll();
+        receiver.onDisconnect();
         if (wasConnected || !firstCopy.isDone()) {
             changedMs = loop.nowMs();
             reported.clear();
@@ -290,7 +213,7 @@ final class Link {
         if ((wasConnected || calls.route() == null) && reported.size() < MAX_REPORTED && reported.add(reason)) {
             log.warn("member {} is not connected: {}", member, reason);
         }
-        beacon = Beacon.getDefaultInstance();
+        
         calls.route(needsRelay && !isLeaving ? context.routes().apply(member.name()) : null);
         loop.after(calls.route() == null ? retryMs : FIRST_RETRY_MS, this::connect);
         retryMs = Math.min(LAST_RETRY_MS, 2 * retryMs);
@@ -298,13 +221,13 @@ final class Link {
 
     /** Completes when this server lists everything that the member lists now, or when the connection ends. */
     CompletableFuture<Void> catchUp() {
-        return isConnected ? catchUps.send(calls.all()) : CompletableFuture.completedFuture(null);
+        return isConnected ? receiver.catchUps().send(calls.all()) : CompletableFuture.completedFuture(null);
     }
 
     /** Whether it is connected and all its registrations are known. */
     boolean isComplete() {
         Mirror present = runs.mirror();
- return isConnected && present != null && present.isComplete();
+        return isConnected && present != null && present.isComplete();
     }
 
     /** Whether it is {@linkplain #isComplete complete} without the help of other members. */
@@ -327,14 +250,12 @@ final class Link {
 
     /** The members from which it receives registrations directly. */
     List<String> connectedMembers() {
-        return isComplete() ? beacon.getConnectedList() : List.of();
+        return isComplete() ? beacon().getConnectedList() : List.of();
     }
-
-
 
     /** Its last beacon; empty if it is not connected. */
     Beacon beacon() {
-        return beacon;
+        return receiver.beacon();
     }
 
     MemberRuns runs() {
@@ -343,7 +264,7 @@ final class Link {
 
     /** The number of the member's gRPC streams; -1 if it is not known or has not been connected for long. */
     int streams() {
-        return isDirect() && loop.nowMs() - changedMs >= STEADY_MS ? beacon.getStreams() : -1;
+        return isDirect() && loop.nowMs() - changedMs >= STEADY_MS ? beacon().getStreams() : -1;
     }
 
     /**
@@ -381,7 +302,6 @@ final class Link {
         return isConnected || runs.hasClients();
     }
 
-
     /**
      * The member will not return: its clients end at the next check, and it does not count for the majority until it connects
      * again.
@@ -394,10 +314,6 @@ final class Link {
         }
         return !isConnected;
     }
-
-
-
-
 
     boolean isForgotten() {
         return runs.lost().isForgotten();
@@ -412,11 +328,11 @@ final class Link {
         if (isLeaving) {
             context.access().refuseTokensOf(member.name());
         } else {
-            context.access().acceptTokensOf(member.name(), runs.known().getTokenKey().toByteArray());
+            context.access()
+                    .acceptTokensOf(member.name(), runs.known().getTokenKey().toByteArray());
         }
         connect();
     }
-
 
     /** A client of the member has sent a heartbeat to this server. Called on the loops of services. */
     private void onHeartbeat(ClientRegistration registration) {
@@ -443,13 +359,12 @@ final class Link {
                 member.name(),
                 state,
                 nowMs - changedMs,
-                MemberMapper.info(member, runs.known(), beacon),
+                MemberMapper.info(member, runs.known(), beacon()),
                 present == null ? 0 : present.clients().all().size(),
                 present == null ? 0 : present.clients().digests().count(),
-                digests.describe(progress, nowMs),
+                receiver.digests().describe(progress, nowMs),
                 isConnected ? runs.differentSettings() : List.of());
     }
-
 
     /** Whether its registrations were not complete yet since this server has started, although it may be reached. */
     boolean isAwaited() {

@@ -9,13 +9,9 @@ import io.roster.proto.cluster.v1.LogAnswer;
 import io.roster.proto.cluster.v1.LogCall;
 import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.proto.cluster.v1.LogStatusRequest;
-import io.roster.proto.cluster.v1.MemberChange;
-import io.roster.proto.cluster.v1.MemberChangeResult;
 import io.roster.server.durable.LogPeers;
 import io.roster.server.storage.VersionTable;
-import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -80,7 +76,6 @@ final class LogMembers extends DurableLogGrpc.DurableLogImplBase implements LogP
         return calls.ask(member, DurableLogGrpc.getCallMethod(), call, timeoutMs);
     }
 
-
     /** Completes with whether another member has a log; empty if too few answer to know. */
     CompletableFuture<Optional<Boolean>> isLogElsewhere() {
         return statuses()
@@ -101,7 +96,9 @@ final class LogMembers extends DurableLogGrpc.DurableLogImplBase implements LogP
                 .setStatus(LogStatusRequest.getDefaultInstance())
                 .build();
         return calls.ask(calls.all().keySet(), DurableLogGrpc.getCallMethod(), question, STATUS_TIMEOUT_MS)
-                .thenApply(answers -> answers.given().values().stream().map(LogAnswer::getStatus).toList());
+                .thenApply(answers -> answers.given().values().stream()
+                        .map(LogAnswer::getStatus)
+                        .toList());
     }
 
     @Override

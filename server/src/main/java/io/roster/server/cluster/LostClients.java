@@ -128,6 +128,6 @@ final class LostClients {
                 member,
                 run.clients().all().size());
         ended.add(run);
-        context.clients().end(run.clients(), loop);
+        context.clients().elsewhere().end(run.clients(), loop);
     }
 }

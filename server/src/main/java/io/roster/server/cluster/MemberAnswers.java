@@ -48,8 +48,9 @@ record MemberAnswers(EventLoop loop, Supplier<Stream<Link>> links, HeldCopies he
 
     private Stream<MemberCopy> copies(String member, String nodeName) {
         return links.get()
-                .filter(link ->
-                        link.member().name().equals(member) || MemberMapper.nodeName(link.member(), link.runs().known()).equals(nodeName))
+                .filter(link -> link.member().name().equals(member)
+                        || MemberMapper.nodeName(link.member(), link.runs().known())
+                                .equals(nodeName))
                 .map(Link::copy)
                 .filter(Objects::nonNull);
     }

@@ -2,16 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster;
 
+import io.grpc.MethodDescriptor;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
-import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import io.grpc.MethodDescriptor;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /** The connections to the other members, and the one way to ask several of them something. Thread: any. */
 final class MemberCalls {
@@ -33,7 +33,9 @@ final class MemberCalls {
 
     /** The connection to a member, which is made if there is none. */
     GrpcTransport transport(Member member) {
-        return transports.compute(member.name(), (name, present) -> present == null || present.isClosed() ? connect.apply(member) : present);
+        return transports.compute(
+                member.name(),
+                (name, present) -> present == null || present.isClosed() ? connect.apply(member) : present);
     }
 
     /** The connections to all present and former members. */
@@ -50,20 +52,22 @@ final class MemberCalls {
     }
 
     /** Asks several members at once. Never fails. */
-    <Q, A> CompletableFuture<Answers<A>> ask(Collection<String> members, MethodDescriptor<Q, A> method, Q question, long timeoutMs) {
+    <Q, A> CompletableFuture<Answers<A>> ask(
+            Collection<String> members, MethodDescriptor<Q, A> method, Q question, long timeoutMs) {
         Map<String, CompletableFuture<A>> asked = new LinkedHashMap<>();
         members.forEach(member -> asked.put(member, ask(member, method, question, timeoutMs)));
-        return CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new)).handle((all, failure) -> {
-            Answers<A> answers = new Answers<>(new LinkedHashMap<>(), new ArrayList<>());
-            asked.forEach((member, answer) -> {
-                if (answer.isCompletedExceptionally()) {
-                    answers.missing.add(member);
-                } else {
-                    answers.given.put(member, answer.join());
-                }
-            });
-            return answers;
-        });
+        return CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
+                .handle((all, failure) -> {
+                    Answers<A> answers = new Answers<>(new LinkedHashMap<>(), new ArrayList<>());
+                    asked.forEach((member, answer) -> {
+                        if (answer.isCompletedExceptionally()) {
+                            answers.missing.add(member);
+                        } else {
+                            answers.given.put(member, answer.join());
+                        }
+                    });
+                    return answers;
+                });
     }
 
     void close() {

@@ -3,14 +3,10 @@
 package io.roster.server.cluster;
 
 import io.roster.proto.cluster.v1.ClusterGrpc;
-
 import io.roster.proto.cluster.v1.MemberChange;
 import io.roster.server.outcome.RegistryException;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -29,7 +25,7 @@ final class MemberChanges {
      * @param watcher reads the changed file, on its thread
      */
     MemberChanges(MemberSource source, LogMembers members, MemberCalls calls, MemberWatcher watcher) {
- this.calls = calls;
+        this.calls = calls;
         this.source = source;
         this.members = members;
         this.watcher = watcher;
@@ -55,8 +51,13 @@ final class MemberChanges {
     CompletableFuture<List<String>> apply(MemberChange change) {
         return applyHere(change)
                 .thenCompose(unused -> calls.ask(
-                        members.others().stream().filter(name -> !name.equals(change.getMember())).sorted().toList(),
-                        ClusterGrpc.getChangeMembersMethod(), change, TIMEOUT_MS))
+                        members.others().stream()
+                                .filter(name -> !name.equals(change.getMember()))
+                                .sorted()
+                                .toList(),
+                        ClusterGrpc.getChangeMembersMethod(),
+                        change,
+                        TIMEOUT_MS))
                 .thenApply(MemberCalls.Answers::missing);
     }
 }

@@ -23,6 +23,13 @@ import java.util.stream.Stream;
  */
 record MemberCopy(FormerClaims head, List<RemoteClients> runs, List<RemoteClients> held) {
 
+    /** Clients have found another server by then, or have ended. */
+    private static final long MAX_SAVED_AGE_MS = 120_000;
+
+    /** A server that stops ends its connections a moment before its last write. */
+    private static final long SAME_AGE_MS = 3_000;
+
+
     private static final int CLAIMS_PER_MESSAGE = 500;
 
     /** A member that starts must not restore clients that have ended. */
@@ -63,5 +70,10 @@ record MemberCopy(FormerClaims head, List<RemoteClients> runs, List<RemoteClient
         ClaimsBuilder builder = new ClaimsBuilder(message);
         claims.forEach(builder::add);
         return message.build();
+    }
+
+    /** Whether what this server has saved is better than what a member knows, because the member was cut off earlier. */
+    static boolean isSavedNewer(long savedAgeMs, FormerClaims known) {
+        return savedAgeMs < MAX_SAVED_AGE_MS && savedAgeMs + SAME_AGE_MS < known.getAgeMs();
     }
 }

@@ -2,19 +2,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster;
 
-import io.roster.server.client.ClientRegistration;
-import java.util.function.Consumer;
-import io.roster.server.loop.EventLoop;
 import com.google.common.collect.EvictingQueue;
 import io.roster.proto.cluster.v1.FeedStart;
 import io.roster.proto.cluster.v1.FormerClaims;
+import io.roster.server.client.ClientRegistration;
+import io.roster.server.client.RemoteClients;
+import io.roster.server.loop.EventLoop;
 import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Queue;
-import io.roster.server.client.RemoteClients;
 
 /** What this server has of the runs of another member: the registrations of the latest one, and what is left of earlier ones. Confined to the loop of the link. */
 final class MemberRuns {
@@ -47,7 +47,6 @@ final class MemberRuns {
 
     /** The member's latest runs. */
     private final Queue<Long> epochs = EvictingQueue.create(100);
-
 
     /** @param heartbeats receives those that its clients send to this server */
     MemberRuns(Member member, LinkContext context, Consumer<ClientRegistration> heartbeats) {
@@ -104,7 +103,7 @@ final class MemberRuns {
             }
             epochs.add(epoch);
             RemoteClients ofRun = new RemoteClients(member.name(), heartbeats);
-            context.clients().add(ofRun);
+            context.clients().elsewhere().add(ofRun);
             present = new Mirror(context.registry(), ofRun, moved, epoch);
             mirror = present;
         }
@@ -118,7 +117,6 @@ final class MemberRuns {
         lost.keep();
         mirrorOf(secondHand.getEpoch()).replace(copy, loop);
     }
-
 
     /** The settings of the member that should have the same values as here. */
     List<String> differentSettings() {
@@ -175,7 +173,7 @@ final class MemberRuns {
         }
         return new MemberCopy(
                 head.setMember(member.name()).build(),
-                context.clients().remote(member.name()),
+                context.clients().elsewhere().of(member.name()),
                 lost.heldRuns().stream().map(Mirror::clients).toList());
     }
 
@@ -183,5 +181,4 @@ final class MemberRuns {
     boolean hasHad(long epoch) {
         return epochs.contains(epoch);
     }
-
 }

@@ -18,14 +18,12 @@ import io.roster.server.security.AccessControl;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -65,20 +63,12 @@ final class Membership {
     /** Whether this server has a durable log. */
     private volatile BooleanSupplier hasLog = () -> false;
 
-
-
     private final CompletableFuture<Void> copied = new CompletableFuture<>();
     private long checkedMs;
 
-
     private final Majority majority = new Majority();
 
-
     private volatile MemberInfo.Phase phase = MemberInfo.Phase.JOINING;
-
-
-
-
 
     /**
      * @param transports opens calls to a member
@@ -161,7 +151,6 @@ final class Membership {
                 .forEach(Link::connect));
     }
 
-
     /** This server accepts clients from now on, or sends them away. Any thread. */
     void phase(MemberInfo.Phase next) {
         phase = next;
@@ -200,7 +189,6 @@ final class Membership {
     void reportLog(BooleanSupplier isOpen) {
         hasLog = isOpen;
     }
-
 
     /** The members have changed. Any thread. */
     void update(MemberList next) {
@@ -286,7 +274,10 @@ final class Membership {
     private void check() {
         for (Link link : links) {
             if (!isConnectedElsewhere(link.member())
-                    && links.stream().anyMatch(other -> other.beacon().getForgottenList().contains(link.member().name()))) {
+                    && links.stream()
+                            .anyMatch(other -> other.beacon()
+                                    .getForgottenList()
+                                    .contains(link.member().name()))) {
                 link.forget();
             }
         }
@@ -302,7 +293,7 @@ final class Membership {
                 .setHasLog(hasLog.getAsBoolean())
                 .setPhase(MemberMapper.phase(phase))
                 .build();
-        
+
         int size =
                 members.size() - (int) links.stream().filter(Link::isForgotten).count();
         majority.update(next.getConnectedCount() + 1, size);
@@ -315,8 +306,9 @@ final class Membership {
         Stream.concat(links.stream(), former.stream())
                 .forEach(link -> link.check(seesMoves, isConnectedElsewhere(link.member())));
         context.clients()
+                .gracePeriods()
                 .expectMoves(links.stream().anyMatch(link -> !link.isCurrent() && isConnectedElsewhere(link.member())));
-        
+
         former.stream().filter(link -> !link.isNeeded()).forEach(Link::close);
         former.removeIf(link -> !link.isNeeded());
         view = ClusterView.of(newViews(), next, newProblem(), links);
@@ -329,7 +321,6 @@ final class Membership {
         }
         return majority.problem();
     }
-
 
     /**
      * Whether each member that this server is connected to is also connected to this server. Only then does it wait for this
@@ -363,13 +354,10 @@ final class Membership {
         return copied;
     }
 
-
-
     /** See {@link ClusterView#wallClockMs}. Any thread. */
     long wallClockMs() {
         return view.wallClockMs(loop.wallClockMs());
     }
-
 
     /** Any thread. */
     ClusterView view() {

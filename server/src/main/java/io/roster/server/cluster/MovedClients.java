@@ -35,7 +35,7 @@ final class MovedClients implements Supplier<RemoteClients> {
 
     private RemoteClients create() {
         RemoteClients clients = new RemoteClients("moved from " + member, heartbeats);
-        context.clients().add(clients);
+        context.clients().elsewhere().add(clients);
         return clients;
     }
 
@@ -60,7 +60,7 @@ final class MovedClients implements Supplier<RemoteClients> {
         if (newer.all().isEmpty() && older.all().isEmpty()) {
             return;
         }
-        context.clients().end(older, loop);
+        context.clients().elsewhere().end(older, loop);
         older = newer;
         newer = create();
     }

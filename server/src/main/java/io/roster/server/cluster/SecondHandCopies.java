@@ -86,7 +86,7 @@ final class SecondHandCopies {
     private void use(Link missing, @Nullable List<FormerClaims> ofOthers) {
         List<FormerClaims> own = saved.get(missing.member().name());
         boolean isOwnBetter = ofOthers == null
-                || (own != null && FormerClients.isSavedNewer(own.get(0).getAgeMs(), ofOthers.get(0)));
+                || (own != null && MemberCopy.isSavedNewer(own.get(0).getAgeMs(), ofOthers.get(0)));
         List<FormerClaims> best = isOwnBetter ? own : ofOthers;
         if (best != null && missing.needsSecondHand()) {
             try {

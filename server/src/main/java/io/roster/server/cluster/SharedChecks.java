@@ -3,7 +3,6 @@
 package io.roster.server.cluster;
 
 import io.roster.proto.cluster.v1.ClusterGrpc;
-
 import io.roster.proto.cluster.v1.ProbeAnswer;
 import io.roster.proto.cluster.v1.ProbeRequest;
 import io.roster.server.core.model.Digest;
@@ -15,7 +14,6 @@ import io.roster.server.health.probe.ProbeResult;
 import io.roster.server.health.probe.ProbeResult.Outcome;
 import io.roster.server.operator.MemberView;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 

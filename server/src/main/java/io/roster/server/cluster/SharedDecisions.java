@@ -3,7 +3,6 @@
 package io.roster.server.cluster;
 
 import io.roster.proto.cluster.v1.ClusterGrpc;
-
 import io.roster.proto.cluster.v1.HeldRemovalsRequest;
 import io.roster.proto.cluster.v1.HeldRemovalsResult;
 import io.roster.server.core.command.CommandExecutor;
@@ -11,15 +10,10 @@ import io.roster.server.core.command.EphemeralCommand.ResolveHeldRemovals;
 import io.roster.server.core.command.HeldRemovalsDecision;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.state.Registry;
-import io.roster.server.operator.MemberView;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,14 +32,12 @@ final class SharedDecisions {
     /**
      * @param next executes the commands on this server
      */
-    SharedDecisions(
-            CommandExecutor next, Membership membership, MemberCalls calls, Registry registry) {
+    SharedDecisions(CommandExecutor next, Membership membership, MemberCalls calls, Registry registry) {
         this.next = next;
         this.membership = membership;
         this.calls = calls;
         this.registry = registry;
     }
-
 
     /** See {@link CommandExecutor}. */
     <T extends @Nullable Object> void share(RegistryCommand<T> command, Ack<T> ack) {
@@ -57,18 +49,17 @@ final class SharedDecisions {
                 .setService(ClaimMapper.stored(decision.service()))
                 .setRemove(decision.decision() == HeldRemovalsDecision.REMOVE)
                 .build();
-        var answers = calls.ask(membership.view().connected(), ClusterGrpc.getResolveHeldRemovalsMethod(), request, TIMEOUT_MS);
+        var answers = calls.ask(
+                membership.view().connected(), ClusterGrpc.getResolveHeldRemovalsMethod(), request, TIMEOUT_MS);
         next.execute(command, outcome -> {
             var unused = answers.thenAccept(elsewhere -> ack.done(combined(decision, outcome, elsewhere)));
         });
     }
 
-
     /** The decision has taken effect if one of the servers held something back. */
     private <T extends @Nullable Object> Outcome<T> combined(
             ResolveHeldRemovals decision, Outcome<T> here, MemberCalls.Answers<HeldRemovalsResult> elsewhere) {
-        String missing =
-                String.join(", ", elsewhere.missing());
+        String missing = String.join(", ", elsewhere.missing());
         if (!missing.isEmpty()) {
             return Outcome.refused(RegistryException.of(
                     RegistryException.Code.UNAVAILABLE,

@@ -2,11 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster;
 
-import io.roster.proto.cluster.v1.ClusterGrpc;
-import io.roster.proto.cluster.v1.ConfirmChangesResult;
-
 import io.roster.proto.cluster.v1.AwaitSubscribersRequest;
+import io.roster.proto.cluster.v1.ClusterGrpc;
 import io.roster.proto.cluster.v1.ConfirmChangesRequest;
+import io.roster.proto.cluster.v1.ConfirmChangesResult;
 import io.roster.proto.cluster.v1.SubscriberState;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
@@ -18,7 +17,6 @@ import io.roster.server.push.SubscriberProgress;
 import io.roster.server.push.SubscriberReport;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -83,16 +81,23 @@ final class SubscriberReports {
         ConfirmChangesRequest confirm = ConfirmChangesRequest.newBuilder()
                 .setService(ClaimMapper.stored(service))
                 .build();
-        CompletableFuture<String> confirmed = membership.confirmed(service)
-                .completeOnTimeout("not all servers have confirmed the changes in time", timeoutMs, TimeUnit.MILLISECONDS)
-                .thenCombine(calls.ask(connected, ClusterGrpc.getConfirmChangesMethod(), confirm, timeoutMs + CALL_MS), SubscriberReports::problem);
+        CompletableFuture<String> confirmed = membership
+                .confirmed(service)
+                .completeOnTimeout(
+                        "not all servers have confirmed the changes in time", timeoutMs, TimeUnit.MILLISECONDS)
+                .thenCombine(
+                        calls.ask(connected, ClusterGrpc.getConfirmChangesMethod(), confirm, timeoutMs + CALL_MS),
+                        SubscriberReports::problem);
         for (String name : connected) {
-            reports.add(confirmed.thenCompose(problem -> {
+            reports.add(confirmed
+                    .thenCompose(problem -> {
                         if (!problem.isEmpty()) {
                             return CompletableFuture.completedFuture(SubscriberReport.unknown(problem));
                         }
                         long leftMs = Math.max(1, timeoutMs - (loop.nowMs() - startMs));
-                        return calls.ask(name, ClusterGrpc.getAwaitSubscribersMethod(),
+                        return calls.ask(
+                                        name,
+                                        ClusterGrpc.getAwaitSubscribersMethod(),
                                         AwaitSubscribersRequest.newBuilder()
                                                 .setService(ClaimMapper.stored(service))
                                                 .setLogIndex(index)
@@ -132,7 +137,6 @@ final class SubscriberReports {
                                         + " has just ended; its subscribers may not have connected again yet")));
         return report;
     }
-
 
     /** Completes with an empty text when the other members list what this server's clients have registered, or with a problem. */
     CompletableFuture<String> confirmed(ConfirmChangesRequest request) {

@@ -4,11 +4,8 @@ package io.roster.server.config;
 
 import io.roster.server.core.model.Budget;
 import io.roster.server.outcome.RegistryException;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,9 +22,6 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigState {
 
     private static final long EXPIRY_INTERVAL_MS = TimeUnit.HOURS.toMillis(1);
-
-    private static final int MAX_GRAYS = 10;
-    private static final int MAX_CONFIGS = 1_000_000;
 
     private final ConcurrentNavigableMap<ConfigKey, ConfigEntry> entries = new ConcurrentSkipListMap<>();
     private final ContentStore contents;
@@ -47,9 +41,6 @@ public final class ConfigState {
 
     /** The entries with a present version. */
     private final AtomicInteger count = new AtomicInteger();
-
-    /** Those of the command that is being applied. */
-    private HistoryLimits limits = HistoryLimits.DEFAULT;
 
     /** The time of the latest change. It is known after a restart, too: each change leaves a version with its time. */
     private long changedMs;
@@ -151,7 +142,7 @@ public final class ConfigState {
         if (command instanceof ConfigCommand.Publish publish) {
             key = publish.key();
             rule = publish.rule();
-            ConfigVersion present = present(entries.get(key), publish.gray());
+            ConfigVersion present = ConfigEdit.present(entries.get(key), publish.gray());
             version = new ConfigVersion(
                     Long.MAX_VALUE,
                     publish.gray(),
@@ -170,7 +161,7 @@ public final class ConfigState {
             return 0;
         }
         ConfigEntry entry = entries.get(key);
-        return ConfigMemory.of(next(key, entry, rule, version, ofCommand)) - ConfigMemory.of(entry);
+        return ConfigMemory.of(ConfigEdit.next(key, entry, rule, version, ofCommand)) - ConfigMemory.of(entry);
     }
 
     /**
@@ -184,184 +175,24 @@ public final class ConfigState {
             quotas.set(set.quota());
             return Set.of();
         }
-        limits = ofCommand;
-        Map<ConfigKey, ConfigEntry> changed = new LinkedHashMap<>();
-        long before = revision;
-        try {
-            apply(command, changed);
-            quotas.check(entries, changed);
-        } catch (RuntimeException refusal) {
-            revision = before;
-            throw refusal;
-        }
+        ConfigEdit edit = new ConfigEdit(this, shared, ofCommand);
+        edit.apply(command);
+        Map<ConfigKey, ConfigEntry> changed = edit.changed();
+        quotas.check(entries, changed);
+        revision = edit.revision();
         long formerMs = changedMs;
         changed.values().forEach(this::put);
         if (changedMs / EXPIRY_INTERVAL_MS != formerMs / EXPIRY_INTERVAL_MS) {
-            expire(changedMs);
+            expire(changedMs, ofCommand);
         }
         return changed.keySet();
-    }
-
-    private void apply(ConfigCommand command, Map<ConfigKey, ConfigEntry> changed) {
-        if (command instanceof ConfigCommand.Publish publish) {
-            publish(publish, changed);
-        } else if (command instanceof ConfigCommand.Remove remove) {
-            remove(remove, changed);
-        } else if (command instanceof ConfigCommand.Rollback rollback) {
-            rollBack(rollback, changed);
-        } else {
-            ((ConfigCommand.Batch) command).commands().forEach(each -> apply(each, changed));
-        }
-    }
-
-    private @Nullable ConfigEntry present(ConfigKey key, Map<ConfigKey, ConfigEntry> changed) {
-        ConfigEntry entry = changed.get(key);
-        return entry == null ? entries.get(key) : entry;
-    }
-
-    /** The version in force: a gray one or, if the name is empty, the one of all clients. */
-    private static @Nullable ConfigVersion present(@Nullable ConfigEntry entry, String grayName) {
-        if (entry == null || grayName.isEmpty()) {
-            return entry == null ? null : entry.current();
-        }
-        GrayVersion gray = entry.gray(grayName);
-        return gray == null ? null : gray.version();
-    }
-
-    private static void check(ConfigKey key, @Nullable ConfigVersion present, ConfigCommand.Condition condition) {
-        Long expected = condition.revision();
-        long actual = present == null ? 0 : present.revision();
-        if (expected != null && expected != actual) {
-            throw RegistryException.of(
-                    RegistryException.Code.ABORTED,
-                    actual == 0
-                            ? "configuration " + key + " does not exist (expected: revision " + expected + ")"
-                            : "configuration " + key + " has revision " + actual + " (expected: "
-                                    + (expected == 0 ? "it does not exist" : expected) + ")");
-        }
-        String md5 = condition.md5();
-        if (md5 != null && present != null && !md5.equals(present.digest().md5Text())) {
-            throw RegistryException.of(
-                    RegistryException.Code.ABORTED,
-                    "configuration " + key + " has the MD5 " + present.digest().md5Text() + " (expected: " + md5 + ")");
-        }
-    }
-
-    private void publish(ConfigCommand.Publish publish, Map<ConfigKey, ConfigEntry> changed) {
-        ConfigEntry entry = present(publish.key(), changed);
-        ConfigVersion present = present(entry, publish.gray());
-        check(publish.key(), present, publish.condition());
-        if (entry == null && size >= MAX_CONFIGS) {
-            throw RegistryException.exhausted("configurations", MAX_CONFIGS, "remove some");
-        }
-        if (!publish.gray().isEmpty()
-                && present == null
-                && entry != null
-                && entry.grays().size() >= MAX_GRAYS) {
-            throw RegistryException.exhausted("gray versions of " + publish.key(), MAX_GRAYS, "remove some")
-                    .within("gray");
-        }
-        ConfigAttributes attributes =
-                (present == null ? ConfigAttributes.NONE : present.attributes()).with(publish.attributes());
-        put(
-                publish.key(),
-                entry,
-                publish.rule(),
-                new ConfigVersion(
-                        nextRevision(), publish.gray(), contents.put(publish.content()), attributes, publish.change()),
-                changed);
-    }
-
-    private long nextRevision() {
-        long next = revision + 1;
-        revision = next;
-        return next;
-    }
-
-    /** Removes one gray version or, with the configuration itself, all of them. */
-    private void remove(ConfigCommand.Remove remove, Map<ConfigKey, ConfigEntry> changed) {
-        ConfigEntry entry = present(remove.key(), changed);
-        ConfigVersion present = present(entry, remove.gray());
-        check(remove.key(), present, remove.condition());
-        if (entry != null && remove.gray().isEmpty()) {
-            entry.grays().forEach(each -> remove(each.version(), remove, changed));
-        }
-        if (present != null) {
-            remove(present, remove, changed);
-        }
-    }
-
-    private void remove(ConfigVersion version, ConfigCommand.Remove remove, Map<ConfigKey, ConfigEntry> changed) {
-        put(
-                remove.key(),
-                present(remove.key(), changed),
-                null,
-                new ConfigVersion(nextRevision(), version.gray(), null, version.attributes(), remove.change()),
-                changed);
-    }
-
-    private void rollBack(ConfigCommand.Rollback rollback, Map<ConfigKey, ConfigEntry> changed) {
-        ConfigEntry entry = present(rollback.key(), changed);
-        ConfigVersion former = entry == null ? null : entry.version(rollback.toRevision());
-        if (entry == null || former == null || former.isRemoval()) {
-            throw RegistryException.of(
-                    RegistryException.Code.NOT_FOUND,
-                    "configuration " + rollback.key() + " has no content with revision " + rollback.toRevision());
-        }
-        check(rollback.key(), entry.current(), rollback.condition());
-        put(
-                rollback.key(),
-                entry,
-                null,
-                new ConfigVersion(nextRevision(), "", former.content(), former.attributes(), rollback.change()),
-                changed);
-    }
-
-    private void put(
-            ConfigKey key,
-            @Nullable ConfigEntry entry,
-            @Nullable GrayRule rule,
-            ConfigVersion version,
-            Map<ConfigKey, ConfigEntry> changed) {
-        changed.put(key, next(entry == null ? shared.of(key) : entry.key(), entry, rule, shared.of(version), limits));
-    }
-
-    /** An entry with one more version. */
-    private static ConfigEntry next(
-            ConfigKey key,
-            @Nullable ConfigEntry entry,
-            @Nullable GrayRule rule,
-            ConfigVersion version,
-            HistoryLimits limits) {
-        List<ConfigVersion> history = new ArrayList<>();
-        history.add(version);
-        if (entry != null) {
-            history.addAll(entry.history());
-        }
-        List<GrayVersion> grays = new ArrayList<>(entry == null ? List.of() : entry.grays());
-        ConfigVersion current = entry == null ? null : entry.current();
-        if (version.gray().isEmpty()) {
-            current = version.isRemoval() ? null : version;
-        } else {
-            grays.removeIf(gray -> gray.name().equals(version.gray()));
-            if (rule != null && !version.isRemoval()) {
-                grays.add(new GrayVersion(version.gray(), rule, version));
-                grays.sort(Comparator.comparingInt(gray -> -gray.rule().priority()));
-            }
-        }
-        return new ConfigEntry(
-                key,
-                entry == null ? version.revision() : entry.created(),
-                current,
-                List.copyOf(grays),
-                limits.kept(history, current, grays, version.change().atMs()));
     }
 
     /**
      * Removes versions that are too old, and configurations that were removed long ago: at the first change of each hour. The time
      * comes from the changes, so that all servers have the same versions.
      */
-    private void expire(long nowMs) {
+    private void expire(long nowMs, HistoryLimits limits) {
         for (ConfigEntry entry : entries.values()) {
             List<ConfigVersion> kept = limits.kept(entry.history(), entry.current(), entry.grays(), nowMs);
             if (kept.size() == entry.history().size()) {
@@ -430,6 +261,11 @@ public final class ConfigState {
     /** The sum of the digests of all entries. */
     public long digest() {
         return digest;
+    }
+
+    /** The number of entries, with those that were removed lately. Only for the thread that changes them. */
+    int size() {
+        return size;
     }
 
     /** How many configurations exist. */

@@ -2,11 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.DiscardUnknownFieldsParser;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Parser;
-import com.google.protobuf.WireFormat;
 import io.roster.proto.storage.v1.StoredClusterConfiguration;
 import io.roster.proto.storage.v1.StoredCommand;
 import io.roster.proto.storage.v1.StoredConfiguration;
@@ -44,101 +39,16 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.security.AccountCommand;
 import io.roster.server.storage.AccountMapper;
 import io.roster.server.storage.ConfigMapper;
-import io.roster.server.storage.NewerVersionException;
 import io.roster.server.storage.StoredMapper;
-import io.roster.server.storage.VersionTable;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Converts commands to entries of the durable log and back. Stateless; thread: any. */
+/** Converts commands to their stored messages and back. Stateless; thread: any. */
 final class CommandMapper {
 
-    /** Drops what this server does not know, so that the length shows whether there was any. */
-    private static final Parser<StoredCommand> KNOWN = DiscardUnknownFieldsParser.wrap(StoredCommand.parser());
-
     private CommandMapper() {}
-
-    /** An entry of the log, with the lowest version that can apply it. */
-    static byte[] entry(StoredCommand.Builder command) {
-        return command.setVersion(VersionTable.KNOWN.of(command)).build().toByteArray();
-    }
-
-    /** The same entry without the key of its request. */
-    static byte[] withoutRequestKey(byte[] command) {
-        try {
-            return entry(StoredCommand.newBuilder().mergeFrom(command).clearRequestKey());
-        } catch (InvalidProtocolBufferException malformed) {
-            throw new IllegalArgumentException(malformed);
-        }
-    }
-
-    /**
-     * Reads an entry of the log.
-     *
-     * @throws NewerVersionException if it has anything that this server does not know
-     * @throws IOException if it is malformed
-     */
-    static StoredCommand parse(byte[] command) throws IOException {
-        StoredCommand stored;
-        try {
-            stored = KNOWN.parseFrom(command);
-            int newest = VersionTable.KNOWN.newest();
-            if (stored.getVersion() > newest
-                    || (stored.getSerializedSize() != command.length
-                            && !VersionTable.isKnown(StoredCommand.parseFrom(command)))) {
-                throw new NewerVersionException(
-                        "a command of the durable log", Math.max(stored.getVersion(), newest + 1));
-            }
-        } catch (InvalidProtocolBufferException unreadable) {
-            throw new IOException("the durable log has a command that cannot be read", unreadable);
-        }
-        if (stored.getBodyCase() == StoredCommand.BodyCase.BODY_NOT_SET) {
-            throw new IOException("the durable log has a command without a kind");
-        }
-        return stored;
-    }
-
-    /** See {@link CommandLog.Applier#check}. */
-    static void check(byte[] command) throws IOException {
-        StoredCommand stored = parse(command);
-        if (stored.hasRestore()) {
-            throw new IOException("a record of a backup (expected: a change)");
-        }
-        check(stored);
-    }
-
-    /** See {@link CommandLog.Applier#checkWritten}. */
-    static void checkWritten(byte[] command) throws IOException {
-        StoredCommand stored = parse(command);
-        if (!stored.hasRestore()) {
-            check(stored);
-        }
-    }
-
-    private static void check(StoredCommand stored) throws IOException {
-        try {
-            if (stateChange(stored) == null) {
-                var unused = command(stored);
-            }
-        } catch (IllegalArgumentException malformed) {
-            throw new IOException(malformed.getMessage(), malformed);
-        }
-    }
-
-    /** See {@link CommandLog.Applier#version}. It is the first field, so that a long command need not be read. */
-    static int version(byte[] command) {
-        try {
-            CodedInputStream input = CodedInputStream.newInstance(command);
-            return WireFormat.getTagFieldNumber(input.readTag()) == StoredCommand.VERSION_FIELD_NUMBER
-                    ? input.readUInt32()
-                    : 0;
-        } catch (IOException malformed) {
-            throw new IllegalArgumentException(malformed);
-        }
-    }
 
     /** An entry without its origin and number. */
     static StoredCommand.Builder stored(DurableCommand<?> command) {

@@ -112,15 +112,15 @@ public final class DurableCommands {
         int added = 0;
         long bytes = 0;
         for (Instance instance : command.instances()) {
-            Instance present = store.state().instance(command.service(), instance.key());
+            Instance present = store.services().instance(command.service(), instance.key());
             added += present == null ? 1 : 0;
             bytes += MemoryLimits.of(instance) - (present == null ? 0 : MemoryLimits.of(present));
         }
         // A change that needs no more room is allowed, even if a limit was lowered.
-        if (added > 0 && store.state().instanceCount() + added > quota.registrations()) {
+        if (added > 0 && store.services().instanceCount() + added > quota.registrations()) {
             throw RegistryException.exhausted("persistent instances", quota.registrations(), RAISE);
         }
-        if (bytes > 0 && store.state().instanceBytes() + bytes > quota.registrationBytes()) {
+        if (bytes > 0 && store.services().instanceBytes() + bytes > quota.registrationBytes()) {
             throw RegistryException.exhausted("bytes of persistent instances", quota.registrationBytes(), RAISE);
         }
         registry.checkRoom(command.service(), added, Math.max(0, bytes));
@@ -151,7 +151,7 @@ public final class DurableCommands {
         ServiceName service = command.service();
         if (registry.hasKind(service, true)
                 || registry.hasKind(service, false)
-                || !store.state().has(service)) {
+                || !store.services().has(service)) {
             registry.settings(service).checkRevision(command.expectedRevision());
             registry.forget(service, ack);
             return;
@@ -169,7 +169,7 @@ public final class DurableCommands {
     private void override(SetOverride command, Ack<InstanceOverride> ack) {
         ServiceName service = command.service();
         InstanceKey key = command.key();
-        if (store.state().instance(service, key) != null) {
+        if (store.services().instance(service, key) != null) {
             // It ends with its instance.
             change(
                     new SetOverride(service, key, command.patch(), SetOverride.Condition.INSTANCE_REGISTERED),
@@ -189,7 +189,8 @@ public final class DurableCommands {
         ServiceName service = command.service();
         withInstances(service, ack, registered -> {
             List<InstanceKey> keys = command.among(registered);
-            boolean hasEphemeral = keys.stream().anyMatch(key -> store.state().instance(service, key) == null);
+            boolean hasEphemeral =
+                    keys.stream().anyMatch(key -> store.services().instance(service, key) == null);
             change(
                     new EditMetadata(service, Set.copyOf(keys), command.edit(), command.entries(), hasEphemeral),
                     keys,
@@ -205,13 +206,13 @@ public final class DurableCommands {
 
     /** Writes a change of the overrides of some instances if their present values and the limits allow it. */
     private <T> void change(DurableCommand<T> command, List<InstanceKey> keys, Ack<T> ack) {
-        ServiceData copy = store.state().about(command.service(), keys);
+        ServiceData copy = store.services().about(command.service(), keys);
         int more = keys.size() - copy.overrides.size();
         long bytes = copy.overrideBytes();
         var unused = command.applyTo(new ServiceDataEditor(command.service(), copy, registry.limits(), 0));
         int most = registry.limits().overrides().count();
         if (more > 0
-                && store.state().overrideCount() + more
+                && store.services().overrideCount() + more
                         > (long) most * registry.shards().size()) {
             throw RegistryException.exhausted("max-overrides", most, "remove some");
         }
@@ -237,7 +238,7 @@ public final class DurableCommands {
             DurableCommand<T> command, List<InstanceKey> keys, Ack<T> ack) {
         ServiceName service = command.service();
         ServiceDataEditor copy =
-                new ServiceDataEditor(service, store.state().about(service, keys), registry.limits(), 0);
+                new ServiceDataEditor(service, store.services().about(service, keys), registry.limits(), 0);
         T value = command.applyTo(copy);
         store.submit(
                 new ReplaceOverrides(service, copy.change().overrides, copy.change().removedOverrides), outcome -> {

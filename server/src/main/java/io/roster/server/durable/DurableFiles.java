@@ -159,7 +159,7 @@ public final class DurableFiles {
         Path next = directory.resolveSibling(directory.getFileName() + ".new-" + System.currentTimeMillis());
         try (CommandLog log = opener.open(next, new StateApplier(new DurableState(contents)))) {
             for (Iterator<Record> records = state.records(); records.hasNext(); ) {
-                log.append(CommandMapper.entry(StoredCommand.newBuilder().setRestore(renumbered(records.next()))))
+                log.append(CommandBytes.entry(StoredCommand.newBuilder().setRestore(renumbered(records.next()))))
                         .get();
             }
         } catch (InterruptedException interruption) {
@@ -187,18 +187,18 @@ public final class DurableFiles {
 
         @Override
         public CompletableFuture<?> apply(long index, byte[] command) throws IOException {
-            state.replay(CommandMapper.parse(command), index);
+            state.replay(CommandBytes.parse(command), index);
             return CompletableFuture.completedFuture(null);
         }
 
         @Override
         public void check(byte[] command) throws IOException {
-            CommandMapper.check(command);
+            CommandBytes.check(command);
         }
 
         @Override
         public int version(byte[] command) {
-            return CommandMapper.version(command);
+            return CommandBytes.version(command);
         }
 
         @Override

@@ -7,42 +7,31 @@ import io.roster.proto.storage.v1.Record;
 import io.roster.proto.storage.v1.StoredCommand;
 import io.roster.proto.storage.v1.StoredNamespace;
 import io.roster.proto.storage.v1.StoredRequests;
-import io.roster.proto.storage.v1.StoredService;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigState;
 import io.roster.server.config.ContentStore;
 import io.roster.server.config.HistoryLimits;
-import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.command.DurableCommand.DeclareService;
 import io.roster.server.core.command.NamespaceCommand;
 import io.roster.server.core.model.Budget;
-import io.roster.server.core.model.Instance;
-import io.roster.server.core.model.InstanceKey;
-import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.Namespace;
-import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccountCommand;
 import io.roster.server.security.Accounts;
 import io.roster.server.storage.AccountMapper;
 import io.roster.server.storage.ConfigMapper;
 import io.roster.server.storage.RecordFile;
-import io.roster.server.storage.StoredMapper;
 import io.roster.server.storage.UnusableRecordsException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,30 +46,11 @@ final class DurableState {
 
     private static final Logger log = LoggerFactory.getLogger(DurableState.class);
 
-    /**
-     * The limits for the merged metadata of overrides. They never change: the same log must always have the same effect. The
-     * configured limits are checked before a command is written.
-     */
-    private static final Limits LIMITS = Limits.DEFAULT.withMetadataLength(1 << 16);
-
-    private final Map<ServiceName, ServiceData> services = new HashMap<>();
+    private final DurableServices services = new DurableServices();
     private final TreeMap<String, Namespace> namespaces = new TreeMap<>();
     private Accounts accounts = Accounts.NONE;
     private final ConfigState configs;
     private final AppliedRequests requests = new AppliedRequests();
-
-    /** The number of persistent instances and their estimated memory. */
-    private long instanceCount;
-
-    private long instanceBytes;
-
-    private long overrideCount;
-
-    /** The services that have overrides. Read without the monitor. */
-    private final Set<ServiceName> overridden = ConcurrentHashMap.newKeySet();
-
-    /** The sum of the digests of all services. */
-    private long servicesDigest;
 
     /** The digest of the rest without configurations; null after a change. */
     private @Nullable Long othersDigest;
@@ -103,46 +73,10 @@ final class DurableState {
     }
 
     /**
-     * The effect of a command.
-     *
-     * @param value what the command returned
-     */
-    record Applied<T extends @Nullable Object>(
-            ServiceChange change, @Nullable T value) {}
-
-    /**
-     * Applies a command.
-     *
-     * @param index its position in the log
-     * @throws RegistryException if it is refused; nothing was changed
-     */
-    synchronized <T extends @Nullable Object> Applied<T> apply(DurableCommand<T> command, long index) {
-        ServiceName name = command.service();
-        ServiceData present = services.get(name);
-        ServiceData data = present == null ? new ServiceData() : present;
-        ServiceDataEditor editor = new ServiceDataEditor(name, data, LIMITS, index);
-        count(name, data, -1);
-        T value;
-        try {
-            value = command.applyTo(editor);
-        } catch (RuntimeException failure) {
-            throw asRefusal(failure);
-        } finally {
-            count(name, data, 1);
-        }
-        if (data.isEmpty()) {
-            services.remove(name);
-        } else if (present == null) {
-            services.put(name, data);
-        }
-        return new Applied<>(editor.change(), value);
-    }
-
-    /**
      * A command that fails because of its content fails on all servers, and at each start. So it counts as refused, and the log goes on.
      * A failure of the disk is this server's alone, and must stop it.
      */
-    private static RuntimeException asRefusal(RuntimeException failure) {
+    static RuntimeException asRefusal(RuntimeException failure) {
         if (failure instanceof RegistryException
                 || failure instanceof UncheckedIOException
                 || failure instanceof RejectedExecutionException) {
@@ -152,18 +86,6 @@ final class DurableState {
         return RegistryException.of(RegistryException.Code.INTERNAL, "the server failed; see its log");
     }
 
-    private void count(ServiceName name, ServiceData data, int sign) {
-        servicesDigest += sign * data.digest(name);
-        instanceCount += (long) sign * data.instances.size();
-        instanceBytes += sign * data.instanceBytes;
-        overrideCount += (long) sign * data.overrides.size();
-        if (data.overrides.isEmpty()) {
-            overridden.remove(name);
-        } else {
-            overridden.add(name);
-        }
-    }
-
     /** A digest of everything that readers see. The same commands lead to the same one on all servers. */
     synchronized long digest() {
         Long others = othersDigest;
@@ -171,20 +93,10 @@ final class DurableState {
             others = StateDigest.of(namespaces.values(), accounts, configs);
             othersDigest = others;
         }
-        return servicesDigest + others + configs.digest();
+        return services.digest() + others + configs.digest();
     }
 
-    /** The number of persistent instances. */
-    synchronized long instanceCount() {
-        return instanceCount;
-    }
-
-    /** Their estimated memory. */
-    synchronized long instanceBytes() {
-        return instanceBytes;
-    }
-
-    /** Applies a command about namespaces; see {@link #apply(DurableCommand, long)}. */
+    /** Applies a command about namespaces; see {@link DurableServices#apply}. */
     synchronized void apply(NamespaceCommand command) {
         othersDigest = null;
         boolean exists = namespaces.containsKey(command.id());
@@ -202,7 +114,7 @@ final class DurableState {
         }
     }
 
-    /** Applies a command about accounts; see {@link #apply(DurableCommand, long)}. */
+    /** Applies a command about accounts; see {@link DurableServices#apply}. */
     synchronized void apply(AccountCommand command, long index) {
         othersDigest = null;
         try {
@@ -212,7 +124,7 @@ final class DurableState {
         }
     }
 
-    /** Applies a command about configurations and returns its revision; see {@link #apply(DurableCommand, long)}. */
+    /** Applies a command about configurations and returns its revision; see {@link DurableServices#apply}. */
     long apply(ConfigCommand command, HistoryLimits limits) {
         Set<ConfigKey> changed;
         try {
@@ -225,6 +137,10 @@ final class DurableState {
             changedConfigs.addAll(changed);
         }
         return configs.revision();
+    }
+
+    DurableServices services() {
+        return services;
     }
 
     AppliedRequests requests() {
@@ -265,7 +181,7 @@ final class DurableState {
             if (change != null) {
                 revision = change.applyTo(this, index);
             } else {
-                apply(CommandMapper.command(stored), index);
+                services.apply(CommandMapper.command(stored), index);
             }
             requests.add(stored.getRequestKey(), revision);
         } catch (RegistryException refused) {
@@ -276,48 +192,6 @@ final class DurableState {
     /** The namespaces that operators have created, sorted by id. */
     synchronized List<Namespace> namespaces() {
         return List.copyOf(namespaces.values());
-    }
-
-    /** Whether a service has durable data. */
-    synchronized boolean has(ServiceName service) {
-        return services.containsKey(service);
-    }
-
-    /** The persistent instance of a service with this key, or null. */
-    synchronized @Nullable Instance instance(ServiceName service, InstanceKey key) {
-        ServiceData data = services.get(service);
-        return data == null ? null : data.instances.get(key);
-    }
-
-    synchronized long overrideCount() {
-        return overrideCount;
-    }
-
-    /** The services that have overrides; may be iterated while they change. */
-    Set<ServiceName> overridden() {
-        return overridden;
-    }
-
-    synchronized Map<InstanceKey, KeptOverride> overrides(ServiceName service) {
-        return Map.copyOf(data(service).overrides);
-    }
-
-    /** A copy of what a service has about some instances. */
-    synchronized ServiceData about(ServiceName service, Collection<InstanceKey> keys) {
-        return data(service).about(keys);
-    }
-
-    synchronized Set<ServiceName> services() {
-        return Set.copyOf(services.keySet());
-    }
-
-    /** What must change in a service to get from an earlier state to this one. */
-    ServiceChange changeSince(DurableState earlier, ServiceName service) {
-        return earlier.data(service).changeTo(data(service));
-    }
-
-    private synchronized ServiceData data(ServiceName service) {
-        return services.getOrDefault(service, new ServiceData());
     }
 
     /** Replaces a namespace or an account, or adds to a service what a record has of it. */
@@ -365,20 +239,7 @@ final class DurableState {
         if (!record.hasService()) {
             throw new IllegalArgumentException("a record of an unknown kind");
         }
-        StoredService stored = record.getService();
-        ServiceName name = name(stored);
-        ServiceData data = services.computeIfAbsent(name, unused -> new ServiceData());
-        count(name, data, -1);
-        if (stored.hasSettings()) {
-            data.settings = StoredMapper.settings(stored.getSettings());
-        }
-        stored.getClaimsList().forEach(claim -> {
-            Instance instance = StoredMapper.persistentInstance(claim);
-            data.put(instance);
-        });
-        stored.getOverridesList()
-                .forEach(override -> data.putOverride(StoredMapper.key(override.getKey()), KeptOverride.of(override)));
-        count(name, data, 1);
+        services.restore(record.getService());
     }
 
     /** Writes a backup. */
@@ -426,28 +287,21 @@ final class DurableState {
         accounts = Accounts.NONE;
         configs.clear();
         requests.restore(StoredRequests.getDefaultInstance());
-        instanceCount = 0;
-        instanceBytes = 0;
-        overrideCount = 0;
-        overridden.clear();
-        servicesDigest = 0;
+
         othersDigest = null;
     }
 
     /** How much there is, for operators. */
     synchronized String describe() {
-        return services.size() + " services, " + instanceCount + " persistent instances, " + namespaces.size()
+        return services.names().size() + " services, " + services.instanceCount() + " persistent instances, "
+                + namespaces.size()
                 + " namespaces, " + accounts.all().size() + " accounts and "
                 + configs.all().size() + " configurations";
     }
 
-    private static ServiceName name(StoredService stored) {
-        return new ServiceName(stored.getNamespace(), stored.getGroup(), stored.getName());
-    }
-
     /** Everything as records. They are created lazily from a copy that is made now. */
     synchronized Iterator<Record> records() {
-        List<Stream<Record>> all = new ArrayList<>(services.size() + 1);
+        List<Stream<Record>> all = new ArrayList<>();
         all.add(List.copyOf(namespaces.values()).stream().map(DurableRecords::of));
         // Roles first: accounts refer to them.
         all.add(accounts.roles().stream()
@@ -457,7 +311,7 @@ final class DurableState {
                 .map(account -> Record.newBuilder()
                         .setAccount(AccountMapper.stored(account))
                         .build()));
-        services.forEach((name, data) -> all.add(DurableRecords.of(name, data)));
+        all.addAll(services.records());
         return Iterators.concat(
                 Iterators.concat(all.stream().map(Stream::iterator).iterator()), DurableRecords.of(configs));
     }

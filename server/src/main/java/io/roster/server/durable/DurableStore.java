@@ -25,14 +25,10 @@ import io.roster.server.security.AccountCommand;
 import io.roster.server.security.AccountStore;
 import io.roster.server.security.Accounts;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -62,16 +58,9 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     private static final String CONTENTS = "configs";
 
     private final Path directory;
-    private final RegistryUpdater registry;
     private final CommandLog.Opener opener;
     private final boolean isOnDisk;
     private final HistoryLimits configHistory;
-
-    /** Each state has a budget of its own with these limits. */
-    private final Budget configMemory;
-
-    /** Identifies the commands of this run in the log. */
-    private final long origin = ThreadLocalRandom.current().nextLong();
 
     private final AtomicLong lastNumber = new AtomicLong();
 
@@ -79,14 +68,11 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     private final WaitingCommands waiting;
     private final ChangeListeners listeners = new ChangeListeners();
     private final ContentStore contents;
-    private volatile DurableState state;
+    private final LogApplier applier;
     private volatile boolean isShared;
 
     /** Why this server may lack durable data that others have; empty, and then for good, if it does not. */
     private final AtomicReference<String> missing = new AtomicReference<>("");
-
-    /** What the log contains while it is opened; null otherwise. Written by the thread that opens it. */
-    private volatile @Nullable DurableState restored;
 
     /**
      * @param data the data directory of the server
@@ -111,7 +97,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
                 new RegistryUpdater(registry, clients),
                 HistoryLimits.DEFAULT,
                 Budget.unlimited(),
-                (unused, applier) -> new MemoryLog(applier),
+                (unused, receiver) -> new MemoryLog(receiver),
                 false);
     }
 
@@ -127,16 +113,14 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
                 this::openLog, isOnDisk ? ReopeningLog::thread : name -> MoreExecutors.newDirectExecutorService());
         this.waiting = new WaitingCommands(commands);
         this.configHistory = configHistory;
-        this.configMemory = configMemory;
+
         this.directory = data.resolve(DIRECTORY);
-        this.registry = registry;
+
         this.opener = opener;
         this.contents = contentsIn(data);
-        this.state = newState();
-    }
-
-    private DurableState newState() {
-        return new DurableState(contents, configMemory.unused());
+        // Each state has a budget of its own.
+        this.applier = new LogApplier(
+                () -> new DurableState(contents, configMemory.unused()), registry, listeners, commands, waiting);
     }
 
     /** The directory of the log in a data directory. */
@@ -236,7 +220,11 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     }
 
     DurableState state() {
-        return state;
+        return applier.state();
+    }
+
+    DurableServices services() {
+        return state().services();
     }
 
     /**
@@ -259,7 +247,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
 
     @Override
     public List<Namespace> all() {
-        return state.namespaces();
+        return state().namespaces();
     }
 
     /** Writes a command to the disk and applies it. It is refused at once if it is too long or too many wait. */
@@ -267,41 +255,15 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         submit(
                 CommandMapper.stored(command).setRequestKey(ack.requestKey()),
                 CommandLog.MAX_CHANGE_BYTES,
-                new WaitingCommands.Waiting() {
-                    @Override
-                    CompletableFuture<?> apply(long index, long requestKey) {
-                        return DurableStore.this.apply(command, index, requestKey, ack);
-                    }
-
-                    @Override
-                    void refuse(RegistryException refusal) {
-                        answer(ack, Outcome.refused(refusal));
-                    }
-                });
+                new WaitingCommands.Waiting((index, key) -> applier.apply(command, index, key, ack), ack));
     }
 
     /** Writes a change of data that the registry does not show, and applies it. */
     private void submit(StoredCommand.Builder stored, StateChange change, Ack<@Nullable Void> ack) {
-        submit(stored, CommandLog.MAX_COMMAND_BYTES, new WaitingCommands.Waiting() {
-            @Override
-            CompletableFuture<?> apply(long index, long requestKey) {
-                try {
-                    Long earlier = state.requests().revision(requestKey);
-                    long revision = earlier == null ? change.applyTo(state, index) : earlier;
-                    state.requests().add(requestKey, revision);
-                    listeners.show(state);
-                    answer(ack, Outcome.applied(revision, null));
-                } catch (RegistryException refusal) {
-                    refuse(refusal);
-                }
-                return CompletableFuture.completedFuture(null);
-            }
-
-            @Override
-            void refuse(RegistryException refusal) {
-                answer(ack, Outcome.refused(refusal));
-            }
-        });
+        submit(
+                stored,
+                CommandLog.MAX_COMMAND_BYTES,
+                new WaitingCommands.Waiting((index, key) -> applier.apply(change, index, key, ack), ack));
     }
 
     @Override
@@ -320,7 +282,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         try {
             reserved = configs().reserve(command, configHistory);
         } catch (RegistryException refusal) {
-            answer(ack, Outcome.refused(refusal));
+            LogApplier.answer(ack, Outcome.refused(refusal));
             return;
         }
         submit(
@@ -334,7 +296,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
 
     @Override
     public ConfigState configs() {
-        return state.configs();
+        return state().configs();
     }
 
     @Override
@@ -344,7 +306,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
 
     @Override
     public Accounts accounts() {
-        return state.accounts();
+        return state().accounts();
     }
 
     @Override
@@ -356,9 +318,9 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         long number = lastNumber.incrementAndGet();
         if (isShared && stored.getRequestKey() == 0) {
             // A new leader that has started from a snapshot would not recognize an entry that is sent again.
-            stored.setRequestKey(origin + number);
+            stored.setRequestKey(waiting.origin() + number);
         }
-        byte[] command = CommandMapper.entry(stored.setOrigin(origin).setNumber(number));
+        byte[] command = CommandBytes.entry(stored.setOrigin(waiting.origin()).setNumber(number));
         if (command.length > maxBytes) {
             submitted.refuse(RegistryException.of(
                     RegistryException.Code.RESOURCE_EXHAUSTED,
@@ -369,170 +331,9 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     }
 
     private CommandLog openLog() throws IOException {
-        try {
-            DurableState next = newState();
-            restored = next;
-            LogApplier applier = new LogApplier();
-            CommandLog opened = opener.open(directory, applier);
-            applier.show(next);
-            missing.set("");
-            return opened;
-        } finally {
-            restored = null;
-        }
-    }
-
-    private <T extends @Nullable Object> CompletableFuture<?> apply(
-            DurableCommand<T> command, long index, long requestKey, Ack<T> ack) {
-        DurableState.Applied<T> applied;
-        try {
-            applied = state.requests().revision(requestKey) == null
-                    ? state.apply(command, index)
-                    : new DurableState.Applied<>(new ServiceChange(), null);
-            state.requests().add(requestKey, 0);
-        } catch (RegistryException refusal) {
-            answer(ack, Outcome.refused(refusal));
-            return CompletableFuture.completedFuture(null);
-        }
-        CompletableFuture<@Nullable Void> visible = new CompletableFuture<>();
-        registry.update(command.service(), applied.change(), outcome -> {
-            RegistryException refusal = outcome.refusal();
-            answer(
-                    ack,
-                    refusal == null ? Outcome.applied(outcome.revision(), applied.value()) : Outcome.refused(refusal));
-            visible.complete(null);
-        });
-        return visible;
-    }
-
-    /** An error in the answer to one client must not stop the log. */
-    private static <T extends @Nullable Object> void answer(Ack<T> ack, Outcome<T> outcome) {
-        try {
-            ack.done(outcome);
-        } catch (RuntimeException failure) {
-            log.error("a client received no answer to its change of durable data", failure);
-        }
-    }
-
-    /**
-     * Receives the commands of the log: those of this run, those of other servers, and at the start those of earlier runs. Its
-     * monitor keeps commands back while two states are exchanged.
-     */
-    private final class LogApplier implements CommandLog.Applier {
-
-        private final AtomicInteger unwrittenSnapshots = new AtomicInteger();
-
-        /** Makes a state visible that replaces the present one. */
-        synchronized void show(DurableState next) {
-            DurableState before = state;
-            // In this order: a snapshot may be saved at any time.
-            state = next;
-            restored = null;
-            listeners.showDifference(before, next);
-            registry.showDifference(before, next);
-        }
-
-        @Override
-        public synchronized CompletableFuture<?> apply(long index, byte[] command) throws IOException {
-            try {
-                return apply(index, CommandMapper.parse(command));
-            } catch (UncheckedIOException unwritten) {
-                // The command is in the log and takes effect when the log is opened again.
-                throw new IOException(unwritten.getMessage(), unwritten.getCause());
-            }
-        }
-
-        private CompletableFuture<?> apply(long index, StoredCommand stored) {
-            WaitingCommands.Waiting submitted = stored.getOrigin() == origin ? waiting.take(stored.getNumber()) : null;
-            DurableState target = restored;
-            if (target == null && submitted != null) {
-                return submitted.apply(index, stored.getRequestKey());
-            }
-            if (target != null) {
-                target.replay(stored, index);
-            } else if (stored.getRestore().hasService()) {
-                // The log was made from a backup. The registry gets the difference, as after a restart.
-                DurableState next = newState();
-                state.records().forEachRemaining(next::restore);
-                next.restore(stored.getRestore());
-                show(next);
-            } else if (CommandMapper.stateChange(stored) != null) {
-                state.replay(stored, index);
-                listeners.show(state);
-            } else {
-                // The client has already received an answer: the outcome is unknown.
-                return DurableStore.this.apply(
-                        CommandMapper.command(stored), index, stored.getRequestKey(), Ack.ignored());
-            }
-            if (submitted != null) {
-                submitted.refuse(RegistryException.of(
-                        RegistryException.Code.UNAVAILABLE, "the log was opened again; the change has taken effect"));
-            }
-            return CompletableFuture.completedFuture(null);
-        }
-
-        @Override
-        public void check(byte[] command) throws IOException {
-            CommandMapper.check(command);
-        }
-
-        @Override
-        public void checkWritten(byte[] command) throws IOException {
-            CommandMapper.checkWritten(command);
-        }
-
-        @Override
-        public int version(byte[] command) {
-            return CommandMapper.version(command);
-        }
-
-        @Override
-        public long digest() {
-            DurableState target = restored;
-            return (target == null ? state : target).digest();
-        }
-
-        @Override
-        public CommandLog.Snapshot snapshot() {
-            unwrittenSnapshots.incrementAndGet();
-            DurableState target = restored;
-            CommandLog.Snapshot snapshot = (target == null ? state : target).snapshot();
-            return file -> {
-                try {
-                    snapshot.writeTo(file);
-                } finally {
-                    unwrittenSnapshots.decrementAndGet();
-                }
-                commands.runWhileOpen(this::removeUnusedContents);
-            };
-        }
-
-        /**
-         * Runs on the thread that opens the log: no other state is being restored meanwhile. A snapshot that is being written may
-         * need contents that no configuration has any more.
-         */
-        private void removeUnusedContents() {
-            Set<String> files = unwrittenSnapshots.get() == 0 ? contents.oldFiles() : Set.of();
-            if (!files.isEmpty()) {
-                synchronized (this) {
-                    state.configs().removeUnusedContents(files);
-                }
-            }
-        }
-
-        @Override
-        public synchronized void load(Path file) throws IOException {
-            DurableState target = restored;
-            if (target != null) {
-                target.load(file);
-                return;
-            }
-            // This server has missed so many commands that another one has sent a snapshot instead.
-            DurableState next = newState();
-            next.load(file);
-            show(next);
-            waiting.refuseAll("the change may have taken effect");
-        }
+        CommandLog opened = applier.open(opener, directory);
+        missing.set("");
+        return opened;
     }
 
     /** Closes the log. Commands that still wait are refused. */

@@ -53,14 +53,14 @@ final class OverrideExpiry {
         endsLeft = MAX_ENDS;
         shard.loop()
                 .inSlices(
-                        store.state().overridden().iterator(),
+                        store.services().overridden().iterator(),
                         SLICE,
                         service -> registry.shardOf(service).equals(shard) ? pass(service, elapsedMs, next) : 1,
                         () -> unusedMs = next);
     }
 
     private int pass(ServiceName service, long elapsedMs, Map<RemoveOverride, Long> next) {
-        Map<InstanceKey, KeptOverride> overrides = store.state().overrides(service);
+        Map<InstanceKey, KeptOverride> overrides = store.services().overrides(service);
         overrides.forEach((key, override) -> {
             if (shard.checked(service, key) == null) {
                 RemoveOverride end = new RemoveOverride(service, key, override.revision());

@@ -41,9 +41,9 @@ final class RegistryUpdater {
     }
 
     /** Makes everything visible in which two states differ, and waits for it. */
-    void showDifference(DurableState before, DurableState next) {
-        Set<ServiceName> services = new HashSet<>(before.services());
-        services.addAll(next.services());
+    void showDifference(DurableServices before, DurableServices next) {
+        Set<ServiceName> services = new HashSet<>(before.names());
+        services.addAll(next.names());
         Semaphore running = new Semaphore(RUNNING);
         for (ServiceName service : services) {
             running.acquireUninterruptibly();

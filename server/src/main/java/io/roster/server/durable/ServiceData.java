@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/** The durable data of one service. Guarded by its {@link DurableState}. */
+/** The durable data of one service. Guarded by its {@link DurableServices}. */
 final class ServiceData {
 
     ServiceSettings settings = ServiceSettings.DEFAULT;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Changes the durable data of one service on behalf of one command. The result depends only on the data, so the same log
- * always leads to the same data. Guarded by its {@link DurableState}.
+ * always leads to the same data. Guarded by its {@link DurableServices}.
  */
 final class ServiceDataEditor implements DurablePart {
 

@@ -2,15 +2,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +35,7 @@ final class WaitingCommands {
     /** How long a change that was written may take to become visible on this server. */
     private static final long VISIBLE_TIMEOUT_MS = 5_000;
 
+    private final long origin = ThreadLocalRandom.current().nextLong();
     private final ReopeningLog commands;
     private final ConcurrentMap<Long, Waiting> all = new ConcurrentHashMap<>();
 
@@ -41,17 +46,25 @@ final class WaitingCommands {
     private final AtomicLong failures = new AtomicLong();
     private volatile String problem = "";
 
-    /** A command without an answer. */
-    abstract static class Waiting {
+    /**
+     * A command without an answer.
+     *
+     * @param effect gets its index and the key of its request; completes when the change is visible
+     */
+    record Waiting(BiFunction<Long, Long, CompletableFuture<?>> effect, Ack<?> ack) {
 
-        /** Applies the command; completes when the change is visible. */
-        abstract CompletableFuture<?> apply(long index, long requestKey);
-
-        abstract void refuse(RegistryException refusal);
+        void refuse(RegistryException refusal) {
+            LogApplier.answer(ack, Outcome.refused(refusal));
+        }
     }
 
     WaitingCommands(ReopeningLog commands) {
         this.commands = commands;
+    }
+
+    /** Identifies the commands of this run in the log. */
+    long origin() {
+        return origin;
     }
 
     /** Why commands cannot be written; empty if they can. */
@@ -82,7 +95,7 @@ final class WaitingCommands {
         pendingBytes.addAndGet(command.length);
         CompletableFuture<?> unused = commands.append(command)
                 .exceptionallyCompose(failure -> cause(failure) instanceof CommandLog.NotUpdatedException
-                        ? commands.append(CommandMapper.withoutRequestKey(command))
+                        ? commands.append(CommandBytes.withoutRequestKey(command))
                         : CompletableFuture.failedFuture(failure))
                 .whenComplete((applied, failure) -> {
                     pending.decrementAndGet();

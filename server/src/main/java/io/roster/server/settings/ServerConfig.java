@@ -3,9 +3,6 @@
 package io.roster.server.settings;
 
 import io.roster.server.client.PrincipalQuota;
-import io.roster.server.cluster.ClusterConfig;
-import io.roster.server.cluster.Member;
-import io.roster.server.cluster.MemberSource;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.CheckedNetworks;
 import io.roster.server.core.model.HeartbeatLimits;
@@ -14,25 +11,16 @@ import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.OverrideLimits;
 import io.roster.server.core.model.SelfPreservationLimits;
 import io.roster.server.health.probe.CheckSettings;
-import io.roster.server.protocol.dns.DnsSettings;
 import io.roster.server.security.tls.TlsFiles;
 import io.roster.server.transport.grpc.ConnectRateLimiter;
 import io.roster.server.transport.grpc.StreamLimits;
 import io.roster.server.transport.http.CorsOrigins;
 import io.roster.server.transport.http.HttpLimits;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -42,20 +30,18 @@ public final class ServerConfig {
     private static final Path DATA_DIRECTORY = Path.of("roster-data");
     private static final Pattern CONTEXT_PATH = Pattern.compile("(/[A-Za-z0-9._~-]+)+");
 
-    /** Short enough that the name of every address is valid in it. */
-    private static final Pattern DOMAIN = Pattern.compile("(?=.{1,100}$)[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?"
-            + "(\\.[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?)*");
-
     /** How long clients have to reconnect after a process pause. */
     private static final long PAUSE_GRACE_MS = 10_000;
 
     private final SettingValues values;
     private final TlsSettings tls;
+    private final ClusterSetup cluster;
     private final Limits limits;
 
     private ServerConfig(SettingValues values) {
         this.values = values;
         this.tls = new TlsSettings(values);
+        this.cluster = new ClusterSetup(this, values, tls);
         for (Setting setting : Setting.values()) {
             if (setting.isNumber()
                     && !(values.text(setting).isEmpty()
@@ -72,7 +58,7 @@ public final class ServerConfig {
         values.share(Setting.PRINCIPAL_SHARE);
         contextPath();
         corsOrigins();
-        dns();
+        dns().answers();
         this.limits = new Limits(
                 values.count(Setting.MAX_NAMESPACE_LENGTH),
                 values.count(Setting.MAX_GROUP_LENGTH),
@@ -96,8 +82,8 @@ public final class ServerConfig {
                         true),
                 checkedNetworks());
         tls.clientAuth();
-        isAcknowledgedByAll();
-        checkCluster();
+        cluster.isAcknowledgedByAll();
+        cluster.check();
     }
 
     /**
@@ -136,24 +122,8 @@ public final class ServerConfig {
     }
 
     private CheckedNetworks checkedNetworks() {
-        boolean isLocal = isLoopback() && (!isCluster() || isLoopback(clusterBind()));
+        boolean isLocal = isLoopback() && (!cluster.isCluster() || ClusterSetup.isLoopback(cluster.bind()));
         return new CheckedNetworks(values.networks(Setting.CHECKED_NETWORKS), isLocal);
-    }
-
-    /** How DNS queries are answered; null if they are not. */
-    public @Nullable DnsSettings dns() {
-        String zone = values.text(Setting.DNS_ZONE);
-        if (!DOMAIN.matcher(zone).matches()) {
-            throw ConfigException.of(Setting.DNS_ZONE, zone, Setting.DNS_ZONE.range());
-        }
-        DnsSettings settings = new DnsSettings(
-                zone,
-                (int) ((values.number(Setting.DNS_TTL) + 999) / 1_000),
-                values.networks(Setting.DNS_CLIENTS),
-                Set.copyOf(values.parts(Setting.DNS_HIDDEN_NAMESPACES)),
-                values.flag(Setting.DNS_METADATA),
-                (int) values.number(Setting.DNS_ANSWERS_PER_SECOND));
-        return values.text(Setting.DNS_PORT).isEmpty() ? null : settings;
     }
 
     /** A configuration in which every setting has its default. */
@@ -213,11 +183,6 @@ public final class ServerConfig {
         return (int) values.number(Setting.PORT);
     }
 
-    /** The DNS port to bind; 0 for any free port. Only if {@link #dns} returns something. */
-    public int dnsPort() {
-        return (int) values.number(Setting.DNS_PORT);
-    }
-
     /** The gRPC port to bind; 0 for any free port. */
     public int grpcPort() {
         if (values.text(Setting.GRPC_PORT).isEmpty()) {
@@ -229,6 +194,14 @@ public final class ServerConfig {
     public int eventLoops() {
         int count = (int) values.number(Setting.EVENT_LOOPS);
         return count > 0 ? count : Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+    }
+
+    public DnsSetup dns() {
+        return new DnsSetup(values);
+    }
+
+    public ClusterSetup cluster() {
+        return cluster;
     }
 
     /** The limits of the registry. */
@@ -244,110 +217,14 @@ public final class ServerConfig {
         return values.flag(Setting.WARM_START);
     }
 
-    /** Whether persistent instances, settings of services and namespaces are kept on disk. */
+    /** Whether there is a durable log on disk. */
     public boolean isDurable() {
         return values.flag(Setting.DURABLE);
     }
 
-    private boolean isCluster() {
-        return !values.text(Setting.CLUSTER_MEMBERS).isEmpty();
-    }
-
-    /** The address to which the cluster port is bound. */
-    public String clusterBind() {
-        String address = values.text(Setting.CLUSTER_BIND);
-        return address.isEmpty() ? bind() : address;
-    }
-
     /** The longest time that a stop of the server takes. */
     public long mostShutdownMs() {
-        return values.millis(Setting.SHUTDOWN_GRACE) + (isCluster() ? values.millis(Setting.LEAVE_GRACE) : 0);
-    }
-
-    /** The port for the other servers of the cluster. */
-    public int clusterPort() {
-        return values.text(Setting.CLUSTER_PORT).isEmpty() ? port() - 1_000 : values.count(Setting.CLUSTER_PORT);
-    }
-
-    /** The addresses must be valid, and other machines must not reach the cluster port without a certificate. */
-    private void checkCluster() {
-        MemberSource members = members();
-        if (members == null) {
-            return;
-        }
-        if (members.isFixed()) {
-            try {
-                members.read();
-            } catch (IOException unreadable) {
-                throw new UncheckedIOException(unreadable);
-            }
-        }
-        if (!isLoopback(clusterBind()) && !values.flag(Setting.INSECURE) && clusterTls() == null) {
-            throw ConfigException.of(
-                    Setting.CLUSTER_MEMBERS,
-                    values.text(Setting.CLUSTER_MEMBERS),
-                    "cluster-ca, too, or a loopback address for bind or cluster-bind, or insecure");
-        }
-    }
-
-    /** The servers of the cluster; null if there is none. */
-    public @Nullable MemberSource members() {
-        return isCluster()
-                ? new ClusterMembers(
-                        values.text(Setting.CLUSTER_MEMBERS),
-                        clusterBind(),
-                        clusterPort(),
-                        values.count(Setting.CLUSTER_SIZE))
-                : null;
-    }
-
-    /**
-     * How the server takes part in a cluster.
-     *
-     * @param self this server in the list of members
-     */
-    public ClusterConfig cluster(Member self) {
-        String advertised = values.text(Setting.CLUSTER_ADVERTISE);
-        return new ClusterConfig(
-                values.text(Setting.NODE_NAME),
-                advertised.isEmpty() ? self.host() : advertised,
-                port(),
-                grpcPort(),
-                values.millis(Setting.NODE_LOSS_GRACE),
-                values.millis(Setting.PARTITION_GRACE),
-                settingsOfCluster());
-    }
-
-    /** The settings that must be equal on all servers of a cluster; the users as a digest of their file. */
-    private Map<String, String> settingsOfCluster() {
-        Map<String, String> equal = new HashMap<>();
-        for (Setting setting : Setting.values()) {
-            if (setting.group() == Setting.Group.LIVENESS || setting.group() == Setting.Group.REGISTRY_LIMITS) {
-                equal.put(setting.key(), values.text(setting));
-            }
-        }
-        Path users = users();
-        try {
-            equal.put(
-                    Setting.USERS.key(),
-                    users == null
-                            ? ""
-                            : HexFormat.of()
-                                    .formatHex(
-                                            MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(users))));
-        } catch (IOException | NoSuchAlgorithmException unreadable) {
-            throw ConfigException.of(Setting.USERS, String.valueOf(users), "a readable file");
-        }
-        return Map.copyOf(equal);
-    }
-
-    /** Whether registrations of ephemeral instances are acknowledged when all servers of the cluster list them. */
-    public boolean isAcknowledgedByAll() {
-        String level = values.text(Setting.ACK_LEVEL);
-        if (!level.equals("all") && !level.equals("local")) {
-            throw ConfigException.of(Setting.ACK_LEVEL, level, Setting.ACK_LEVEL.range());
-        }
-        return level.equals("all");
+        return values.millis(Setting.SHUTDOWN_GRACE) + (cluster.isCluster() ? values.millis(Setting.LEAVE_GRACE) : 0);
     }
 
     /** Whether Nacos clients can register only one kind of instances in each service. */
@@ -380,22 +257,9 @@ public final class ServerConfig {
 
     /** Whether only this machine can reach the server. */
     public boolean isLoopback() {
-        return isLoopback(bind());
+        return ClusterSetup.isLoopback(bind());
     }
 
-    private static boolean isLoopback(String bind) {
-        try {
-            for (InetAddress address : InetAddress.getAllByName(bind)) {
-                if (!address.isLoopbackAddress()) {
-                    return false;
-                }
-            }
-            return true;
-        } catch (UnknownHostException unknown) {
-            // Binding the port will fail, with a better message.
-            return true;
-        }
-    }
 
     /** Whether the data directory was chosen by the operator: then the server does not start without it. */
     public boolean hasDataDirectory() {
@@ -408,12 +272,12 @@ public final class ServerConfig {
             return values.path(Setting.DATA_DIR);
         }
         // Several members may be started in one directory.
-        return isCluster() ? DATA_DIRECTORY.resolve("member-" + clusterPort()) : DATA_DIRECTORY;
+        return cluster.isCluster() ? DATA_DIRECTORY.resolve("member-" + cluster.port()) : DATA_DIRECTORY;
     }
 
     /** The directory that this server would use outside a cluster; null if it is the same. */
     public @Nullable Path dataDirectoryOutsideCluster() {
-        return isCluster() && !hasDataDirectory() ? DATA_DIRECTORY : null;
+        return cluster.isCluster() && !hasDataDirectory() ? DATA_DIRECTORY : null;
     }
 
     /** The path prefix of the Nacos HTTP APIs: empty, or {@code /} and a path. */
@@ -437,7 +301,7 @@ public final class ServerConfig {
                 values.millis(Setting.STARTUP_GRACE),
                 values.millis(Setting.MAX_STARTUP_GRACE),
                 // A server that returns soon must not end its clients earlier than if it had stayed away.
-                isCluster() ? values.millis(Setting.NODE_LOSS_GRACE) : 0,
+                cluster.isCluster() ? values.millis(Setting.NODE_LOSS_GRACE) : 0,
                 PAUSE_GRACE_MS,
                 values.millis(Setting.HEALTH_CHECK_PERIOD),
                 isHealthChecked(),
@@ -533,15 +397,5 @@ public final class ServerConfig {
      */
     public @Nullable TlsFiles tls() {
         return tls.files();
-    }
-
-    /**
-     * The files of certificates and keys for the connections between the servers of the cluster; null if they are not
-     * encrypted.
-     *
-     * @throws ConfigException if this server has no certificate of its own
-     */
-    public @Nullable TlsFiles clusterTls() {
-        return tls.clusterFiles();
     }
 }

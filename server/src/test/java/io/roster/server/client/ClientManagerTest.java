@@ -51,8 +51,8 @@ class ClientManagerTest {
         ConnectionBasedClient client = new ConnectionBasedClient("a", INFO, 0);
         clients.open(client);
         client.add(new Claim(), 0);
-        clients.identify(client, "ann");
-        clients.identify(client, "bob");
+        clients.usages().identify(client, "ann");
+        clients.usages().identify(client, "bob");
         assertThat(clients.usages().largest(10, Map.of())).singleElement().satisfies(usage -> {
             assertThat(usage.principal()).isEqualTo("ann");
             assertThat(usage.registrations()).isEqualTo(1);
@@ -68,7 +68,7 @@ class ClientManagerTest {
         ClientInfo ann = new ClientInfo("test", "127.0.0.1:1", "ann", "", "", Map.of(), 0);
         IpPortBasedClient client = Objects.requireNonNull(clients.ipPort("10.0.0.1:80#true", ann, 0));
         client.add(new Claim(), 0);
-        clients.assign(client, "bob");
+        clients.usages().assign(client, "bob");
         assertThat(clients.usages().largest(10, Map.of()))
                 .extracting(usage -> usage.principal() + ' ' + usage.clients() + ' ' + usage.registrations())
                 .containsExactlyInAnyOrder("ann 0 0", "bob 1 1");
@@ -229,7 +229,7 @@ class ClientManagerTest {
             clients.open(client);
             List<Stream> streams = List.of(new Stream(), new Stream(), new Stream());
             List<Thread> threads = new ArrayList<>();
-            threads.add(new Thread(() -> clients.onStreamLost(client, first, loops.get(0), "broke")));
+            threads.add(new Thread(() -> clients.gracePeriods().onStreamLost(client, first, loops.get(0), "broke")));
             streams.forEach(stream -> threads.add(new Thread(() -> {
                 stream.has = clients.takeOver(session, stream, INFO, 5_000, stream.alone::countDown) == client;
             })));

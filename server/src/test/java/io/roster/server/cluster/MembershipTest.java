@@ -155,7 +155,8 @@ class MembershipTest {
         assertThat(cluster.node(1).list("s")).containsExactly("10.0.0.2:80");
         cluster.pass(20_000);
         assertListed("s", "10.0.0.1:80", "10.0.0.2:80");
-        assertThat(cluster.membership(1).view().members().get(1).replication().repairs()).isEqualTo(1);
+        assertThat(cluster.membership(1).view().members().get(1).replication().repairs())
+                .isEqualTo(1);
     }
 
     @Test

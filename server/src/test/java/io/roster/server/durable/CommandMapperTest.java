@@ -89,7 +89,7 @@ class CommandMapperTest {
     void everyCommandIsReadAsItWasWritten() throws IOException {
         for (DurableCommand<?> command : COMMANDS) {
             StoredCommand stored =
-                    CommandMapper.parse(CommandMapper.stored(command).build().toByteArray());
+                    CommandBytes.parse(CommandMapper.stored(command).build().toByteArray());
             assertThat(CommandMapper.command(stored)).isEqualTo(command);
             assertThat(CommandMapper.stateChange(stored)).isNull();
         }
@@ -103,7 +103,7 @@ class CommandMapperTest {
 
     private static void apply(StoredCommand.Builder command, DurableState to) throws IOException {
         StateChange change =
-                CommandMapper.stateChange(CommandMapper.parse(command.build().toByteArray()));
+                CommandMapper.stateChange(CommandBytes.parse(command.build().toByteArray()));
         assertThat(change).isNotNull();
         Objects.requireNonNull(change).applyTo(to, 7);
     }
@@ -142,9 +142,9 @@ class CommandMapperTest {
     @Test
     void onlyCommandsThatCanBeAppliedAreWritten() throws IOException {
         for (DurableCommand<?> command : COMMANDS) {
-            byte[] entry = CommandMapper.entry(CommandMapper.stored(command).setOrigin(1));
-            CommandMapper.check(entry);
-            assertThat(CommandMapper.version(entry)).isEqualTo(1);
+            byte[] entry = CommandBytes.entry(CommandMapper.stored(command).setOrigin(1));
+            CommandBytes.check(entry);
+            assertThat(CommandBytes.version(entry)).isEqualTo(1);
         }
         assertIsRefused(new byte[] {1, 2, 3}, "cannot be read");
         assertIsRefused(new byte[0], "without a kind");
@@ -163,13 +163,13 @@ class CommandMapperTest {
     }
 
     private static void assertIsRefused(byte[] command, String problem) {
-        assertThatThrownBy(() -> CommandMapper.check(command))
+        assertThatThrownBy(() -> CommandBytes.check(command))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(problem);
     }
 
     private static void assertIsOfANewerServer(StoredCommand.Builder command) {
-        assertThatThrownBy(() -> CommandMapper.parse(command.build().toByteArray()))
+        assertThatThrownBy(() -> CommandBytes.parse(command.build().toByteArray()))
                 .isInstanceOf(NewerVersionException.class)
                 .hasMessageContaining("version 3 (expected: at most 2): a newer server has written it");
     }
@@ -201,7 +201,7 @@ class CommandMapperTest {
                 new SetOverride(SERVICE, KEY, disabled, SetOverride.Condition.LASTING),
                 new RemoveOverride(SERVICE, KEY, 0L),
                 new EditMetadata(SERVICE, Set.of(KEY), EditMetadata.Edit.PUT, Map.of("a", "b"), true))) {
-            StoredCommand stored = CommandMapper.parse(CommandMapper.entry(CommandMapper.stored(command)));
+            StoredCommand stored = CommandBytes.parse(CommandBytes.entry(CommandMapper.stored(command)));
             assertThat(stored.getVersion()).isEqualTo(2);
             assertThat(CommandMapper.command(stored)).isEqualTo(command);
         }
@@ -210,11 +210,11 @@ class CommandMapperTest {
     @Test
     void theFirstReleasedServerAppliesAllOtherCommands() throws IOException {
         for (DurableCommand<?> command : COMMANDS) {
-            assertThat(CommandMapper.parse(CommandMapper.entry(CommandMapper.stored(command)))
+            assertThat(CommandBytes.parse(CommandBytes.entry(CommandMapper.stored(command)))
                             .getVersion())
                     .isEqualTo(1);
         }
-        StoredCommand quota = CommandMapper.parse(CommandMapper.entry(CommandMapper.stored(
+        StoredCommand quota = CommandBytes.parse(CommandBytes.entry(CommandMapper.stored(
                 new ConfigCommand.SetQuota(new ConfigQuota("dev", "", 1, 0)), HistoryLimits.DEFAULT)));
         assertThat(quota.getVersion()).isEqualTo(1);
     }

@@ -119,7 +119,7 @@ class DurableFuzzTest {
 
     private static boolean replay(DurableState state, byte[] command, long index) {
         try {
-            state.replay(CommandMapper.parse(command), index);
+            state.replay(CommandBytes.parse(command), index);
             return true;
         } catch (IOException | IllegalArgumentException refusal) {
             assertThat(refusal.getMessage()).isNotBlank();
@@ -129,7 +129,7 @@ class DurableFuzzTest {
 
     private static boolean isWritable(byte[] command) {
         try {
-            CommandMapper.check(command);
+            CommandBytes.check(command);
             return true;
         } catch (IOException refusal) {
             assertThat(refusal.getMessage()).isNotBlank();
@@ -174,13 +174,16 @@ class DurableFuzzTest {
     private static void assertIsVisible(DurableState state) {
         TestNode node = TestNode.withOneLoop();
         RegistryUpdater registry = new RegistryUpdater(node.registry(), node.clients());
-        for (ServiceName service : state.services()) {
+        for (ServiceName service : state.services().names()) {
             List<Outcome<?>> outcomes = new ArrayList<>();
-            registry.update(service, state.changeSince(new DurableState(CONTENTS), service), outcomes::add);
+            registry.update(
+                    service,
+                    state.services().changeSince(new DurableState(CONTENTS).services(), service),
+                    outcomes::add);
             node.settle();
             assertThat(outcomes).singleElement().extracting(Outcome::refusal).isNull();
         }
-        assertThat(node.registry().stats().claims()).isEqualTo(state.instanceCount());
+        assertThat(node.registry().stats().claims()).isEqualTo(state.services().instanceCount());
         state.configs().all().forEach(config -> config.versionFor("10.0.0.1", Map.of()));
     }
 }

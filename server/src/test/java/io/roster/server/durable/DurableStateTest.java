@@ -126,15 +126,15 @@ class DurableStateTest {
             for (int index = 1; index <= COMMANDS; index++) {
                 DurableCommand<?> command = command(random);
                 try {
-                    live.apply(command, index);
+                    live.services().apply(command, index);
                 } catch (RegistryException refusal) {
                     // The other state has not seen the command yet.
                     assertThat(content(live))
                             .as("after the refusal of %s", command)
                             .isEqualTo(content(replayed));
                 }
-                StoredCommand stored = CommandMapper.parse(
-                        CommandMapper.stored(command).build().toByteArray());
+                StoredCommand stored =
+                        CommandBytes.parse(CommandMapper.stored(command).build().toByteArray());
                 replayed.replay(stored, index);
                 if (index == snapshotAt) {
                     live.records().forEachRemaining(fromSnapshot::restore);
@@ -148,8 +148,8 @@ class DurableStateTest {
                 assertThat(fromSnapshot.digest()).isEqualTo(live.digest());
                 assertThat(content(fromSnapshot)).isEqualTo(content(live));
             }
-            for (ServiceName service : live.services()) {
-                ServiceChange none = live.changeSince(replayed, service);
+            for (ServiceName service : live.services().names()) {
+                ServiceChange none = live.services().changeSince(replayed.services(), service);
                 assertThat(none.registered).isEmpty();
                 assertThat(none.deregistered).isEmpty();
                 assertThat(none.settings).isNull();
@@ -158,7 +158,7 @@ class DurableStateTest {
     }
 
     private static void apply(DurableState state, StoredCommand.Builder command, long index) throws IOException {
-        state.replay(CommandMapper.parse(CommandMapper.entry(command)), index);
+        state.replay(CommandBytes.parse(CommandBytes.entry(command)), index);
     }
 
     @Test
@@ -221,14 +221,16 @@ class DurableStateTest {
         for (int port = 1; port <= 500; port++) {
             InstanceKey key = new InstanceKey("10.0.0.1", port, "a");
             Instance instance = new Instance(key, 1, true, true, metadata).asPersistent();
-            state.apply(new RegisterPersistentInstances(service, List.of(instance), InstanceMatch.KEY), port);
-            state.apply(
-                    new SetOverride(
-                            service,
-                            key,
-                            new InstanceOverride(null, null, metadata),
-                            SetOverride.Condition.INSTANCE_REGISTERED),
-                    port);
+            state.services()
+                    .apply(new RegisterPersistentInstances(service, List.of(instance), InstanceMatch.KEY), port);
+            state.services()
+                    .apply(
+                            new SetOverride(
+                                    service,
+                                    key,
+                                    new InstanceOverride(null, null, metadata),
+                                    SetOverride.Condition.INSTANCE_REGISTERED),
+                            port);
         }
 
         List<Record> records = new ArrayList<>();
@@ -238,9 +240,12 @@ class DurableStateTest {
                 .allSatisfy(record -> assertThat(record.getSerializedSize()).isLessThan(CommandLog.MAX_COMMAND_BYTES));
         DurableState restored = new DurableState(CONTENTS);
         records.forEach(restored::restore);
-        assertThat(restored.changeSince(state, service).registered).isEmpty();
-        assertThat(restored.changeSince(state, service).removedOverrides).isEmpty();
-        assertThat(state.changeSince(restored, service).removedOverrides).isEmpty();
+        assertThat(restored.services().changeSince(state.services(), service).registered)
+                .isEmpty();
+        assertThat(restored.services().changeSince(state.services(), service).removedOverrides)
+                .isEmpty();
+        assertThat(state.services().changeSince(restored.services(), service).removedOverrides)
+                .isEmpty();
     }
 
     /** Another member, or this one after a kill, reads both entries from the log. */
@@ -257,12 +262,14 @@ class DurableStateTest {
         state.replay(registration.setRequestKey(1).build(), 1);
         state.replay(removal.setRequestKey(2).build(), 2);
         state.replay(registration.build(), 3);
-        assertThat(state.instanceCount()).isZero();
+        assertThat(state.services().instanceCount()).isZero();
 
         LongStream.range(0, AppliedRequests.MAX_KEYS)
                 .forEach(i -> state.requests().add(10 + i, 0));
         state.replay(registration.build(), 4);
-        assertThat(state.instanceCount()).as("after the key was dropped").isOne();
+        assertThat(state.services().instanceCount())
+                .as("after the key was dropped")
+                .isOne();
     }
 
     @Test

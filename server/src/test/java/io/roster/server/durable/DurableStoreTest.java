@@ -122,7 +122,7 @@ class DurableStoreTest {
         commands.write(override(new InstanceOverride(false, null)), Ack.ignored());
         node.advance(60_000);
         log.applyNext();
-        assertThat(CommandMapper.parse(log.applyNext()).hasEndOverride()).isTrue();
+        assertThat(CommandBytes.parse(log.applyNext()).hasEndOverride()).isTrue();
         assertThat(overrides()).containsExactly(new InstanceOverride(false, null));
 
         node.advance(60_000);
@@ -229,7 +229,7 @@ class DurableStoreTest {
 
         @Override
         public CompletableFuture<Void> append(byte[] command) {
-            if (CommandMapper.version(command) > version) {
+            if (CommandBytes.version(command) > version) {
                 return CompletableFuture.failedFuture(new NotUpdatedException("update the other server"));
             }
             writer = Thread.currentThread().getName();

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.storage.NewerVersionException;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -72,17 +73,14 @@ class FailingLogTest {
 
     private static RegistryException refusal(WaitingCommands commands) {
         CompletableFuture<RegistryException> refused = new CompletableFuture<>();
-        commands.write(1, new byte[0], new WaitingCommands.Waiting() {
-            @Override
-            CompletableFuture<?> apply(long index, long requestKey) {
-                throw new AssertionError("it was not written");
-            }
-
-            @Override
-            void refuse(RegistryException refusal) {
-                refused.complete(refusal);
-            }
-        });
+        commands.write(
+                1,
+                new byte[0],
+                new WaitingCommands.Waiting(
+                        (index, key) -> {
+                            throw new AssertionError("it was not written");
+                        },
+                        outcome -> refused.complete(Objects.requireNonNull(outcome.refusal()))));
         return refused.join();
     }
 }

@@ -29,7 +29,7 @@ public final class AddressClients {
     public static IpPortBasedClient of(
             ClientManager clients, ServiceName service, InstanceKey key, ClientInfo info, long nowMs) {
         IpPortBasedClient client = of(clients, service, key.ip(), key.port(), info, nowMs);
-        clients.assign(client, info.principal());
+        clients.usages().assign(client, info.principal());
         return client;
     }
 
@@ -54,7 +54,7 @@ public final class AddressClients {
         if (client == null || principal.isEmpty()) {
             return true;
         }
-        clients.identify(client, principal);
+        clients.usages().identify(client, principal);
         String owner = client.principal();
         return owner.isEmpty() || owner.equals(principal);
     }

@@ -63,7 +63,7 @@ final class Batch implements ServiceObserver {
             ServiceState service, @Nullable T value, Ack<T> ack) {
 
         void complete() {
-            call(ack, Outcome.applied(service.published().revision(), value));
+            call(ack, Outcome.applied(service.list().snapshot().revision(), value));
         }
 
         void refuse() {
@@ -187,10 +187,10 @@ final class Batch implements ServiceObserver {
 
     /** Acknowledges a command when every reader can see its effect on a service. */
     <T extends @Nullable Object> void acknowledge(ServiceState service, @Nullable T value, Ack<T> ack) {
-        if (service.isChanged()) {
+        if (service.list().isChanged()) {
             acks.add(new PendingAck<>(service, value, ack));
         } else {
-            call(ack, Outcome.applied(service.published().revision(), value));
+            call(ack, Outcome.applied(service.list().snapshot().revision(), value));
         }
     }
 
@@ -227,11 +227,11 @@ final class Batch implements ServiceObserver {
         long loggedSinceMs = loop.nowMs() - LOG_AFTER_SUBSCRIBER_MS;
         for (ServiceState service : services) {
             try {
-                ServiceSnapshot before = service.published();
+                ServiceSnapshot before = service.list().snapshot();
                 if (publish(service, loggedSinceMs)) {
-                    counters.countListed(before.all(), service.published().all());
-                    published.add(service.published());
-                    listeners.add(List.copyOf(service.listeners()));
+                    counters.countListed(before.all(), service.list().snapshot().all());
+                    published.add(service.list().snapshot());
+                    listeners.add(List.copyOf(service.list().listeners()));
                 }
             } catch (RuntimeException | Error failure) {
                 log.error("the list of {} cannot be published", service.name(), failure);
@@ -264,11 +264,11 @@ final class Batch implements ServiceObserver {
      */
     private boolean publish(ServiceState service, long loggedSinceMs) {
         try {
-            return service.publish(service.isSubscribedSince(loggedSinceMs));
+            return service.list().publish(service.list().isSubscribedSince(loggedSinceMs));
         } catch (RuntimeException | Error failure) {
             counters.countFailure();
             log.error("the changes of {} cannot be published; its list is built again", service.name(), failure);
-            service.publishWhole();
+            service.list().publishWhole();
             return true;
         }
     }

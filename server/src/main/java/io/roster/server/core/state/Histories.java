@@ -26,7 +26,7 @@ public final class Histories {
 
     /** The recent changes of each service. */
     public CompletableFuture<List<ServiceHistory>> all() {
-        return Registry.copyAll(shards, (shard, done) -> shard.history().copy(shard.loop(), done));
+        return RegistryShard.copyAll(shards, (shard, done) -> shard.history().copy(shard.loop(), done));
     }
 
     /** Adds recent changes of an earlier run of the server. Called before the server accepts clients. */

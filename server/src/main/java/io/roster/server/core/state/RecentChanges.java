@@ -177,10 +177,10 @@ final class RecentChanges {
             service.history = changes;
         }
         for (int i = Math.max(0, delta.size() - PER_SERVICE); i < delta.size(); i++) {
-            bytes += changes.add(service.describe(delta.after(i), delta.before(i)));
+            bytes += changes.add(service.list().describe(delta.after(i), delta.before(i)));
         }
         if (delta.size() > PER_SERVICE) {
-            changes.knownSinceMs = service.published().publishedAtMs();
+            changes.knownSinceMs = service.list().snapshot().publishedAtMs();
         }
         changes.isInUse = true;
         forgetOldest();

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
+import io.roster.server.client.RemoteClients;
+
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientRegistration;
 import io.roster.server.client.ConnectionBasedClient;
@@ -160,6 +162,15 @@ public final class Registration extends ClientRegistration implements ClientActi
     /** Whether its client belongs to another server that is connected. */
     public boolean isElsewhere() {
         return client instanceof RemoteClient remote && remote.home().isConnected();
+    }
+
+    boolean isOf(RemoteClients home) {
+        return client() instanceof RemoteClient remote && remote.home() == home;
+    }
+
+    /** Whether its client belongs to another server that is lost. */
+    boolean isOrphan() {
+        return client() instanceof RemoteClient remote && !remote.home().isConnected();
     }
 
     /** Whether this server sends it to the other servers. They receive persistent instances through the durable log. */

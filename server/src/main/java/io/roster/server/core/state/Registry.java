@@ -3,7 +3,6 @@
 package io.roster.server.core.state;
 
 import io.roster.server.client.Client;
-import io.roster.server.client.ClientRegistration;
 import io.roster.server.client.CloseReason;
 import io.roster.server.client.SliceDigests;
 import io.roster.server.core.command.ClaimKey;
@@ -11,7 +10,6 @@ import io.roster.server.core.command.DurableChange;
 import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.command.EphemeralCommand;
 import io.roster.server.core.command.RemoteChange;
-import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
@@ -21,16 +19,12 @@ import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -167,7 +161,7 @@ public final class Registry {
 
     /** Removes all registrations of a closed client. If it was lost, self-preservation may hold this back. */
     public void release(Client client, CloseReason reason) {
-        editEach(client, (target, keys) -> target.release(client, keys, reason), () -> {});
+        ClientEdit.run(this, client, (target, keys) -> target.release(client, keys, reason), () -> {});
     }
 
     /**
@@ -177,7 +171,7 @@ public final class Registry {
      * @param done runs on any thread when it has taken effect
      */
     public void adopt(Client former, Client successor, Runnable done) {
-        editEach(former, (target, keys) -> target.adopt(former, successor, keys), done);
+        ClientEdit.run(this, former, (target, keys) -> target.adopt(former, successor, keys), done);
     }
 
     /**
@@ -187,39 +181,7 @@ public final class Registry {
      */
     public void complete(Client client, Runnable done) {
         int number = client.sessionNumber();
-        editEach(client, (target, keys) -> target.deregisterBefore(client, number), done);
-    }
-
-    /** Edits each service in which a client has registered instances. */
-    private void editEach(Client client, BiConsumer<ServiceEditor, List<InstanceKey>> work, Runnable done) {
-        Map<RegistryShard, Map<ServiceName, List<InstanceKey>>> registered = registeredBy(client);
-        AtomicInteger missing = new AtomicInteger(1 + registered.size());
-        Runnable shardIsDone = () -> {
-            if (missing.decrementAndGet() == 0) {
-                done.run();
-            }
-        };
-        registered.forEach((shard, services) -> shard.loop().run(() -> {
-            services.forEach(
-                    (service, keys) -> shard.edit(service, target -> work.accept(target, keys), Ack.ignored()));
-            shardIsDone.run();
-        }));
-        shardIsDone.run();
-    }
-
-    /** What a client has registered. The keys of each service are sorted, so that all servers of a cluster do the same with them. */
-    private Map<RegistryShard, Map<ServiceName, List<InstanceKey>>> registeredBy(Client client) {
-        Map<RegistryShard, Map<ServiceName, List<InstanceKey>>> registered = new HashMap<>();
-        for (ClientRegistration registration : client.registrations()) {
-            if (registration instanceof Registration claim) {
-                registered
-                        .computeIfAbsent(shardOf(claim.service()), shard -> new LinkedHashMap<>())
-                        .computeIfAbsent(claim.service(), service -> new ArrayList<>(1))
-                        .add(claim.instance().key());
-            }
-        }
-        registered.values().forEach(services -> services.values().forEach(keys -> keys.sort(null)));
-        return registered;
+        ClientEdit.run(this, client, (target, keys) -> target.deregisterBefore(client, number), done);
     }
 
     /**
@@ -341,24 +303,9 @@ public final class Registry {
 
     /** What this server's clients have registered: each service as it was at some moment during the call. */
     public CompletableFuture<List<ServiceRecord>> records() {
-        return copyAll(shards, RegistryShard::copy);
+        return RegistryShard.copyAll(shards, RegistryShard::copy);
     }
 
-    /**
-     * Copies something from all shards.
-     *
-     * @param copy called on the loop of each shard; passes the copy on when it is complete
-     */
-    static <T> CompletableFuture<List<T>> copyAll(
-            List<RegistryShard> shards, BiConsumer<RegistryShard, Consumer<List<T>>> copy) {
-        List<CompletableFuture<List<T>>> parts = new ArrayList<>();
-        for (RegistryShard shard : shards) {
-            CompletableFuture<List<T>> part = new CompletableFuture<>();
-            parts.add(part);
-            shard.loop().run(() -> copy.accept(shard, part::complete));
-        }
-        return EventLoop.concatenate(parts);
-    }
 
     /** A number that grows with every change. */
     public long changes() {

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
+import java.util.function.BiConsumer;
+import java.util.concurrent.CompletableFuture;
+
 import io.roster.server.client.SliceDigests;
 import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.EphemeralCommand;
@@ -155,16 +158,16 @@ public final class RegistryShard {
     void subscribe(ServiceName name, SnapshotListener listener) {
         assert loop.inLoop();
         ServiceState service = state.services().hold(name);
-        service.listeners().add(listener);
-        listener.onSnapshot(service.published());
+        service.list().listeners().add(listener);
+        listener.onSnapshot(service.list().snapshot());
     }
 
     /** See {@link Registry#unsubscribe}. */
     void unsubscribe(ServiceName name, SnapshotListener listener) {
         assert loop.inLoop();
         ServiceState service = find(name);
-        if (service != null && service.listeners().remove(listener)) {
-            service.subscribedUntil(loop.nowMs());
+        if (service != null && service.list().listeners().remove(listener)) {
+            service.list().subscribedUntil(loop.nowMs());
             dropIfUnused(service);
         }
     }
@@ -364,5 +367,21 @@ public final class RegistryShard {
                     return 1 + service.claimCount();
                 },
                 () -> done.accept(copied));
+    }
+
+    /**
+     * Copies something from all shards.
+     *
+     * @param copy called on the loop of each shard; passes the copy on when it is complete
+     */
+    static <T> CompletableFuture<List<T>> copyAll(
+            List<RegistryShard> shards, BiConsumer<RegistryShard, Consumer<List<T>>> copy) {
+        List<CompletableFuture<List<T>>> parts = new ArrayList<>();
+        for (RegistryShard shard : shards) {
+            CompletableFuture<List<T>> part = new CompletableFuture<>();
+            parts.add(part);
+            shard.loop().run(() -> copy.accept(shard, part::complete));
+        }
+        return EventLoop.concatenate(parts);
     }
 }

@@ -60,18 +60,13 @@ final class RemoteClaims {
         return tombstones;
     }
 
-    /** Whether its client belongs to another server that is lost. */
-    static boolean isOrphan(Registration claim) {
-        return claim.client() instanceof RemoteClient remote && !remote.home().isConnected();
-    }
-
     /** Applies changes of another server's registrations. */
     void apply(ServiceState service, RemoteChange change) {
         RemoteClients home = change.home();
         isUsed = true;
         if (change.isWhole()) {
             service.forEachClaim(claim -> {
-                if (isOf(home, claim)
+                if (claim.isOf(home)
                         && !change.claims().containsKey(claim.instance().key())) {
                     remove(claim);
                 }
@@ -85,7 +80,7 @@ final class RemoteClaims {
             }
             Map<String, Registration> present = new HashMap<>(2);
             for (Registration claim : service.claims(key)) {
-                if (isOf(home, claim)) {
+                if (claim.isOf(home)) {
                     present.put(claim.client().id(), claim);
                 }
             }
@@ -159,7 +154,7 @@ final class RemoteClaims {
     private static boolean isAwaited(ServiceState service, Registration ended, Set<String> elsewhere) {
         boolean isLast = true;
         for (Registration other : service.claims(ended.instance().key())) {
-            if (other != ended && !isOrphan(other)) {
+            if (other != ended && !other.isOrphan()) {
                 isLast = false;
                 if (other.client().id().equals(ended.client().id())) {
                     return false;
@@ -185,9 +180,6 @@ final class RemoteClaims {
         }
     }
 
-    private static boolean isOf(RemoteClients home, Registration claim) {
-        return claim.client() instanceof RemoteClient remote && remote.home() == home;
-    }
 
     private void register(ServiceState service, RemoteClients home, RemoteClaim remote, @Nullable Registration former) {
         Instance instance = remote.instance();
@@ -270,16 +262,11 @@ final class RemoteClaims {
         return true;
     }
 
-    /** The same for a client that sends heartbeats; its lease begins now. */
-    boolean adoptLeased(Registration former, Client successor) {
-        return adopt(former, successor, new Lease(loop.nowMs()));
-    }
-
     /** Whether the same client has registered the instance later, with this server or with a connected one. */
     private static boolean hasNewer(ServiceState service, RemoteClaim remote) {
         for (Registration claim : service.claims(remote.instance().key())) {
             if (claim.isAfter(remote)
-                    && !isOrphan(claim)
+                    && !claim.isOrphan()
                     && claim.client().id().equals(remote.client().id())) {
                 return true;
             }
@@ -301,7 +288,7 @@ final class RemoteClaims {
      * lost servers, whose clients have registered again. A claim of a lost server replaces nothing: it may have ended long ago.
      */
     private void removeReplaced(Registration claim) {
-        if ((claim.older == null && claim.state().isNewest(claim)) || isOrphan(claim)) {
+        if ((claim.older == null && claim.state().isNewest(claim)) || claim.isOrphan()) {
             return;
         }
         for (Registration other : claim.state().claims(claim.instance().key())) {
@@ -310,10 +297,12 @@ final class RemoteClaims {
                 // itself.
                 boolean staysThere = other.isLeased() && other.isElsewhere();
                 // A server that has restarted has the same claims again.
-                if (other != claim && !staysThere && (isOrphan(other) ? !other.isAfter(claim) : claim.isAfter(other))) {
+                if (other != claim
+                        && !staysThere
+                        && (other.isOrphan() ? !other.isAfter(claim) : claim.isAfter(other))) {
                     removeFor(claim, other);
                 }
-            } else if (isOrphan(other) && claim.isNewerThan(other)) {
+            } else if (other.isOrphan() && claim.isNewerThan(other)) {
                 remove(other);
             }
         }
@@ -337,7 +326,7 @@ final class RemoteClaims {
      */
     private void removeOrphans(ServiceState service, InstanceKey key) {
         if (isUsed) {
-            service.claims(key).stream().filter(RemoteClaims::isOrphan).forEach(this::remove);
+            service.claims(key).stream().filter(Registration::isOrphan).forEach(this::remove);
         }
     }
 
@@ -383,7 +372,7 @@ final class RemoteClaims {
      */
     void applyReport(ServiceState service, ClaimKey key, long stamp, boolean isRemoved) {
         for (Registration claim : service.claims(key.key())) {
-            if (!claim.client().id().equals(key.clientId()) || (claim.isRemote() && !isOrphan(claim))) {
+            if (!claim.client().id().equals(key.clientId()) || (claim.isRemote() && !claim.isOrphan())) {
                 continue;
             }
             if (!isRemoved) {

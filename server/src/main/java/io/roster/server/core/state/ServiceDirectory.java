@@ -67,7 +67,7 @@ final class ServiceDirectory {
     /** The list that readers see. Any thread. */
     ServiceSnapshot snapshot(ServiceName name) {
         ServiceState service = services.get(name);
-        return service == null ? empty(name) : service.published();
+        return service == null ? empty(name) : service.list().snapshot();
     }
 
     /** The names of existing services, sorted. Any thread. */
@@ -172,8 +172,8 @@ final class ServiceDirectory {
      */
     boolean drop(ServiceState service) {
         // The floors must rise first: a reader that no longer finds the service uses them.
-        revisionFloor = Math.max(revisionFloor, service.published().revision());
-        publishedFloorMs = Math.max(publishedFloorMs, service.published().publishedAtMs());
+        revisionFloor = Math.max(revisionFloor, service.list().snapshot().revision());
+        publishedFloorMs = Math.max(publishedFloorMs, service.list().snapshot().publishedAtMs());
         boolean wasHeld = services.remove(service.name(), service);
         if (wasHeld) {
             counters.addServices(-1);

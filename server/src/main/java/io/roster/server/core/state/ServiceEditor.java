@@ -157,9 +157,9 @@ final class ServiceEditor implements EditableService {
     @Override
     public HeartbeatLimits recordHeartbeat(ClaimKey key, @Nullable Supplier<? extends Client> successor) {
         Registration claim = find(key);
-        if (!RemoteClaims.isOrphan(claim)) {
+        if (!claim.isOrphan()) {
             shard.claims().recordHeartbeat(claim);
-        } else if (successor == null || !shard.remoteClaims().adoptLeased(claim, successor.get())) {
+        } else if (successor == null || !shard.remoteClaims().adopt(claim, successor.get(), new Lease(shard.nowMs()))) {
             throw notRegistered(key);
         } else {
             shard.heartbeats().services().add(claim.state());

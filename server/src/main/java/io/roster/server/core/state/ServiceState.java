@@ -4,7 +4,6 @@ package io.roster.server.core.state;
 
 import io.roster.server.client.Client;
 import io.roster.server.core.command.HealthDecision;
-import io.roster.server.core.model.BatchDelta;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
@@ -18,21 +17,21 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One service: its registrations, overrides, settings and listeners, and the list that was last published.
+ * One service: its registrations, overrides and settings, and the list that was last published.
  *
- * <p>Thread: the shard's loop, except for {@link #published()} and {@link #settings()}, which any thread may read.
+ * <p>Thread: the shard's loop, except for the snapshot of its list and {@link #settings()}, which any thread may read.
  */
 public final class ServiceState {
 
     private final ServiceName name;
     private final ServiceObserver observer;
 
+    private final PublishedList list;
     private final InstanceClaims instances = new InstanceClaims();
     private int claims;
     private int leased;
@@ -45,18 +44,9 @@ public final class ServiceState {
     private @Nullable Map<InstanceKey, InstanceOverride> overrides;
     private @Nullable RecentRemovals recentRemovals;
     private volatile ServiceSettings settings = ServiceSettings.DEFAULT;
-    private final List<SnapshotListener> listeners = new ArrayList<>(1);
 
     /** Whether the service is in the shard's list of names. */
     boolean listed;
-
-    /** When the last listener left, on the loop's clock; only used while there is none. */
-    private long subscribedUntilMs = Long.MIN_VALUE;
-
-    /** Null if nothing has changed since the last published list. */
-    private @Nullable UnpublishedChanges unpublished;
-
-    private volatile ServiceSnapshot published;
 
     /** The row in the table of services with leases, or -1. Only {@link LeasedServices} uses it. */
     int leasesRow = -1;
@@ -69,17 +59,16 @@ public final class ServiceState {
      */
     ServiceState(ServiceName name, ServiceSnapshot published, ServiceObserver observer) {
         this.name = name;
-        this.published = published;
+        this.list = new PublishedList(this, published, observer);
         this.observer = observer;
+    }
+
+    PublishedList list() {
+        return list;
     }
 
     ServiceName name() {
         return name;
-    }
-
-    /** The list that readers see. Any thread. */
-    public ServiceSnapshot published() {
-        return published;
     }
 
     /** The claim of one of this server's clients on an instance, or null. */
@@ -185,7 +174,7 @@ public final class ServiceState {
         InstanceKey key = claim.instance().key();
         boolean wasAlive = recentRemovals != null && isAlive(key);
         beforeChange(key);
-        changes().because(isTimedOut ? ChangeReason.HEARTBEATS_MISSING : ChangeReason.HEARTBEATS_RETURNED, claim);
+        list.changes().because(isTimedOut ? ChangeReason.HEARTBEATS_MISSING : ChangeReason.HEARTBEATS_RETURNED, claim);
         observer.onRemoved(claim);
         claim.timedOut(isTimedOut);
         claim.held(false);
@@ -199,7 +188,7 @@ public final class ServiceState {
     /** Marks a claim as unhealthy because its health check fails, or as healthy again. */
     void markFailing(Registration claim, boolean isFailing) {
         beforeChange(claim.instance().key());
-        changes().because(isFailing ? ChangeReason.CHECK_FAILED : ChangeReason.CHECK_PASSED, claim);
+        list.changes().because(isFailing ? ChangeReason.CHECK_FAILED : ChangeReason.CHECK_PASSED, claim);
         observer.onRemoved(claim);
         claim.failing(isFailing);
         observer.onAdded(claim);
@@ -236,6 +225,16 @@ public final class ServiceState {
         return head != null && head.isAlive();
     }
 
+    /** Whether removals are held back. */
+    boolean isSelfPreserving() {
+        return recentRemovals != null && recentRemovals.isHolding();
+    }
+
+    @Nullable
+    Registration newest(InstanceKey key) {
+        return instances.newest(key);
+    }
+
     int keyCount() {
         return instances.size();
     }
@@ -251,39 +250,12 @@ public final class ServiceState {
 
     /** Must be called before any change of what consumers see of an instance. */
     void beforeChange(InstanceKey key) {
-        beforeChange(new VisibleInstance(key, visible(key)));
-    }
-
-    /** Adds what consumers see of an instance before its change. */
-    void beforeChange(VisibleInstance before) {
-        changes().add(before);
-    }
-
-    private UnpublishedChanges changes() {
-        UnpublishedChanges changes = unpublished;
-        if (changes == null) {
-            changes = new UnpublishedChanges();
-            unpublished = changes;
-            observer.onFirstChange(this);
-        }
-        return changes;
+        list.beforeChange(new VisibleInstance(key, visible(key)));
     }
 
     /** A registration was removed for a reason. */
     void removedBecause(RemovalReason reason, Registration claim) {
-        changes().because(claim.isRemote() ? ChangeReason.REMOVED_ELSEWHERE : ChangeReason.of(reason), claim);
-    }
-
-    /** Describes a change of the last published list. */
-    ListChange describe(VisibleInstance after, @Nullable Instance before) {
-        UnpublishedChanges.Cause cause = unpublished == null ? null : unpublished.causeOf(after.key());
-        Registration claim = cause == null ? instances.newest(after.key()) : cause.claim();
-        return ListChange.of(published, after, before, cause == null ? ChangeReason.REGISTERED : cause.reason(), claim);
-    }
-
-    /** Whether there are changes that are not published yet. */
-    boolean isChanged() {
-        return unpublished != null;
+        list.changes().because(claim.isRemote() ? ChangeReason.REMOVED_ELSEWHERE : ChangeReason.of(reason), claim);
     }
 
     /** What consumers should see of an instance: null if it is not registered or disabled. */
@@ -300,7 +272,7 @@ public final class ServiceState {
     }
 
     /** What consumers should see of the whole service, in any order. */
-    private Instance[] visible() {
+    Instance[] visible() {
         List<Instance> visible = new ArrayList<>(instances.size());
         for (Registration head : instances.newest()) {
             Instance instance = visible(head);
@@ -309,46 +281,6 @@ public final class ServiceState {
             }
         }
         return visible.toArray(new Instance[0]);
-    }
-
-    /**
-     * Publishes the list if consumers would see a difference.
-     *
-     * @param keepLog whether a subscriber may ask for the changes since an earlier revision
-     * @return whether a list was published
-     */
-    boolean publish(boolean keepLog) {
-        List<VisibleInstance> changes = unpublished == null ? List.of() : unpublished.before();
-        ServiceSnapshot before = published;
-        assert changes.isEmpty() || wasPublished(changes.get(0))
-                : "changed without a call of beforeChange: " + changes.get(0);
-        BatchDelta delta = BatchDelta.between(changes, this::visible);
-        double threshold = settings.protectionThreshold();
-        boolean isSelfPreserving = recentRemovals != null && recentRemovals.isHolding();
-        if (delta.size() == 0
-                && before.protectionThreshold() == threshold
-                && before.isSelfPreserving() == isSelfPreserving) {
-            unpublished = null;
-            return false;
-        }
-        published = before.next(delta, this::visible, threshold, isSelfPreserving, keepLog);
-        observer.onPublished(this, delta);
-        unpublished = null;
-        return true;
-    }
-
-    /** Publishes the list as the registrations are now, whatever was published before. */
-    void publishWhole() {
-        unpublished = null;
-        published = published.replacedBy(
-                List.of(visible()),
-                settings.protectionThreshold(),
-                recentRemovals != null && recentRemovals.isHolding());
-    }
-
-    /** Whether consumers saw this in the last published list; must hold for the first change of a batch. */
-    private boolean wasPublished(VisibleInstance before) {
-        return Objects.equals(published.find(before.key()), before.instance());
     }
 
     @Nullable
@@ -361,7 +293,7 @@ public final class ServiceState {
         beforeChange(key);
         Registration head = instances.newest(key);
         if (head != null) {
-            changes().because(ChangeReason.OVERRIDDEN, head);
+            list.changes().because(ChangeReason.OVERRIDDEN, head);
         }
         observer.onConfigured(this);
         if (override == null) {
@@ -385,22 +317,8 @@ public final class ServiceState {
 
     void settings(ServiceSettings newSettings) {
         settings = newSettings;
-        changes();
+        list.changes();
         observer.onConfigured(this);
-    }
-
-    List<SnapshotListener> listeners() {
-        return listeners;
-    }
-
-    /** A listener has left. */
-    void subscribedUntil(long nowMs) {
-        subscribedUntilMs = nowMs;
-    }
-
-    /** Whether the service has a listener, or had one after the given moment. */
-    boolean isSubscribedSince(long sinceMs) {
-        return !listeners.isEmpty() || subscribedUntilMs > sinceMs;
     }
 
     boolean hasLeases() {

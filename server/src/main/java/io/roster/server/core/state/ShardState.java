@@ -33,6 +33,10 @@ final class ShardState {
         this.heartbeats = new Heartbeats(loop, claims, selfPreservation);
     }
 
+    long nowMs() {
+        return loop.nowMs();
+    }
+
     Limits limits() {
         return limits;
     }
@@ -69,14 +73,14 @@ final class ShardState {
 
     /** Drops a service that is not used any more: no registration, setting, subscriber or unpublished change. */
     void dropIfUnused(ServiceState service) {
-        if (service.exists() || service.isChanged()) {
+        if (service.exists() || service.list().isChanged()) {
             return;
         }
         if (service.listed) {
             ended.add(service.name(), loop.nowMs());
         }
         services.unlist(service);
-        if (service.listeners().isEmpty() && services.drop(service)) {
+        if (service.list().listeners().isEmpty() && services.drop(service)) {
             heartbeats.services().remove(service);
             selfPreservation.forget(service);
         }

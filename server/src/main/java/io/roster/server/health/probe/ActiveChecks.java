@@ -88,7 +88,7 @@ public final class ActiveChecks {
             });
         }
         if (settings.isLostAsked()) {
-            clients.onStreamLost(lost::onStreamLost);
+            clients.gracePeriods().onStreamLost(lost::onStreamLost);
         }
         shards = List.copyOf(all);
     }

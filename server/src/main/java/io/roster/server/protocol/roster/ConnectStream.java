@@ -324,7 +324,7 @@ final class ConnectStream extends StreamCall<InboundMessage> implements OpenStre
         if (client != null && hasLeft) {
             context.shared().clients().onStreamClosed(client, this, message);
         } else if (client != null) {
-            context.shared().clients().onStreamLost(client, this, loop(), message);
+            context.shared().clients().gracePeriods().onStreamLost(client, this, loop(), message);
         }
     }
 }

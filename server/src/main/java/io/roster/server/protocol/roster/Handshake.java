@@ -135,7 +135,7 @@ final class Handshake {
      */
     void adoptRegistrations(ConnectionBasedClient client, Runnable done) {
         context.shared().clients().renumber(client, hello.getSessionNumber());
-        List<RemoteClient> elsewhere = context.shared().clients().elsewhere(hash(hello.getSession()));
+        List<RemoteClient> elsewhere = context.shared().clients().elsewhere().of(hash(hello.getSession()));
         AtomicInteger missing = new AtomicInteger(1 + elsewhere.size());
         Runnable isAdopted = () -> {
             if (missing.decrementAndGet() == 0) {

@@ -9,6 +9,7 @@ import io.roster.server.security.LoginService;
 import io.roster.server.security.Permission;
 import io.roster.server.security.Principal;
 import io.roster.server.transport.PartialMessageBudget;
+import io.roster.server.transport.netty.Connections;
 import java.security.cert.X509Certificate;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,7 @@ final class AuthFilter {
     boolean isKnown(Exchange exchange) {
         String token = exchange.api().token(exchange);
         if (token == null) {
-            X509Certificate certificate = exchange.certificate();
+            X509Certificate certificate = Connections.certificate(exchange.channel());
             return certificate != null && access.authenticateCertificate(certificate) != null;
         }
         try {
@@ -105,7 +106,7 @@ final class AuthFilter {
                     logins.verify(password.user(), password.password(), exchange.host()),
                     principal -> proceed(exchange, route, principal));
         } else {
-            X509Certificate certificate = exchange.certificate();
+            X509Certificate certificate = Connections.certificate(exchange.channel());
             proceed(exchange, route, certificate == null ? null : access.authenticateCertificate(certificate));
         }
     }

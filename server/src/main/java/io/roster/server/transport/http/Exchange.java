@@ -2,12 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.transport.http;
 
+import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.cookie.Cookie;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.cookie.ServerCookieDecoder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Outcome;
@@ -18,8 +17,6 @@ import io.roster.server.transport.PartialMessageBudget;
 import io.roster.server.transport.netty.Connections;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.security.cert.Certificate;
-import java.security.cert.X509Certificate;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -28,7 +25,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -181,19 +177,8 @@ public final class Exchange {
         return head.headers().get(name);
     }
 
-    /** The trusted certificate of the client, or null if it has sent none. */
-    @Nullable
-    X509Certificate certificate() {
-        SslHandler tls = connection.channel().pipeline().get(SslHandler.class);
-        if (tls == null) {
-            return null;
-        }
-        try {
-            Certificate[] chain = tls.engine().getSession().getPeerCertificates();
-            return chain.length > 0 && chain[0] instanceof X509Certificate certificate ? certificate : null;
-        } catch (SSLPeerUnverifiedException none) {
-            return null;
-        }
+    Channel channel() {
+        return connection.channel();
     }
 
     void authenticated(Caller known) {
@@ -284,26 +269,10 @@ public final class Exchange {
         return connection.channel().pipeline().get(SslHandler.class) != null;
     }
 
-    /** The value of a cookie, or null. */
-    public @Nullable String cookie(String name) {
-        String sent = head.headers().get(HttpHeaderNames.COOKIE);
-        if (sent == null) {
-            return null;
-        }
-        return ServerCookieDecoder.STRICT.decodeAll(sent).stream()
-                .filter(cookie -> cookie.name().equals(name))
-                .map(Cookie::value)
-                .findFirst()
-                .orElse(null);
-    }
-
     public void setHeader(String name, String value) {
         response.setHeader(name, value);
     }
 
-    boolean isVersion10() {
-        return head.protocolVersion().equals(HttpVersion.HTTP_1_0);
-    }
 
     /**
      * An acknowledgement that continues on the port's threads if the command was applied, and else answers with its

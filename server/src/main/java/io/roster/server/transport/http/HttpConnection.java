@@ -18,7 +18,6 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
-import io.grpc.netty.shaded.io.netty.handler.ssl.NotSslRecordException;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 import io.roster.server.transport.netty.Connections;
@@ -64,6 +63,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     /** Whether the connection is closed after the present response. */
     private boolean isLast;
+
+    private boolean isVersion10;
 
     /** Whether the rest of the input is ignored. */
     private boolean isRefused;
@@ -154,6 +155,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             if (part instanceof HttpRequest head) {
                 exchange = new Exchange(this, handler, head);
                 isLast = !HttpUtil.isKeepAlive(head);
+ isVersion10 = head.protocolVersion().equals(HttpVersion.HTTP_1_0);
             }
             if (part.decoderResult().isFailure()) {
                 throw handler.unreadable(part.decoderResult().cause());
@@ -256,17 +258,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         return ((DuplexChannel) channel).isInputShutdown();
     }
 
-    /** The connection is broken, or its TLS handshake has failed. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
-        if (failure instanceof Error) {
-            log.error("a request of {} failed", channel.remoteAddress(), failure);
-        } else {
-            // The text of this failure contains the request, which may contain a password.
-            boolean isPlainText = failure.getCause() instanceof NotSslRecordException;
-            String reason = isPlainText ? "it does not use TLS" : failure.toString();
-            log.debug("{} is disconnected: {}", channel.remoteAddress(), reason);
-        }
+        HttpConnections.logFailure(channel, failure);
         context.close();
     }
 
@@ -301,7 +295,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             response.headers().set(HttpHeaderNames.DATE, all.date());
             if (isLast) {
                 response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
-            } else if (exchange != null && exchange.isVersion10()) {
+            } else if (isVersion10) {
                 response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.KEEP_ALIVE);
             }
             write(response, whenWritten);

@@ -5,6 +5,7 @@ package io.roster.server.transport.http;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.handler.ssl.NotSslRecordException;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.transport.ConnectionLimit;
 import java.net.InetAddress;
@@ -16,6 +17,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The connections of the main port. It accepts no more than a maximum; further ones wait. It closes idle connections, earlier if
@@ -23,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Nothing depends on the result of closing.
 final class HttpConnections extends ChannelInboundHandlerAdapter {
+
+    private static final Logger log = LoggerFactory.getLogger(HttpConnections.class);
 
     private static final long CHECK_MS = 1_000;
 
@@ -148,5 +153,17 @@ final class HttpConnections extends ChannelInboundHandlerAdapter {
     void close() {
         isAccepting = false;
         open.forEach(connection -> connection.channel().close());
+    }
+
+    /** A connection is broken, or its TLS handshake has failed. */
+    static void logFailure(Channel channel, Throwable failure) {
+        if (failure instanceof Error) {
+            log.error("a request of {} failed", channel.remoteAddress(), failure);
+        } else {
+            // The text of this failure contains the request, which may contain a password.
+            boolean isPlainText = failure.getCause() instanceof NotSslRecordException;
+            String reason = isPlainText ? "it does not use TLS" : failure.toString();
+            log.debug("{} is disconnected: {}", channel.remoteAddress(), reason);
+        }
     }
 }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.transport.http;
 
+import io.grpc.netty.shaded.io.netty.handler.codec.http.cookie.Cookie;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.cookie.ServerCookieDecoder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +18,14 @@ public final class SessionCookie {
 
     /** The token in a request, or null. */
     public static @Nullable String read(Exchange exchange) {
-        return exchange.cookie(NAME);
+        String sent = exchange.header("Cookie");
+        return sent == null
+                ? null
+                : ServerCookieDecoder.STRICT.decodeAll(sent).stream()
+                        .filter(cookie -> cookie.name().equals(NAME))
+                        .map(Cookie::value)
+                        .findFirst()
+                        .orElse(null);
     }
 
     /** Lets the browser keep a token for a time. */

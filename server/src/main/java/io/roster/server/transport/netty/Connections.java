@@ -4,8 +4,13 @@ package io.roster.server.transport.netty;
 
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.Nullable;
 
-/** Closes connections. Thread: any. */
+/** What all ports do with their connections. Thread: any. */
 public final class Connections {
 
     private Connections() {}
@@ -25,5 +30,19 @@ public final class Connections {
                 first.close();
             }
         });
+    }
+
+    /** The trusted certificate of the client, or null if it has sent none. */
+    public static @Nullable X509Certificate certificate(Channel connection) {
+        SslHandler tls = connection.pipeline().get(SslHandler.class);
+        if (tls == null) {
+            return null;
+        }
+        try {
+            Certificate[] chain = tls.engine().getSession().getPeerCertificates();
+            return chain.length > 0 && chain[0] instanceof X509Certificate certificate ? certificate : null;
+        } catch (SSLPeerUnverifiedException none) {
+            return null;
+        }
     }
 }

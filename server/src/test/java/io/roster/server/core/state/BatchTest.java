@@ -86,6 +86,7 @@ class BatchTest {
     @SuppressWarnings("NullAway")
     private void breakChanges(String service) {
         Objects.requireNonNull(node.registry().shards().get(0).find(InstanceText.service(service)))
+                .list()
                 .beforeChange(new VisibleInstance(null, null));
     }
 }

@@ -47,11 +47,7 @@ final class ConfigHandlers {
                 entry("ConfigQueryRequest", handler("ConfigQueryResponse", this::query)),
                 entry("ConfigPublishRequest", handler("ConfigPublishResponse", this::publish)),
                 entry("ConfigRemoveRequest", handler("ConfigRemoveResponse", this::remove)),
-                entry(
-                        "ConfigFuzzyWatchRequest",
-                        handler(
-                                "ConfigFuzzyWatchResponse",
-                                ConfigHandlers::watch)),
+                entry("ConfigFuzzyWatchRequest", handler("ConfigFuzzyWatchResponse", ConfigHandlers::watch)),
                 entry("ConfigBatchListenRequest", handler("ConfigChangeBatchListenResponse", this::listen)));
     }
 
@@ -239,7 +235,11 @@ final class ConfigHandlers {
 
     private static void watch(RequestHandlers.Request request) {
         ConfigBody body = request.body().config;
-        request.session().configWatches().onRequest(
-                new FuzzyWatches.Wish(body.watchType, body.pattern, body.receivedKeys, body.initializing), request.caller(), request.response());
+        request.session()
+                .configWatches()
+                .onRequest(
+                        new FuzzyWatches.Wish(body.watchType, body.pattern, body.receivedKeys, body.initializing),
+                        request.caller(),
+                        request.response());
     }
 }

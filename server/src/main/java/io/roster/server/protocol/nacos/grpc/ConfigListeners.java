@@ -2,13 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.grpc;
 
-import io.roster.server.config.WaitingClients;
-
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigListener;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
+import io.roster.server.config.WaitingClients;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.operator.ConfigOperations;
 import java.util.ArrayList;
@@ -17,8 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +32,6 @@ final class ConfigListeners implements ConfigListener, ListeningClients.Source {
 
     private final WaitingClients<ConfigListening> all = new WaitingClients<>();
 
-
     ConfigListeners(ConfigOperations configs) {
         this.configs = configs;
     }
@@ -44,12 +40,9 @@ final class ConfigListeners implements ConfigListener, ListeningClients.Source {
         return all;
     }
 
-
-
-
     @Override
     public void onChange(ConfigKey key) {
-        
+
         Map<EventLoop, List<ConfigListening>> byLoop = new HashMap<>();
         for (ConfigListening client : all.of(key).keySet()) {
             byLoop.computeIfAbsent(client.loop(), loop -> new ArrayList<>()).add(client);

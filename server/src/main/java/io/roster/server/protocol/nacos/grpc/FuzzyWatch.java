@@ -2,12 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.grpc;
 
-import java.util.Locale;
-
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.OutboundStream;
@@ -18,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -79,7 +77,13 @@ final class FuzzyWatch {
     /**
      * @param principal the name of the caller's principal, or empty
      */
-    FuzzyWatch(NacosContext context, FuzzyWatchIndex index, EventLoop loop, OutboundStream out, FuzzyPattern pattern, String principal) {
+    FuzzyWatch(
+            NacosContext context,
+            FuzzyWatchIndex index,
+            EventLoop loop,
+            OutboundStream out,
+            FuzzyPattern pattern,
+            String principal) {
         this.principal = principal;
         this.context = context;
         this.index = index;
@@ -174,7 +178,10 @@ final class FuzzyWatch {
                 names.candidates(pattern),
                 NAMES_SLICE,
                 name -> {
-                    if (matching.size() <= MAX_MATCHES && pattern.matches(name) && readable.test(name) && names.exists(name)) {
+                    if (matching.size() <= MAX_MATCHES
+                            && pattern.matches(name)
+                            && readable.test(name)
+                            && names.exists(name)) {
                         matching.add(name);
                     }
                     return 1;

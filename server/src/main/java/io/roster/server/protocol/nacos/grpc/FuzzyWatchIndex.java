@@ -44,7 +44,9 @@ final class FuzzyWatchIndex implements ServiceNamesListener {
      * @return false if there would be too many patterns, in all or of the watch's principal
      */
     synchronized boolean add(FuzzyWatch watch) {
-        if (!isOfConfigs() && !watches.containsKey(watch.pattern()) && (watches.size() >= MAX_PATTERNS || patternsOf(watch.principal()) >= MAX_PATTERNS_PER_PRINCIPAL)) {
+        if (!isOfConfigs()
+                && !watches.containsKey(watch.pattern())
+                && (watches.size() >= MAX_PATTERNS || patternsOf(watch.principal()) >= MAX_PATTERNS_PER_PRINCIPAL)) {
             return false;
         }
         watches.computeIfAbsent(watch.pattern(), pattern -> ConcurrentHashMap.newKeySet())

@@ -2,16 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.grpc;
 
-import io.roster.server.security.Caller;
+import io.roster.server.core.model.ServiceName;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.push.OutboundStream;
+import io.roster.server.security.Caller;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import io.roster.server.push.OutboundStream;
 import java.util.function.Predicate;
-import io.roster.server.outcome.RegistryException;
-import io.roster.server.core.model.ServiceName;
 
 /** The fuzzy watches of one client on one kind of names, at most one for each pattern. Confined to the session's loop. */
 final class FuzzyWatches {
@@ -65,11 +65,15 @@ final class FuzzyWatches {
 
     private void watch(FuzzyPattern pattern, Wish wish, Caller caller, ResponseWriter response) {
         FuzzyWatch present = watches.get(pattern);
-        FuzzyWatch watch = present == null ? new FuzzyWatch(context, index, loop, out, pattern, caller.authenticatedName()) : present;
+        FuzzyWatch watch = present == null
+                ? new FuzzyWatch(context, index, loop, out, pattern, caller.authenticatedName())
+                : present;
         int most = index.isOfConfigs() ? FuzzyWatchIndex.MAX_PATTERNS : FuzzyWatchIndex.MAX_PATTERNS_PER_CLIENT;
         if (present == null && (watches.size() >= most || !index.add(watch))) {
-            response.refuse(GrpcErrorCode.TOO_MANY_PATTERNS,
-                    "fuzzy watch pattern count is over limit: " + FuzzyWatchIndex.MAX_PATTERNS + ", " + most + " for one client");
+            response.refuse(
+                    GrpcErrorCode.TOO_MANY_PATTERNS,
+                    "fuzzy watch pattern count is over limit: " + FuzzyWatchIndex.MAX_PATTERNS + ", " + most
+                            + " for one client");
             return;
         }
         watches.put(pattern, watch);
@@ -83,17 +87,23 @@ final class FuzzyWatches {
                 .filter(readable)
                 .toList();
         watch.reserve(known);
-        watch.synchronize(readable, known, wish.isInitializing(), isComplete -> response.guard(() -> {
-            if (isComplete) {
-                response.ok(json -> {});
-                return;
-            }
-            if (index.isOfConfigs() && present == null && watches.remove(pattern, watch)) {
-                watch.close();
-            }
-            response.refuse(GrpcErrorCode.TOO_MANY_MATCHES, "fuzzy watch pattern matched " + (index.isOfConfigs() ? "config" : "service")
-                    + " count is over limit: " + FuzzyWatch.MAX_MATCHES);
-        }));
+        watch.synchronize(
+                readable,
+                known,
+                wish.isInitializing(),
+                isComplete -> response.guard(() -> {
+                    if (isComplete) {
+                        response.ok(json -> {});
+                        return;
+                    }
+                    if (index.isOfConfigs() && present == null && watches.remove(pattern, watch)) {
+                        watch.close();
+                    }
+                    response.refuse(
+                            GrpcErrorCode.TOO_MANY_MATCHES,
+                            "fuzzy watch pattern matched " + (index.isOfConfigs() ? "config" : "service")
+                                    + " count is over limit: " + FuzzyWatch.MAX_MATCHES);
+                }));
     }
 
     /** The stream can take messages again. */

@@ -49,7 +49,8 @@ public final class NacosServices {
         ConfigListeners configs = new ConfigListeners(shared.operator().configs());
         shared.operator().configs().clients().add(configs);
         shared.operator().configs().listen(configs);
-        FuzzyWatchIndex configWatches = new FuzzyWatchIndex(new WatchedNames.Configs(shared.operator().configs()));
+        FuzzyWatchIndex configWatches =
+                new FuzzyWatchIndex(new WatchedNames.Configs(shared.operator().configs()));
         shared.operator().configs().listen(key -> configWatches.onChange(WatchedNames.Configs.name(key)));
         Limits registryLimits = shared.registry().limits();
         this.context = new NacosContext(
@@ -57,8 +58,8 @@ public final class NacosServices {
                 limits,
                 Map.copyOf(keepAlives),
                 watches,
- configWatches,
- new NacosDecoder(registryLimits),
+                configWatches,
+                new NacosDecoder(registryLimits),
                 kinds,
                 new ServiceInfoEncoder(requestIds, registryLimits),
                 configs,

@@ -316,12 +316,13 @@ final class NacosSession implements OutboundStream {
     void end(CloseReason reason, String message) {
         connection.close(this);
         if (isReplaced) {
-            context.shared().clients().onStreamReplaced(client, loop, REDO_MS, message);
-        } else if (reason == CloseReason.GRACEFUL && !context.shared().clients().isAfterPause(loop)) {
+            context.shared().clients().gracePeriods().onStreamReplaced(client, loop, REDO_MS, message);
+        } else if (reason == CloseReason.GRACEFUL
+                && !context.shared().clients().gracePeriods().isAfterPause(loop)) {
             context.shared().clients().close(client, reason, message);
         } else {
             // A client that leaves a paused server for another one closes its stream in order, too.
-            context.shared().clients().onStreamLost(client, null, loop, message);
+            context.shared().clients().gracePeriods().onStreamLost(client, null, loop, message);
         }
         onLoop(() -> cleanUp(isReplaced ? CloseReason.GRACEFUL : reason));
     }

@@ -79,7 +79,7 @@ final class RequestDispatcher {
             NacosSession session, Handler handler, InboundPayload payload, ResponseWriter response, Attributes call) {
         Caller caller = authenticator.caller(call, payload);
         session.touch();
-        context.shared().clients().identify(session.client(), caller.authenticatedName());
+        context.shared().clients().usages().identify(session.client(), caller.authenticatedName());
         int maxBytes = handler.isPublic() ? PartialMessageBudget.PUBLIC_BYTES : maxMessageBytes;
         if (!handler.isPublic()) {
             context.shared().access().authorizeAny(caller, Role.READ, payload.type());

@@ -117,16 +117,18 @@ final class RequestHandlers {
                 entry("ServiceListRequest", new Handler("ServiceListResponse", forReaders(this::list))),
                 entry(
                         "NamingFuzzyWatchRequest",
-                        new Handler(
-                                "NamingFuzzyWatchResponse",
-                                forReaders(RequestHandlers::watch)))));
+                        new Handler("NamingFuzzyWatchResponse", forReaders(RequestHandlers::watch)))));
         this.handlers = Map.copyOf(all);
     }
 
     private static void watch(Request request) {
         RequestBody body = request.body();
-        request.session().watches().onRequest(
-                new FuzzyWatches.Wish(body.watchType, body.pattern, body.receivedKeys, body.initializing), request.caller(), request.response());
+        request.session()
+                .watches()
+                .onRequest(
+                        new FuzzyWatches.Wish(body.watchType, body.pattern, body.receivedKeys, body.initializing),
+                        request.caller(),
+                        request.response());
     }
 
     /** The handler of a type of request, or null. */

@@ -2,21 +2,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.grpc;
 
-import io.roster.server.security.Caller;
-import java.util.stream.Collectors;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.common.collect.Iterators;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
+import io.roster.server.core.model.ServiceName;
 import io.roster.server.operator.ConfigOperations;
+import io.roster.server.protocol.ProtocolContext;
+import io.roster.server.security.Caller;
 import java.io.IOException;
 import java.util.Iterator;
-import com.google.common.collect.Iterators;
-import com.fasterxml.jackson.core.JsonGenerator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import java.util.function.Predicate;
-import io.roster.server.protocol.ProtocolContext;
-import io.roster.server.core.model.ServiceName;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The names that fuzzy watches follow, and Nacos's words for them. Services and configurations both have names of three parts, so a
@@ -100,7 +100,8 @@ sealed interface WatchedNames {
 
         @Override
         public Iterator<ServiceName> candidates(FuzzyPattern pattern) {
-            return Iterators.transform(configs.all().ofNamespace(pattern.namespace()).iterator(), entry -> name(entry.key()));
+            return Iterators.transform(
+                    configs.all().ofNamespace(pattern.namespace()).iterator(), entry -> name(entry.key()));
         }
 
         @Override
@@ -122,7 +123,9 @@ sealed interface WatchedNames {
 
         @Override
         public @Nullable ServiceName parse(String key) {
-            List<String> parts = Stream.of(key.split("\\+", 4)).map(part -> part.replace("%2B", "+").replace("%25", "%")).toList();
+            List<String> parts = Stream.of(key.split("\\+", 4))
+                    .map(part -> part.replace("%2B", "+").replace("%25", "%"))
+                    .toList();
             return parts.size() == 3 ? new ServiceName(parts.get(2), parts.get(1), parts.get(0)) : null;
         }
 
@@ -133,9 +136,14 @@ sealed interface WatchedNames {
 
         @Override
         public void write(JsonGenerator json, ServiceName name, boolean exists, boolean isInBatch) throws IOException {
-            json.writeStringField("groupKey", Stream.of(name.name(), name.group(), name.namespace())
-                    .map(part -> part.replace("%", "%25").replace("+", "%2B")).collect(Collectors.joining("+")));
-            json.writeStringField(isInBatch ? "changedType" : "changeType", !exists ? "DELETE_CONFIG" : isInBatch ? "ADD_CONFIG" : "CONFIG_CHANGED");
+            json.writeStringField(
+                    "groupKey",
+                    Stream.of(name.name(), name.group(), name.namespace())
+                            .map(part -> part.replace("%", "%25").replace("+", "%2B"))
+                            .collect(Collectors.joining("+")));
+            json.writeStringField(
+                    isInBatch ? "changedType" : "changeType",
+                    !exists ? "DELETE_CONFIG" : isInBatch ? "ADD_CONFIG" : "CONFIG_CHANGED");
         }
     }
 }

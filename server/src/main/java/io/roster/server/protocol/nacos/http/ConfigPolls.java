@@ -2,14 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http;
 
-import io.roster.server.config.WaitingClients;
-
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigListener;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
+import io.roster.server.config.WaitingClients;
 import io.roster.server.core.model.Budget;
 import io.roster.server.operator.ConfigOperations;
 import io.roster.server.outcome.RegistryException;
@@ -163,8 +162,7 @@ final class ConfigPolls implements ConfigListener, ListeningClients.Source {
         private boolean end() {
             boolean isFirst = hasEnded.compareAndSet(false, true);
             if (isFirst) {
-                listened.keySet()
-                        .forEach(key -> waiting.remove(key, this));
+                listened.keySet().forEach(key -> waiting.remove(key, this));
             }
             return isFirst;
         }

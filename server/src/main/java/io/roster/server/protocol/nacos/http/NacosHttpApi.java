@@ -66,7 +66,8 @@ public final class NacosHttpApi implements AutoCloseable {
             }
         });
         new ServerRoutes(context).addTo(router, contextPath);
-        new NamingRoutes(context).addTo(router, contextPath);
+        new ConfigRoutes(context).addTo(router, contextPath);
+ new NamingRoutes(context).addTo(router, contextPath);
         // Nacos answers unknown paths of these two APIs in this way.
         for (String base : new String[] {"/v1/ns", "/v2/ns"}) {
             router.unknownBelow(

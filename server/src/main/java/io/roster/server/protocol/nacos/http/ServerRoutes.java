@@ -14,7 +14,7 @@ import static io.roster.server.security.Permission.WRITE;
 import io.roster.server.transport.http.PlainApi;
 import io.roster.server.transport.http.Router;
 
-/** The routes beside the naming APIs: health, state, login, configuration. */
+/** The routes about the server: health, state, namespaces, users. */
 final class ServerRoutes {
 
     private final HttpContext context;
@@ -24,11 +24,6 @@ final class ServerRoutes {
     private final NamespaceCalls namespaces;
     private final NamespaceCalls namespacesOfVersion3;
     private final UserCalls users;
-    private final ConfigCalls config;
-    private final ConfigAdminCalls configAdmin;
-    private final ConfigTransferCalls configTransfers;
-    private final ConfigListenerCalls configListeners;
-    private final ConfigServerCalls configServer;
 
     ServerRoutes(HttpContext context) {
         this.context = context;
@@ -41,11 +36,6 @@ final class ServerRoutes {
         this.namespaces = new NamespaceCalls(context, NamespaceCalls.Version.VERSIONS_1_AND_2);
         this.namespacesOfVersion3 = new NamespaceCalls(context, NamespaceCalls.Version.VERSION_3);
         this.users = new UserCalls(context);
-        this.config = new ConfigCalls(context);
-        this.configTransfers = new ConfigTransferCalls(context, config);
-        this.configAdmin = new ConfigAdminCalls(context, config, configTransfers);
-        this.configListeners = new ConfigListenerCalls(context, config);
-        this.configServer = new ConfigServerCalls(context);
     }
 
     /** The routes of a server that starts: only its health can be read. */
@@ -129,7 +119,7 @@ final class ServerRoutes {
                 .get("/user/list", OPERATE_ALL, users::listUsers)
                 .get("/role/list", OPERATE_ALL, users::listRoles)
                 .get("/permission/list", OPERATE_ALL, users::listPermissions);
-        configuration(router, contextPath);
+        
     }
 
     /** The routes about users, roles and permissions that differ only in their paths. */
@@ -146,61 +136,4 @@ final class ServerRoutes {
                 .delete(permission, OPERATE_ALL, users::removePermission);
     }
 
-    /** The routes of configuration management. Each call checks the permission for its configuration. */
-    private void configuration(Router router, String contextPath) {
-        new RouteGroup(router, contextPath + "/v1/cs", NacosApi.VERSION_1, context)
-                .post("/configs/listener", OPTIONAL, config::listen)
-                .get("/configs", READ_ANY, configAdmin::getOrSearch)
-                .post("/configs", WRITE, configAdmin::publishOrImport)
-                .delete("/configs", WRITE, configAdmin::remove)
-                .get("/configs/listener", OPERATE_ANY, configListeners::ofConfig)
-                .get("/listener", OPERATE_ANY, configListeners::atAddress)
-                .get("/configs/catalog", READ_ANY, configAdmin::catalog)
-                .get("/capacity", READ_ANY, configServer::capacity)
-                .post("/capacity", OPERATE_ALL, configServer::changeCapacity)
-                .get("/metrics/cluster", OPERATE_ALL, configListeners::reports)
-                .get("/metrics/current", OPERATE_ALL, configListeners::reportsHere)
-                .get("/health", NONE, configServer::health)
-                .post("/ops/localCache", OPERATE_ALL, configServer::refresh)
-                .put("/ops/log", OPERATE_ALL, configServer::changeLogLevel)
-                .get("/history", READ_ANY, configAdmin::historyOrDetail)
-                .get("/history/configs", READ_ANY, configAdmin::ofNamespace)
-                .get("/history/previous", READ_ANY, configAdmin::historyDetail);
-        new RouteGroup(router, contextPath + "/v2/cs", NacosApi.WRAPPED, context)
-                .get("/config", READ_ANY, config::get)
-                .post("/config", WRITE, config::publish)
-                .delete("/config", WRITE, config::remove)
-                .get("/config/searchDetail", READ_ANY, configAdmin::list)
-                .get("/history/list", READ_ANY, configAdmin::history)
-                .get("/history/configs", READ_ANY, configAdmin::ofNamespace)
-                .get("/history", READ_ANY, configAdmin::historyDetail)
-                .get("/history/detail", READ_ANY, configAdmin::historyDetail)
-                .get("/history/previous", READ_ANY, configAdmin::historyDetail);
-        new RouteGroup(router, contextPath + "/v3/admin/cs", NacosApi.WRAPPED, context)
-                .get("/config", READ_ANY, configAdmin::detail)
-                .post("/config", WRITE, config::publish)
-                .delete("/config", WRITE, config::remove)
-                .delete("/config/batch", WRITE, configTransfers::removeAll)
-                .put("/config/metadata", WRITE, configTransfers::describe)
-                .get("/config/export", READ_ANY, configTransfers::export)
-                .post("/config/import", WRITE, configTransfers::importAll)
-                .post("/config/clone", WRITE, configTransfers::copy)
-                .get("/config/listener", OPERATE_ANY, configListeners::ofConfig)
-                .get("/listener", OPERATE_ANY, configListeners::atAddress)
-                .get("/capacity", READ_ANY, configServer::capacity)
-                .post("/capacity", OPERATE_ALL, configServer::changeCapacity)
-                .get("/metrics/cluster", OPERATE_ALL, configListeners::reports)
-                .get("/metrics/ip", OPERATE_ALL, configListeners::reportsHere)
-                .post("/ops/localCache", OPERATE_ALL, configServer::refresh)
-                .put("/ops/log", OPERATE_ALL, configServer::changeLogLevel)
-                .get("/config/list", READ_ANY, configAdmin::list)
-                .get("/history/configs", READ_ANY, configAdmin::ofNamespace)
-                .get("/config/beta", READ_ANY, configAdmin::beta)
-                .delete("/config/beta", WRITE, config::removeBeta)
-                .get("/history/list", READ_ANY, configAdmin::history)
-                .get("/history", READ_ANY, configAdmin::historyDetail)
-                .get("/history/previous", READ_ANY, configAdmin::historyDetail);
-        new RouteGroup(router, contextPath + "/v3/client/cs", NacosApi.WRAPPED, context)
-                .get("/config", READ_ANY, config::getOfClient);
-    }
 }

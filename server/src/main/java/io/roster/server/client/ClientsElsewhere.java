@@ -1,0 +1,74 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.client;
+
+import io.roster.server.loop.EventLoop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/** The clients of the other servers of the cluster. Thread: any. */
+public final class ClientsElsewhere {
+
+    /** Clients of a lost server that end at once: releasing them takes about a millisecond. */
+    private static final int ENDED_AT_ONCE = 500;
+
+    private final List<RemoteClients> homes = new CopyOnWriteArrayList<>();
+    private final ClientManager clients;
+
+    ClientsElsewhere(ClientManager clients) {
+        this.clients = clients;
+    }
+
+    /** The client with this id, or null. One that has registrations comes before one that has none. */
+    @Nullable
+    Client find(String id, @Nullable Client own) {
+        Client client = own;
+        for (RemoteClients home : homes) {
+            Client remote = home.find(id);
+            if (remote != null && (client == null || remote.registrationCount() > 0)) {
+                client = remote;
+            }
+        }
+        return client;
+    }
+
+    /** The clients of all runs of another server that are known here. */
+    public List<RemoteClients> of(String member) {
+        return homes.stream().filter(home -> home.member().equals(member)).toList();
+    }
+
+    /** Adds the clients of another server of the cluster. */
+    public void add(RemoteClients home) {
+        homes.add(home);
+    }
+
+    /**
+     * Another server of the cluster is lost: ends those of its clients that it still had, in slices. They end in the order of their
+     * ids, so that self-preservation holds back the same removals on all servers.
+     */
+    public void end(RemoteClients home, EventLoop loop) {
+        loop.run(() -> loop.inSlices(
+                home.all().iterator(),
+                ENDED_AT_ONCE,
+                client -> {
+                    clients.close(
+                            client, CloseReason.LOST, "it did not come back after " + home.member() + " was lost");
+                    return 1;
+                },
+                () -> homes.remove(home)));
+    }
+
+    /** What other servers of the cluster have of the client with this session. */
+    public List<RemoteClient> of(SessionHash session) {
+        List<RemoteClient> found = new ArrayList<>(0);
+        for (RemoteClients home : homes) {
+            RemoteClient client = home.find(session);
+            if (client != null) {
+                found.add(client);
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,118 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.core.state;
+
+import io.roster.server.core.model.BatchDelta;
+import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.core.model.VisibleInstance;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The list of a service that readers see, who listens to it, and what has changed since. Thread: the shard's loop, except for {@link #snapshot}. */
+final class PublishedList {
+
+    private final ServiceState service;
+    private final ServiceObserver observer;
+    private final List<SnapshotListener> listeners = new ArrayList<>(1);
+
+    /** When the last listener left, on the loop's clock; only used while there is none. */
+    private long subscribedUntilMs = Long.MIN_VALUE;
+
+    /** Null if nothing has changed since the last published list. */
+    private @Nullable UnpublishedChanges unpublished;
+
+    private volatile ServiceSnapshot published;
+
+    PublishedList(ServiceState service, ServiceSnapshot published, ServiceObserver observer) {
+        this.service = service;
+        this.published = published;
+        this.observer = observer;
+    }
+
+    /** The list that readers see. Any thread. */
+    ServiceSnapshot snapshot() {
+        return published;
+    }
+
+    /** Adds what consumers see of an instance before its change. */
+    void beforeChange(VisibleInstance before) {
+        changes().add(before);
+    }
+
+    UnpublishedChanges changes() {
+        UnpublishedChanges changes = unpublished;
+        if (changes == null) {
+            changes = new UnpublishedChanges();
+            unpublished = changes;
+            observer.onFirstChange(service);
+        }
+        return changes;
+    }
+
+    /** Describes a change of the last published list. */
+    ListChange describe(VisibleInstance after, @Nullable Instance before) {
+        UnpublishedChanges.Cause cause = unpublished == null ? null : unpublished.causeOf(after.key());
+        Registration claim = cause == null ? service.newest(after.key()) : cause.claim();
+        return ListChange.of(published, after, before, cause == null ? ChangeReason.REGISTERED : cause.reason(), claim);
+    }
+
+    /** Whether there are changes that are not published yet. */
+    boolean isChanged() {
+        return unpublished != null;
+    }
+
+    /**
+     * Publishes the list if consumers would see a difference.
+     *
+     * @param keepLog whether a subscriber may ask for the changes since an earlier revision
+     * @return whether a list was published
+     */
+    boolean publish(boolean keepLog) {
+        List<VisibleInstance> changes = unpublished == null ? List.of() : unpublished.before();
+        ServiceSnapshot before = published;
+        assert changes.isEmpty() || wasPublished(changes.get(0))
+                : "changed without a call of beforeChange: " + changes.get(0);
+        BatchDelta delta = BatchDelta.between(changes, service::visible);
+        double threshold = service.settings().protectionThreshold();
+        boolean isSelfPreserving = service.isSelfPreserving();
+        if (delta.size() == 0
+                && before.protectionThreshold() == threshold
+                && before.isSelfPreserving() == isSelfPreserving) {
+            unpublished = null;
+            return false;
+        }
+        published = before.next(delta, service::visible, threshold, isSelfPreserving, keepLog);
+        observer.onPublished(service, delta);
+        unpublished = null;
+        return true;
+    }
+
+    /** Publishes the list as the registrations are now, whatever was published before. */
+    void publishWhole() {
+        unpublished = null;
+        published = published.replacedBy(
+                List.of(service.visible()), service.settings().protectionThreshold(), service.isSelfPreserving());
+    }
+
+    /** Whether consumers saw this in the last published list; must hold for the first change of a batch. */
+    private boolean wasPublished(VisibleInstance before) {
+        return Objects.equals(published.find(before.key()), before.instance());
+    }
+
+    List<SnapshotListener> listeners() {
+        return listeners;
+    }
+
+    /** A listener has left. */
+    void subscribedUntil(long nowMs) {
+        subscribedUntilMs = nowMs;
+    }
+
+    /** Whether the service has a listener, or had one after the given moment. */
+    boolean isSubscribedSince(long sinceMs) {
+        return !listeners.isEmpty() || subscribedUntilMs > sinceMs;
+    }
+}

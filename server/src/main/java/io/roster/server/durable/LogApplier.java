@@ -1,0 +1,234 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.durable;
+
+import io.roster.proto.storage.v1.StoredCommand;
+import io.roster.server.core.command.DurableCommand;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Receives the commands of the log: those of this run, those of other servers, and at the start those of earlier runs. It owns the {@link
+ * DurableState}. Its monitor keeps commands back while two states are exchanged.
+ */
+final class LogApplier implements CommandLog.Applier {
+
+    private static final Logger log = LoggerFactory.getLogger(LogApplier.class);
+
+    private final Supplier<DurableState> newState;
+    private final RegistryUpdater registry;
+    private final ChangeListeners listeners;
+    private final ReopeningLog commands;
+    private final WaitingCommands waiting;
+    private volatile DurableState state;
+
+    /** What the log contains while it is opened; null otherwise. Written by the thread that opens it, like the next field. */
+    private volatile @Nullable DurableState restored;
+
+    /** Those of the log that was opened last: a log that has failed may never write its own. */
+    private volatile AtomicInteger unwrittenSnapshots = new AtomicInteger();
+
+    LogApplier(
+            Supplier<DurableState> newState,
+            RegistryUpdater registry,
+            ChangeListeners listeners,
+            ReopeningLog commands,
+            WaitingCommands waiting) {
+        this.newState = newState;
+        this.registry = registry;
+        this.listeners = listeners;
+        this.commands = commands;
+        this.waiting = waiting;
+        this.state = newState.get();
+    }
+
+    DurableState state() {
+        return state;
+    }
+
+    /** Opens a log. Its content replaces the present state at once. */
+    CommandLog open(CommandLog.Opener opener, Path directory) throws IOException {
+        try {
+            DurableState next = newState.get();
+            restored = next;
+            unwrittenSnapshots = new AtomicInteger();
+            CommandLog opened = opener.open(directory, this);
+            show(next);
+            return opened;
+        } finally {
+            restored = null;
+        }
+    }
+
+    /** Makes a state visible that replaces the present one. */
+    private synchronized void show(DurableState next) {
+        DurableState before = state;
+        // In this order: a snapshot may be saved at any time.
+        state = next;
+        restored = null;
+        listeners.showDifference(before, next);
+        registry.showDifference(before.services(), next.services());
+    }
+
+    @Override
+    public synchronized CompletableFuture<?> apply(long index, byte[] command) throws IOException {
+        try {
+            return apply(index, CommandBytes.parse(command));
+        } catch (UncheckedIOException unwritten) {
+            // The command is in the log and takes effect when the log is opened again.
+            throw new IOException(unwritten.getMessage(), unwritten.getCause());
+        }
+    }
+
+    private CompletableFuture<?> apply(long index, StoredCommand stored) {
+        WaitingCommands.Waiting submitted =
+                stored.getOrigin() == waiting.origin() ? waiting.take(stored.getNumber()) : null;
+        DurableState target = restored;
+        if (target == null && submitted != null) {
+            return submitted.effect().apply(index, stored.getRequestKey());
+        }
+        if (target != null) {
+            target.replay(stored, index);
+        } else if (stored.getRestore().hasService()) {
+            // The log was made from a backup. The registry gets the difference, as after a restart.
+            DurableState next = newState.get();
+            state.records().forEachRemaining(next::restore);
+            next.restore(stored.getRestore());
+            show(next);
+        } else if (CommandMapper.stateChange(stored) != null) {
+            state.replay(stored, index);
+            listeners.show(state);
+        } else {
+            // The client has already received an answer: the outcome is unknown.
+            return apply(CommandMapper.command(stored), index, stored.getRequestKey(), Ack.ignored());
+        }
+        if (submitted != null) {
+            submitted.refuse(RegistryException.of(
+                    RegistryException.Code.UNAVAILABLE, "the log was opened again; the change has taken effect"));
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public void check(byte[] command) throws IOException {
+        CommandBytes.check(command);
+    }
+
+    @Override
+    public void checkWritten(byte[] command) throws IOException {
+        CommandBytes.checkWritten(command);
+    }
+
+    @Override
+    public int version(byte[] command) {
+        return CommandBytes.version(command);
+    }
+
+    @Override
+    public long digest() {
+        DurableState target = restored;
+        return (target == null ? state : target).digest();
+    }
+
+    @Override
+    public CommandLog.Snapshot snapshot() {
+        AtomicInteger unwritten = unwrittenSnapshots;
+        unwritten.incrementAndGet();
+        DurableState target = restored;
+        CommandLog.Snapshot snapshot = (target == null ? state : target).snapshot();
+        return file -> {
+            try {
+                snapshot.writeTo(file);
+            } finally {
+                unwritten.decrementAndGet();
+            }
+            commands.runWhileOpen(this::removeUnusedContents);
+        };
+    }
+
+    /**
+     * Runs on the thread that opens the log: no other state is being restored meanwhile. A snapshot that is being written may
+     * need contents that no configuration has any more.
+     */
+    private void removeUnusedContents() {
+        Set<String> files =
+                unwrittenSnapshots.get() == 0 ? state.configs().contents().oldFiles() : Set.of();
+        if (!files.isEmpty()) {
+            synchronized (this) {
+                state.configs().removeUnusedContents(files);
+            }
+        }
+    }
+
+    @Override
+    public synchronized void load(Path file) throws IOException {
+        DurableState target = restored;
+        if (target != null) {
+            target.load(file);
+            return;
+        }
+        // This server has missed so many commands that another one has sent a snapshot instead.
+        DurableState next = newState.get();
+        next.load(file);
+        show(next);
+        waiting.refuseAll("the change may have taken effect");
+    }
+
+    /** Applies a change of data that the registry does not show. */
+    CompletableFuture<?> apply(StateChange change, long index, long requestKey, Ack<@Nullable Void> ack) {
+        try {
+            Long earlier = state.requests().revision(requestKey);
+            long revision = earlier == null ? change.applyTo(state, index) : earlier;
+            state.requests().add(requestKey, revision);
+            listeners.show(state);
+            answer(ack, Outcome.applied(revision, null));
+        } catch (RegistryException refusal) {
+            answer(ack, Outcome.refused(refusal));
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /** Applies a command about a service; completes when every reader can see it. */
+    <T extends @Nullable Object> CompletableFuture<?> apply(
+            DurableCommand<T> command, long index, long requestKey, Ack<T> ack) {
+        DurableServices.Applied<T> applied;
+        try {
+            applied = state.requests().revision(requestKey) == null
+                    ? state.services().apply(command, index)
+                    : new DurableServices.Applied<>(new ServiceChange(), null);
+            state.requests().add(requestKey, 0);
+        } catch (RegistryException refusal) {
+            answer(ack, Outcome.refused(refusal));
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<@Nullable Void> visible = new CompletableFuture<>();
+        registry.update(command.service(), applied.change(), outcome -> {
+            RegistryException refusal = outcome.refusal();
+            answer(
+                    ack,
+                    refusal == null ? Outcome.applied(outcome.revision(), applied.value()) : Outcome.refused(refusal));
+            visible.complete(null);
+        });
+        return visible;
+    }
+
+    /** An error in the answer to one client must not stop the log. */
+    static <T extends @Nullable Object> void answer(Ack<T> ack, Outcome<T> outcome) {
+        try {
+            ack.done(outcome);
+        } catch (RuntimeException failure) {
+            log.error("a client received no answer to its change of durable data", failure);
+        }
+    }
+}

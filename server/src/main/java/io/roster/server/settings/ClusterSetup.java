@@ -1,0 +1,152 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.settings;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+
+import io.roster.server.cluster.ClusterConfig;
+import io.roster.server.cluster.Member;
+import io.roster.server.cluster.MemberSource;
+import io.roster.server.security.tls.TlsFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The settings about the cluster. Immutable. */
+public final class ClusterSetup {
+
+    private final ServerConfig server;
+    private final SettingValues values;
+    private final TlsSettings tls;
+
+    ClusterSetup(ServerConfig server, SettingValues values, TlsSettings tls) {
+        this.server = server;
+        this.values = values;
+        this.tls = tls;
+    }
+
+    boolean isCluster() {
+        return !values.text(Setting.CLUSTER_MEMBERS).isEmpty();
+    }
+
+    /** The address to which the cluster port is bound. */
+    public String bind() {
+        String address = values.text(Setting.CLUSTER_BIND);
+        return address.isEmpty() ? server.bind() : address;
+    }
+
+    /** The port for the other servers of the cluster. */
+    public int port() {
+        return values.text(Setting.CLUSTER_PORT).isEmpty() ? server.port() - 1_000 : values.count(Setting.CLUSTER_PORT);
+    }
+
+    /** The addresses must be valid, and other machines must not reach the cluster port without a certificate. */
+    void check() {
+        MemberSource members = members();
+        if (members == null) {
+            return;
+        }
+        if (members.isFixed()) {
+            try {
+                members.read();
+            } catch (IOException unreadable) {
+                throw new UncheckedIOException(unreadable);
+            }
+        }
+        if (!isLoopback(bind()) && !values.flag(Setting.INSECURE) && tls() == null) {
+            throw ConfigException.of(
+                    Setting.CLUSTER_MEMBERS,
+                    values.text(Setting.CLUSTER_MEMBERS),
+                    "cluster-ca, too, or a loopback address for bind or cluster-bind, or insecure");
+        }
+    }
+
+    /** The servers of the cluster; null if there is none. */
+    public @Nullable MemberSource members() {
+        return isCluster()
+                ? new ClusterMembers(
+                        values.text(Setting.CLUSTER_MEMBERS), bind(), port(), values.count(Setting.CLUSTER_SIZE))
+                : null;
+    }
+
+    /**
+     * How the server takes part in a cluster.
+     *
+     * @param self this server in the list of members
+     */
+    public ClusterConfig of(Member self) {
+        String advertised = values.text(Setting.CLUSTER_ADVERTISE);
+        return new ClusterConfig(
+                values.text(Setting.NODE_NAME),
+                advertised.isEmpty() ? self.host() : advertised,
+                server.port(),
+                server.grpcPort(),
+                values.millis(Setting.NODE_LOSS_GRACE),
+                values.millis(Setting.PARTITION_GRACE),
+                settingsOfCluster());
+    }
+
+    /** The settings that must be equal on all servers of a cluster; the users as a digest of their file. */
+    private Map<String, String> settingsOfCluster() {
+        Map<String, String> equal = new HashMap<>();
+        for (Setting setting : Setting.values()) {
+            if (setting.group() == Setting.Group.LIVENESS || setting.group() == Setting.Group.REGISTRY_LIMITS) {
+                equal.put(setting.key(), values.text(setting));
+            }
+        }
+        Path users = server.users();
+        try {
+            equal.put(
+                    Setting.USERS.key(),
+                    users == null
+                            ? ""
+                            : HexFormat.of()
+                                    .formatHex(
+                                            MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(users))));
+        } catch (IOException | NoSuchAlgorithmException unreadable) {
+            throw ConfigException.of(Setting.USERS, String.valueOf(users), "a readable file");
+        }
+        return Map.copyOf(equal);
+    }
+
+    /** Whether registrations of ephemeral instances are acknowledged when all servers of the cluster list them. */
+    public boolean isAcknowledgedByAll() {
+        String level = values.text(Setting.ACK_LEVEL);
+        if (!level.equals("all") && !level.equals("local")) {
+            throw ConfigException.of(Setting.ACK_LEVEL, level, Setting.ACK_LEVEL.range());
+        }
+        return level.equals("all");
+    }
+
+    /**
+     * The files of certificates and keys for the connections between the servers of the cluster; null if they are not
+     * encrypted.
+     *
+     * @throws ConfigException if this server has no certificate of its own
+     */
+    public @Nullable TlsFiles tls() {
+        return tls.clusterFiles();
+    }
+
+    static boolean isLoopback(String bind) {
+        try {
+            for (InetAddress address : InetAddress.getAllByName(bind)) {
+                if (!address.isLoopbackAddress()) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (UnknownHostException unknown) {
+            // Binding the port will fail, with a better message.
+            return true;
+        }
+    }
+}
