@@ -4,9 +4,9 @@ package io.roster.server;
 
 import io.roster.proto.storage.v1.Record;
 import io.roster.server.cluster.Cluster;
-import io.roster.server.cluster.MemberList;
-import io.roster.server.cluster.MemberSource;
-import io.roster.server.cluster.MemberWatcher;
+import io.roster.server.cluster.member.MemberList;
+import io.roster.server.cluster.member.MemberSource;
+import io.roster.server.cluster.member.MemberWatcher;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.durable.DurableStore;

@@ -3,7 +3,7 @@
 package io.roster.server;
 
 import io.roster.proto.storage.v1.Record;
-import io.roster.server.cluster.MemberSource;
+import io.roster.server.cluster.member.MemberSource;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.durable.DurableStore;

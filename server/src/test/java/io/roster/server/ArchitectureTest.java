@@ -25,7 +25,7 @@ class ArchitectureTest {
     /** All packages, the highest layer first. A package may use those in lower lines, never those in higher ones. */
     private static final List<List<String>> LAYERS = List.of(
             List.of(".cli"),
-            List.of(".cli.client"),
+            List.of(".cli.client", ".cli.logging", ".cli.jvm"),
             List.of(""),
             List.of(".settings"),
             List.of(
@@ -36,10 +36,21 @@ class ArchitectureTest {
                     ".protocol.roster.http",
                     ".protocol.nacos.http",
                     ".protocol.nacos.grpc"),
+            List.of(
+                    ".protocol.roster.registry",
+                    ".protocol.roster.operator",
+                    ".protocol.roster.config",
+                    ".protocol.nacos.http.naming",
+                    ".protocol.nacos.http.config"),
+            List.of(".protocol.nacos.http.server"),
+            List.of(".protocol.roster.call", ".protocol.nacos.http.call"),
             List.of(".protocol.nacos.udp"),
             List.of(".protocol.nacos.model"),
             List.of(".durable.ratis"),
-            List.of(".protocol", ".snapshot", ".durable", ".cluster"),
+            List.of(".protocol", ".snapshot", ".cluster"),
+            List.of(".cluster.ask"),
+            List.of(".cluster.copy"),
+            List.of(".durable", ".cluster.member"),
             List.of(".telemetry"),
             List.of(".operator"),
             List.of(".transport.http", ".transport.grpc", ".transport.dns", ".transport.probe"),

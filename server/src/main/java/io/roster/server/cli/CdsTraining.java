@@ -4,6 +4,8 @@ package io.roster.server.cli;
 
 import ch.qos.logback.classic.Level;
 import io.roster.server.RosterServer;
+import io.roster.server.cli.jvm.NettyProperties;
+import io.roster.server.cli.logging.Logging;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.DatagramPacket;

@@ -3,6 +3,7 @@
 package io.roster.server.cli;
 
 import ch.qos.logback.classic.Level;
+import io.roster.server.cli.logging.Logging;
 import io.roster.server.durable.DurableFiles;
 import io.roster.server.durable.ratis.RatisLog;
 import io.roster.server.settings.ConfigException;

@@ -5,6 +5,30 @@ package io.roster.server.cluster;
 import io.roster.proto.cluster.v1.MemberChange;
 import io.roster.proto.storage.v1.Record;
 import io.roster.server.client.ClientManager;
+import io.roster.server.cluster.ask.AcknowledgedChanges;
+import io.roster.server.cluster.ask.ClusterKey;
+import io.roster.server.cluster.ask.ClusterPort;
+import io.roster.server.cluster.ask.ConfigClients;
+import io.roster.server.cluster.ask.ConfirmedCommands;
+import io.roster.server.cluster.ask.ConfirmedConfigs;
+import io.roster.server.cluster.ask.FeedService;
+import io.roster.server.cluster.ask.FormerClients;
+import io.roster.server.cluster.ask.GrpcTransport;
+import io.roster.server.cluster.ask.KeyProofs;
+import io.roster.server.cluster.ask.LogMembers;
+import io.roster.server.cluster.ask.LogProgress;
+import io.roster.server.cluster.ask.MemberCalls;
+import io.roster.server.cluster.ask.MemberChanges;
+import io.roster.server.cluster.ask.SharedChecks;
+import io.roster.server.cluster.ask.SharedDecisions;
+import io.roster.server.cluster.ask.SubscriberReports;
+import io.roster.server.cluster.copy.Membership;
+import io.roster.server.cluster.copy.SavedCopies;
+import io.roster.server.cluster.member.ClusterConfig;
+import io.roster.server.cluster.member.Member;
+import io.roster.server.cluster.member.MemberList;
+import io.roster.server.cluster.member.MemberSource;
+import io.roster.server.cluster.member.MemberWatcher;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ListeningClient;
@@ -57,8 +81,6 @@ public final class Cluster implements Members, AutoCloseable {
     private static final long LOG_CHECK_MS = 3_000;
 
     private static final long LOG_SEARCH_MS = 200;
-
-
 
     private static final Logger log = LoggerFactory.getLogger(Cluster.class);
 
@@ -299,7 +321,6 @@ public final class Cluster implements Members, AutoCloseable {
             return false;
         }
     }
-
 
     /** Waits until this server has all acknowledged changes of durable data; false if this takes too long. */
     public boolean awaitAcknowledgedChanges() throws IOException {

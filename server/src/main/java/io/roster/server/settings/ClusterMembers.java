@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.settings;
 
-import io.roster.server.cluster.Member;
-import io.roster.server.cluster.MemberList;
-import io.roster.server.cluster.MemberSource;
+import io.roster.server.cluster.member.Member;
+import io.roster.server.cluster.member.MemberList;
+import io.roster.server.cluster.member.MemberSource;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;

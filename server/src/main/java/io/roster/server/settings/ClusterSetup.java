@@ -2,15 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.settings;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
-
-import io.roster.server.cluster.ClusterConfig;
-import io.roster.server.cluster.Member;
-import io.roster.server.cluster.MemberSource;
+import io.roster.server.cluster.member.ClusterConfig;
+import io.roster.server.cluster.member.Member;
+import io.roster.server.cluster.member.MemberSource;
 import io.roster.server.security.tls.TlsFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;

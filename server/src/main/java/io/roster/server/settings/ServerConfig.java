@@ -16,8 +16,6 @@ import io.roster.server.transport.grpc.ConnectRateLimiter;
 import io.roster.server.transport.grpc.StreamLimits;
 import io.roster.server.transport.http.CorsOrigins;
 import io.roster.server.transport.http.HttpLimits;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -259,7 +257,6 @@ public final class ServerConfig {
     public boolean isLoopback() {
         return ClusterSetup.isLoopback(bind());
     }
-
 
     /** Whether the data directory was chosen by the operator: then the server does not start without it. */
     public boolean hasDataDirectory() {

@@ -18,6 +18,7 @@ import io.roster.proto.v1.ListServicesRequest;
 import io.roster.proto.v1.LoginRequest;
 import io.roster.proto.v1.RegistryGrpc;
 import io.roster.server.RosterServer;
+import io.roster.server.cli.logging.Logging;
 import io.roster.server.fixture.BearerToken;
 import io.roster.server.fixture.TestCertificates;
 import io.roster.server.security.ApiToken;

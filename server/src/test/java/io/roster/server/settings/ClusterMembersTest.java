@@ -5,8 +5,8 @@ package io.roster.server.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.roster.server.cluster.Member;
-import io.roster.server.cluster.MemberList;
+import io.roster.server.cluster.member.Member;
+import io.roster.server.cluster.member.MemberList;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;

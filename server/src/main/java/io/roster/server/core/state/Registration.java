@@ -2,12 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
-import io.roster.server.client.RemoteClients;
-
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientRegistration;
 import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.RemoteClient;
+import io.roster.server.client.RemoteClients;
 import io.roster.server.core.command.ClientAction;
 import io.roster.server.core.model.Digest;
 import io.roster.server.core.model.HeartbeatLimits;

@@ -26,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -305,7 +304,6 @@ public final class Registry {
     public CompletableFuture<List<ServiceRecord>> records() {
         return RegistryShard.copyAll(shards, RegistryShard::copy);
     }
-
 
     /** A number that grows with every change. */
     public long changes() {

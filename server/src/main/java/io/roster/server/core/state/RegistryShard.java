@@ -2,9 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
-import java.util.function.BiConsumer;
-import java.util.concurrent.CompletableFuture;
-
 import io.roster.server.client.SliceDigests;
 import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.EphemeralCommand;
@@ -20,6 +17,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

@@ -180,7 +180,6 @@ final class RemoteClaims {
         }
     }
 
-
     private void register(ServiceState service, RemoteClients home, RemoteClaim remote, @Nullable Registration former) {
         Instance instance = remote.instance();
         if (former != null

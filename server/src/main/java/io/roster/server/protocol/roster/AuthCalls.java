@@ -8,6 +8,7 @@ import io.roster.proto.v1.ChangePasswordRequest;
 import io.roster.proto.v1.ChangePasswordResponse;
 import io.roster.proto.v1.LoginRequest;
 import io.roster.proto.v1.LoginResponse;
+import io.roster.server.protocol.roster.call.UnaryReplies;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.LoginService;
 

@@ -6,7 +6,6 @@ import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Outcome;
@@ -272,7 +271,6 @@ public final class Exchange {
     public void setHeader(String name, String value) {
         response.setHeader(name, value);
     }
-
 
     /**
      * An acknowledgement that continues on the port's threads if the command was applied, and else answers with its

@@ -155,7 +155,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             if (part instanceof HttpRequest head) {
                 exchange = new Exchange(this, handler, head);
                 isLast = !HttpUtil.isKeepAlive(head);
- isVersion10 = head.protocolVersion().equals(HttpVersion.HTTP_1_0);
+                isVersion10 = head.protocolVersion().equals(HttpVersion.HTTP_1_0);
             }
             if (part.decoderResult().isFailure()) {
                 throw handler.unreadable(part.decoderResult().cause());

@@ -8,6 +8,7 @@ import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.roster.proto.v1.Reply;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.roster.registry.ReplyCodes;
 import io.roster.server.transport.grpc.GrpcErrors;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;

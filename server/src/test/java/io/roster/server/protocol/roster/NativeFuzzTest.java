@@ -15,6 +15,8 @@ import io.roster.server.fixture.Mutations;
 import io.roster.server.fixture.TestNode;
 import io.roster.server.property.Generator;
 import io.roster.server.property.Property;
+import io.roster.server.protocol.roster.registry.InboundMarshaller;
+import io.roster.server.protocol.roster.registry.InboundMessage;
 import java.io.ByteArrayInputStream;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,6 +3,11 @@
 package io.roster.server.protocol.nacos.http;
 
 import io.roster.server.protocol.ProtocolContext;
+import io.roster.server.protocol.nacos.http.call.FormReader;
+import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.http.config.ConfigRoutes;
+import io.roster.server.protocol.nacos.http.naming.NamingRoutes;
+import io.roster.server.protocol.nacos.http.server.ServerRoutes;
 import io.roster.server.protocol.nacos.model.InstanceKinds;
 import io.roster.server.protocol.nacos.model.NacosDecoder;
 import io.roster.server.protocol.nacos.model.Switches;
@@ -67,7 +72,7 @@ public final class NacosHttpApi implements AutoCloseable {
         });
         new ServerRoutes(context).addTo(router, contextPath);
         new ConfigRoutes(context).addTo(router, contextPath);
- new NamingRoutes(context).addTo(router, contextPath);
+        new NamingRoutes(context).addTo(router, contextPath);
         // Nacos answers unknown paths of these two APIs in this way.
         for (String base : new String[] {"/v1/ns", "/v2/ns"}) {
             router.unknownBelow(

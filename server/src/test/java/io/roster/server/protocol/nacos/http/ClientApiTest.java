@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.client.ConnectionBasedClient;
+import io.roster.server.protocol.nacos.http.naming.ClientAddress;
 import io.roster.server.settings.Setting;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;

@@ -8,6 +8,7 @@ import io.roster.server.core.model.Limits;
 import io.roster.server.fixture.Mutations;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.property.Property;
+import io.roster.server.protocol.nacos.http.call.FormReader;
 import io.roster.server.transport.http.FormDecoder;
 import io.roster.server.transport.http.HttpError;
 import io.roster.server.transport.http.Parameters;

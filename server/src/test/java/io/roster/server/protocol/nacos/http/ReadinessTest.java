@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.server.operator.DurableLogView;
 import io.roster.server.operator.Members;
 import io.roster.server.operator.ServerState;
+import io.roster.server.protocol.nacos.http.server.HealthCalls;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.Permission;
 import io.roster.server.transport.ConnectionLimit;

@@ -5,6 +5,7 @@ package io.roster.server.protocol.nacos.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.nacos.http.call.NacosError;
 import io.roster.server.settings.Setting;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

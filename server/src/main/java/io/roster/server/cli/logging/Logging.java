@@ -1,0 +1,91 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.logging;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.turbo.TurboFilter;
+import ch.qos.logback.core.spi.FilterReply;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
+import org.slf4j.bridge.SLF4JBridgeHandler;
+
+/**
+ * The log of the program. All loggers, also those of java.util.logging, write to one bounded queue, and a separate
+ * thread writes it to standard error. So no event loop waits for a slow disk, a terminal or an unread pipe.
+ */
+public final class Logging {
+
+    /**
+     * Loggers of gRPC that write a line for each broken call or connection. The client gets the error anyway. Errors of
+     * the server have the level ERROR.
+     */
+    private static final List<String> VERBOSE = List.of(
+            "io.grpc.netty.shaded.io.grpc.netty.NettyServerStream",
+            "io.grpc.netty.shaded.io.grpc.netty.NettyServerTransport");
+
+    private Logging() {}
+
+    /**
+     * Refuses the lines of libraries below INFO, whatever level is set: they contain headers and messages, and so passwords and
+     * tokens.
+     */
+    private static final class LibraryFilter extends TurboFilter {
+
+        @Override
+        public FilterReply decide(
+                @Nullable Marker marker,
+                Logger logger,
+                Level level,
+                @Nullable String format,
+                Object @Nullable [] values,
+                @Nullable Throwable failure) {
+            return level.isGreaterOrEqual(Level.INFO) || LogLine.isOwn(logger.getName())
+                    ? FilterReply.NEUTRAL
+                    : FilterReply.DENY;
+        }
+    }
+
+    public static void start(Level level) {
+        // Not System.err: its lock would block other threads while the pipe is full.
+        start(level, new FileOutputStream(FileDescriptor.err));
+    }
+
+    /**
+     * Replaces the configuration of all loggers.
+     *
+     * @param output where the lines are written, in UTF-8
+     */
+    public static void start(Level level, OutputStream output) {
+        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        context.reset();
+        FloodFilter floods = new FloodFilter(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        floods.setContext(context);
+        floods.start();
+        context.addTurboFilter(floods);
+        context.addTurboFilter(new LibraryFilter());
+        LogQueue queue = new LogQueue(output, floods);
+        queue.setContext(context);
+        queue.start();
+        // Ratis logs each step of an election, and problems that the server handles.
+        context.getLogger("org.apache.ratis").setLevel(Level.ERROR);
+        VERBOSE.forEach(logger -> context.getLogger(logger).setLevel(Level.ERROR));
+        Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
+        root.setLevel(level);
+        root.addAppender(queue);
+        SLF4JBridgeHandler.removeHandlersForRootLogger();
+        SLF4JBridgeHandler.install();
+    }
+
+    /** Writes the queued lines and stops the log. */
+    public static void stop() {
+        ((LoggerContext) LoggerFactory.getILoggerFactory()).stop();
+    }
+}

@@ -1,0 +1,135 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cluster.ask;
+
+import com.google.common.collect.Maps;
+import io.roster.proto.cluster.v1.ClientReportsRequest;
+import io.roster.proto.cluster.v1.ClientReportsResult;
+import io.roster.proto.cluster.v1.ClusterGrpc;
+import io.roster.proto.cluster.v1.ListeningClientsRequest;
+import io.roster.proto.cluster.v1.ListeningClientsResult;
+import io.roster.server.cluster.copy.Membership;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ListeningClient;
+import io.roster.server.config.ListeningClients;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.storage.ConfigMapper;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The clients of all members that listen to a configuration. Thread: any. */
+public final class ConfigClients {
+
+    private static final long TIMEOUT_MS = 5_000;
+
+    /** What a call may take longer than the wait of the called server. */
+    private static final long CALL_MS = 500;
+
+    private final Membership membership;
+    private final MemberCalls calls;
+    private final LogProgress log;
+    private final ListeningClients own;
+
+    /**
+     * @param own the clients of this server
+     */
+    public ConfigClients(Membership membership, MemberCalls calls, LogProgress log, ListeningClients own) {
+        this.membership = membership;
+        this.calls = calls;
+        this.log = log;
+        this.own = own;
+    }
+
+    /** See {@link io.roster.server.operator.Members#listening}. */
+    public CompletableFuture<Map<String, List<ListeningClient>>> ofOthers(ConfigKey key) {
+        return ask(ListeningClientsRequest.newBuilder()
+                .setKey(ConfigMapper.stored(key))
+                .setLogIndex(log.committed())
+                .build());
+    }
+
+    /** Completes when all connected members have applied what this server has applied. Fails with UNAVAILABLE if one does not. */
+    CompletableFuture<?> whenAppliedByAll() {
+        return ask(ListeningClientsRequest.newBuilder()
+                .setLogIndex(log.committed())
+                .build());
+    }
+
+    private CompletableFuture<Map<String, List<ListeningClient>>> ask(ListeningClientsRequest request) {
+        return calls.ask(
+                        membership.view().connected(),
+                        ClusterGrpc.getGetListeningClientsMethod(),
+                        request,
+                        TIMEOUT_MS + CALL_MS)
+                .thenApply(answers -> {
+                    if (!answers.missing().isEmpty()) {
+                        throw RegistryException.of(
+                                RegistryException.Code.UNAVAILABLE,
+                                "server " + answers.missing().get(0) + " has not applied the latest changes within "
+                                        + TIMEOUT_MS + " ms");
+                    }
+                    return Maps.transformValues(answers.given(), ConfigClients::clients);
+                });
+    }
+
+    private static List<ListeningClient> clients(ListeningClientsResult result) {
+        return result.getClientsList().stream()
+                .map(each -> new ListeningClient(
+                        each.getAddress(),
+                        each.getApp(),
+                        each.getRevision(),
+                        each.getMd5(),
+                        each.getGray(),
+                        each.getCurrent()))
+                .toList();
+    }
+
+    /** See {@link io.roster.server.operator.Members#reports}. */
+    public CompletableFuture<Map<String, String>> reportsOfOthers(String address, @Nullable ConfigKey key) {
+        ClientReportsRequest.Builder request = ClientReportsRequest.newBuilder().setAddress(address);
+        if (key != null) {
+            request.setKey(ConfigMapper.stored(key));
+        }
+        return calls.ask(
+                        membership.view().connected(),
+                        ClusterGrpc.getGetClientReportsMethod(),
+                        request.build(),
+                        TIMEOUT_MS)
+                .thenApply(answers -> {
+                    Map<String, String> all = new HashMap<>();
+                    answers.given().values().forEach(result -> all.putAll(result.getReportsMap()));
+                    return all;
+                });
+    }
+
+    /** Answers another member. */
+    CompletableFuture<ClientReportsResult> reportsOfThisServer(ClientReportsRequest request) {
+        return own.reports(request.getAddress(), request.hasKey() ? ConfigMapper.key(request.getKey()) : null)
+                .thenApply(reports ->
+                        ClientReportsResult.newBuilder().putAllReports(reports).build());
+    }
+
+    /** Answers another member. */
+    CompletableFuture<ListeningClientsResult> ofThisServer(ListeningClientsRequest request) {
+        return log.whenApplied(request.getLogIndex(), TIMEOUT_MS).thenApply(isApplied -> {
+            if (!isApplied) {
+                throw new IllegalStateException("the log is not applied until " + request.getLogIndex());
+            }
+            ListeningClientsResult.Builder result = ListeningClientsResult.newBuilder();
+            if (request.hasKey()) {
+                own.of(ConfigMapper.key(request.getKey()))
+                        .forEach(each -> result.addClientsBuilder()
+                                .setAddress(each.address())
+                                .setApp(each.app())
+                                .setRevision(each.revision())
+                                .setMd5(each.md5())
+                                .setGray(each.gray())
+                                .setCurrent(each.isCurrent()));
+            }
+            return result.build();
+        });
+    }
+}

@@ -1,0 +1,56 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cluster.ask;
+
+import io.roster.server.config.ConfigCommand;
+import io.roster.server.config.ConfigListener;
+import io.roster.server.config.ConfigState;
+import io.roster.server.config.ConfigStore;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Acknowledges changes of configurations when all connected members return them. Thread: any.
+ *
+ * @param next stores the configurations
+ */
+public record ConfirmedConfigs(ConfigStore next, ConfigClients members) implements ConfigStore {
+
+    @Override
+    public ConfigState configs() {
+        return next.configs();
+    }
+
+    @Override
+    public void execute(ConfigCommand command, Ack<@Nullable Void> ack) {
+        next.execute(command, Ack.keyed(ack.requestKey(), outcome -> {
+            if (outcome.refusal() != null) {
+                ack.done(outcome);
+                return;
+            }
+            var unused = members.whenAppliedByAll().whenComplete((done, failure) -> {
+                Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+                if (cause == null) {
+                    ack.done(outcome);
+                } else {
+                    ack.done(Outcome.refused(RegistryException.of(
+                            RegistryException.Code.UNAVAILABLE,
+                            "the change has taken effect, but " + cause.getMessage())));
+                }
+            });
+        }));
+    }
+
+    @Override
+    public void listen(ConfigListener listener) {
+        next.listen(listener);
+    }
+
+    @Override
+    public void checkPresent() {
+        next.checkPresent();
+    }
+}

@@ -1,0 +1,235 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cluster.ask;
+
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.roster.proto.cluster.v1.Answer;
+import io.roster.proto.cluster.v1.AwaitSubscribersRequest;
+import io.roster.proto.cluster.v1.ClientReportsRequest;
+import io.roster.proto.cluster.v1.ClientReportsResult;
+import io.roster.proto.cluster.v1.ClusterGrpc;
+import io.roster.proto.cluster.v1.ConfirmChangesRequest;
+import io.roster.proto.cluster.v1.ConfirmChangesResult;
+import io.roster.proto.cluster.v1.FeedMessage;
+import io.roster.proto.cluster.v1.FollowerMessage;
+import io.roster.proto.cluster.v1.FormerClaims;
+import io.roster.proto.cluster.v1.FormerClaimsRequest;
+import io.roster.proto.cluster.v1.HeldRemovalsRequest;
+import io.roster.proto.cluster.v1.HeldRemovalsResult;
+import io.roster.proto.cluster.v1.ListeningClientsRequest;
+import io.roster.proto.cluster.v1.ListeningClientsResult;
+import io.roster.proto.cluster.v1.MemberChange;
+import io.roster.proto.cluster.v1.MemberChangeResult;
+import io.roster.proto.cluster.v1.ProbeAnswer;
+import io.roster.proto.cluster.v1.ProbeRequest;
+import io.roster.proto.cluster.v1.Question;
+import io.roster.proto.cluster.v1.SubscriberReport;
+import io.roster.server.cluster.copy.FeedServer;
+import io.roster.server.cluster.copy.Follower;
+import io.roster.server.cluster.copy.Membership;
+import io.roster.server.core.model.HealthCheck;
+import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.state.Registry;
+import io.roster.server.health.probe.ActiveChecks;
+import io.roster.server.outcome.RegistryException;
+import java.util.Iterator;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** Receives the calls of other members over gRPC. Thread: any. */
+public final class FeedService extends ClusterGrpc.ClusterImplBase {
+
+    private final FeedServer server;
+    private final MemberChanges changes;
+    private final Membership membership;
+    private final ActiveChecks checks;
+    private final SubscriberReports subscribers;
+    private final ConfigClients configClients;
+    private final Registry registry;
+    private final Executor slow;
+
+    /**
+     * A member that has left so many bytes unread gets messages of its own until it has read them. With gRPC's default of 32
+     * KiB this happens all the time under load, and then each change is encoded for each member.
+     */
+    private static final int UNREAD_BYTES = 1 << 20;
+
+    /**
+     * @param checks connects to instances for other members
+     * @param slow for answers that take long to make
+     */
+    public FeedService(
+            FeedServer server,
+            MemberChanges changes,
+            Membership membership,
+            ActiveChecks checks,
+            SubscriberReports subscribers,
+            ConfigClients configClients,
+            Registry registry,
+            Executor slow) {
+        this.checks = checks;
+        this.subscribers = subscribers;
+        this.configClients = configClients;
+        this.registry = registry;
+        this.server = server;
+        this.changes = changes;
+        this.membership = membership;
+        this.slow = slow;
+    }
+
+    @Override
+    public void getFormerClaims(FormerClaimsRequest request, StreamObserver<FormerClaims> response) {
+        answerInParts(membership.answers().formerClaims(request, slow), response);
+    }
+
+    @Override
+    public void ask(Question question, StreamObserver<Answer> response) {
+        answerInParts(membership.answers().answer(question, slow), response);
+    }
+
+    /** The next part is made when the caller has read the last one. */
+    private <T> void answerInParts(CompletableFuture<Iterator<T>> answer, StreamObserver<T> response) {
+        ServerCallStreamObserver<T> stream = (ServerCallStreamObserver<T>) response;
+        stream.setOnReadyHandler(() -> {
+            var unused = answer.whenCompleteAsync(
+                    (parts, failure) -> {
+                        if (failure == null) {
+                            send(parts, stream);
+                        } else {
+                            stream.onError(failure);
+                        }
+                    },
+                    slow);
+        });
+    }
+
+    private static <T> void send(Iterator<T> parts, ServerCallStreamObserver<T> stream) {
+        while (stream.isReady() && !stream.isCancelled()) {
+            if (!parts.hasNext()) {
+                stream.onCompleted();
+                return;
+            }
+            stream.onNext(parts.next());
+        }
+    }
+
+    @Override
+    public void probe(ProbeRequest request, StreamObserver<ProbeAnswer> response) {
+        InstanceKey instance;
+        HealthCheck check;
+        try {
+            instance = registry.limits().key(request.getIp(), request.getPort(), "");
+            check = HealthCheck.parse("check", request.getCheck());
+        } catch (RegistryException invalid) {
+            response.onError(Status.INVALID_ARGUMENT
+                    .withDescription(invalid.getMessage())
+                    .asRuntimeException());
+            return;
+        }
+        checks.probe(instance, check, result -> {
+            response.onNext(SharedChecks.answer(result));
+            response.onCompleted();
+        });
+    }
+
+    @Override
+    public void confirmChanges(ConfirmChangesRequest request, StreamObserver<ConfirmChangesResult> response) {
+        answerWhen(
+                subscribers
+                        .confirmed(request)
+                        .thenApply(problem -> ConfirmChangesResult.newBuilder()
+                                .setProblem(problem)
+                                .build()),
+                response);
+    }
+
+    @Override
+    public void getListeningClients(ListeningClientsRequest request, StreamObserver<ListeningClientsResult> response) {
+        answerWhen(configClients.ofThisServer(request), response);
+    }
+
+    @Override
+    public void getClientReports(ClientReportsRequest request, StreamObserver<ClientReportsResult> response) {
+        answerWhen(configClients.reportsOfThisServer(request), response);
+    }
+
+    @Override
+    public void resolveHeldRemovals(HeldRemovalsRequest request, StreamObserver<HeldRemovalsResult> response) {
+        answerWhen(SharedDecisions.applyHere(request, registry), response);
+    }
+
+    @Override
+    public void awaitSubscribers(AwaitSubscribersRequest request, StreamObserver<SubscriberReport> response) {
+        answerWhen(subscribers.ofThisServer(request), response);
+    }
+
+    private static <T> void answerWhen(CompletableFuture<T> answer, StreamObserver<T> response) {
+        var unused = answer.whenComplete((message, failure) -> {
+            if (failure == null) {
+                response.onNext(message);
+                response.onCompleted();
+            } else {
+                response.onError(Status.FAILED_PRECONDITION
+                        .withDescription(failure.getMessage())
+                        .asRuntimeException());
+            }
+        });
+    }
+
+    @Override
+    public void changeMembers(MemberChange change, StreamObserver<MemberChangeResult> response) {
+        answerWhen(changes.applyHere(change).thenApply(done -> MemberChangeResult.getDefaultInstance()), response);
+    }
+
+    @Override
+    public StreamObserver<FollowerMessage> follow(StreamObserver<FeedMessage> responses) {
+        ServerCallStreamObserver<FeedMessage> stream = (ServerCallStreamObserver<FeedMessage>) responses;
+        FeedServer.Call call = server.open(new GrpcStream(stream), MemberPeer.current());
+        stream.setOnReadyThreshold(UNREAD_BYTES);
+        stream.setOnReadyHandler(call::onReady);
+        stream.setOnCancelHandler(call::onEnd);
+        stream.setOnCloseHandler(call::onEnd);
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(FollowerMessage message) {
+                call.onMessage(message);
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                call.onEnd();
+            }
+
+            @Override
+            public void onCompleted() {
+                call.onEnd();
+            }
+        };
+    }
+
+    /** The responses of one call. */
+    private record GrpcStream(ServerCallStreamObserver<FeedMessage> responses) implements Follower.Stream {
+
+        @Override
+        public boolean isReady() {
+            return !responses.isCancelled() && responses.isReady();
+        }
+
+        @Override
+        public void send(FeedMessage message) {
+            if (!responses.isCancelled()) {
+                responses.onNext(message);
+            }
+        }
+
+        @Override
+        public void end(String reason) {
+            if (!responses.isCancelled()) {
+                responses.onError(
+                        Status.FAILED_PRECONDITION.withDescription(reason).asRuntimeException());
+            }
+        }
+    }
+}

@@ -1,0 +1,215 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cluster.ask;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.ClientResponseObserver;
+import io.grpc.stub.StreamObserver;
+import io.roster.proto.cluster.v1.Answer;
+import io.roster.proto.cluster.v1.ClusterGrpc;
+import io.roster.proto.cluster.v1.FeedMessage;
+import io.roster.proto.cluster.v1.FollowerMessage;
+import io.roster.proto.cluster.v1.FormerClaims;
+import io.roster.proto.cluster.v1.FormerClaimsRequest;
+import io.roster.proto.cluster.v1.Question;
+import io.roster.server.cluster.copy.MemberTransport;
+import io.roster.server.cluster.member.Member;
+import io.roster.server.transport.netty.NettyEventLoops;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Opens calls to another member over gRPC. Thread: any. */
+public final class GrpcTransport implements MemberTransport {
+
+    /** Messages of one call that wait to be applied. */
+    private static final int WINDOW = 64;
+
+    /** Enough for 500 instances, the most in one message, with about 130 KB each. */
+    static final int MAX_MESSAGE_BYTES = 64 << 20;
+
+    private static final Set<Status.Code> REJECTIONS =
+            Set.of(Status.Code.FAILED_PRECONDITION, Status.Code.UNAUTHENTICATED, Status.Code.PERMISSION_DENIED);
+
+    private final ManagedChannel channel;
+
+    /**
+     * @param tls null for plain text
+     * @param proofs null if this server does not use its key
+     */
+    GrpcTransport(Member member, NettyEventLoops loops, @Nullable SslContext tls, @Nullable KeyProofs proofs) {
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(member.host(), member.port())
+                .eventLoopGroup(loops.group())
+                .channelType(loops.connectionType())
+                .directExecutor()
+                .maxInboundMessageSize(MAX_MESSAGE_BYTES);
+        if (proofs != null) {
+            builder.intercept(proofs.callsTo(member.name()));
+        }
+        this.channel = (tls == null ? builder.usePlaintext() : builder.sslContext(tls)).build();
+    }
+
+    @Override
+    public MemberTransport.Call open(MemberTransport.Receiver receiver) {
+        // The link waits between its attempts, so gRPC need not do so.
+        channel.resetConnectBackoff();
+        GrpcCall call = new GrpcCall(receiver);
+        ClusterGrpc.newStub(channel).follow(call);
+        return call;
+    }
+
+    @Override
+    public void reconnect() {
+        channel.enterIdle();
+    }
+
+    /** Makes a call and collects the parts of its answer. Repeats it if the member needs a new proof; see {@link KeyProofs}. */
+    <Q, A> CompletableFuture<List<A>> call(MethodDescriptor<Q, A> method, Q question, long timeoutMs) {
+        return callOnce(method, question, timeoutMs)
+                .exceptionallyCompose(failure -> Status.fromThrowable(failure).getCode() == Status.Code.UNAUTHENTICATED
+                        ? callOnce(method, question, timeoutMs)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private <Q, A> CompletableFuture<List<A>> callOnce(MethodDescriptor<Q, A> method, Q question, long timeoutMs) {
+        Answers<A> answers = new Answers<>(new ArrayList<>(), new CompletableFuture<>());
+        ClientCall<Q, A> call =
+                channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS));
+        if (method.getType() == MethodDescriptor.MethodType.UNARY) {
+            ClientCalls.asyncUnaryCall(call, question, answers);
+        } else {
+            ClientCalls.asyncServerStreamingCall(call, question, answers);
+        }
+        return answers.all;
+    }
+
+    @Override
+    public CompletableFuture<List<Answer>> ask(Question question, long timeoutMs) {
+        return call(ClusterGrpc.getAskMethod(), question, timeoutMs);
+    }
+
+    /** A member of 83492b7 knows no questions, but passes on what it has first hand. */
+    @Override
+    public CompletableFuture<List<FormerClaims>> askForClaims(Question question, long timeoutMs) {
+        return MemberTransport.super
+                .askForClaims(question, timeoutMs)
+                .exceptionallyCompose(failure ->
+                        question.hasCopyOf() && Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
+                                ? call(
+                                        ClusterGrpc.getGetFormerClaimsMethod(),
+                                        FormerClaimsRequest.newBuilder()
+                                                .setMember(question.getCopyOf())
+                                                .build(),
+                                        timeoutMs)
+                                : CompletableFuture.failedFuture(failure));
+    }
+
+    /** Collects the answers to a call. */
+    private record Answers<T>(List<T> received, CompletableFuture<List<T>> all) implements StreamObserver<T> {
+
+        @Override
+        public void onNext(T answer) {
+            received.add(answer);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            all.completeExceptionally(failure);
+        }
+
+        @Override
+        public void onCompleted() {
+            all.complete(received);
+        }
+    }
+
+    /** One call, on gRPC's side. */
+    private static final class GrpcCall
+            implements MemberTransport.Call, ClientResponseObserver<FollowerMessage, FeedMessage> {
+
+        private final MemberTransport.Receiver receiver;
+
+        @SuppressWarnings("NullAway.Init") // gRPC calls beforeStart before it returns the call.
+        private ClientCallStreamObserver<FollowerMessage> requests;
+
+        GrpcCall(MemberTransport.Receiver receiver) {
+            this.receiver = receiver;
+        }
+
+        @Override
+        public void beforeStart(ClientCallStreamObserver<FollowerMessage> stream) {
+            requests = stream;
+            stream.disableAutoRequestWithInitial(WINDOW);
+        }
+
+        @Override
+        public void onNext(FeedMessage message) {
+            receiver.onMessage(message);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            Status status = Status.fromThrowable(failure);
+            // Below the first line, gRPC lists its handlers.
+            String reason = status.getDescription() == null
+                    ? status.getCode().toString()
+                    : status.getDescription().lines().findFirst().orElse("") + cause(status.getCause());
+            receiver.onEnd(
+                    reason,
+                    reason.contains("Connection refused")
+                            ? MemberTransport.Ending.ENDED
+                            : REJECTIONS.contains(status.getCode())
+                                    ? MemberTransport.Ending.REJECTED
+                                    : MemberTransport.Ending.UNKNOWN);
+        }
+
+        /** TLS gives the reason, such as a certificate that has expired, only in the last cause. */
+        private static String cause(@Nullable Throwable first) {
+            Throwable last = first;
+            while (last != null && last.getCause() != null) {
+                last = last.getCause();
+            }
+            return last == null ? "" : " (" + last.getClass().getSimpleName() + ": " + last.getMessage() + ')';
+        }
+
+        @Override
+        public void onCompleted() {
+            receiver.onEnd("it has closed the connection", MemberTransport.Ending.UNKNOWN);
+        }
+
+        @Override
+        public void send(FollowerMessage message) {
+            requests.onNext(message);
+        }
+
+        @Override
+        public void requestOne() {
+            requests.request(1);
+        }
+
+        @Override
+        public void cancel(String reason) {
+            requests.cancel(reason, null);
+        }
+    }
+
+    boolean isClosed() {
+        return channel.isShutdown();
+    }
+
+    @Override
+    public void close() {
+        channel.shutdownNow();
+    }
+}

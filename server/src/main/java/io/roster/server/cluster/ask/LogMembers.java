@@ -1,0 +1,140 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cluster.ask;
+
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.roster.proto.cluster.v1.DurableLogGrpc;
+import io.roster.proto.cluster.v1.LogAnswer;
+import io.roster.proto.cluster.v1.LogCall;
+import io.roster.proto.cluster.v1.LogStatus;
+import io.roster.proto.cluster.v1.LogStatusRequest;
+import io.roster.server.cluster.member.Member;
+import io.roster.server.cluster.member.MemberList;
+import io.roster.server.durable.LogPeers;
+import io.roster.server.storage.VersionTable;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Carries the calls of the durable log between the members over gRPC. Thread: any. */
+public final class LogMembers extends DurableLogGrpc.DurableLogImplBase implements LogPeers {
+
+    /**
+     * A server that does not know the log of the others would return no durable data, so it gives them more time than a busy machine
+     * needs. Those that do not run refuse the connection at once.
+     */
+    private static final long STATUS_TIMEOUT_MS = 10_000;
+
+    private volatile MemberList members;
+    private final MemberCalls calls;
+    private volatile @Nullable Handler handler;
+    private volatile BooleanSupplier hasLog = () -> false;
+    private volatile Runnable opening = () -> {};
+
+    public LogMembers(MemberList members, MemberCalls calls) {
+        this.members = members;
+        this.calls = calls;
+    }
+
+    public MemberList list() {
+        return members;
+    }
+
+    public void update(MemberList next) {
+        members = next;
+    }
+
+    /**
+     * Sets what happens while the log is closed.
+     *
+     * @param isPresent whether this server has a log
+     * @param open opens it or creates it; runs when another server needs it
+     */
+    public void whileClosed(BooleanSupplier isPresent, Runnable open) {
+        hasLog = isPresent;
+        opening = open;
+    }
+
+    @Override
+    public String self() {
+        return members.self().name();
+    }
+
+    @Override
+    public List<String> others() {
+        return members.others().stream().map(Member::name).toList();
+    }
+
+    @Override
+    public int size() {
+        return members.size();
+    }
+
+    @Override
+    public CompletableFuture<LogAnswer> call(String member, LogCall call, long timeoutMs) {
+        return calls.ask(member, DurableLogGrpc.getCallMethod(), call, timeoutMs);
+    }
+
+    /** Completes with whether another member has a log; empty if too few answer to know. */
+    public CompletableFuture<Optional<Boolean>> isLogElsewhere() {
+        return statuses()
+                .thenApply(all -> Optional.of(all.stream().anyMatch(LogStatus::getHasLog))
+                        .filter(isFound -> isFound || all.size() + 1 > size() / 2));
+    }
+
+    /** Completes with the last entry of the log that a majority has; -1 if no other member that can be reached leads it. */
+    CompletableFuture<Long> committed() {
+        return statuses()
+                .thenApply(all ->
+                        all.stream().mapToLong(LogStatus::getCommitted).max().orElse(-1));
+    }
+
+    /** What the members that can be reached say of their copies of the log. */
+    private CompletableFuture<List<LogStatus>> statuses() {
+        LogCall question = LogCall.newBuilder()
+                .setStatus(LogStatusRequest.getDefaultInstance())
+                .build();
+        return calls.ask(calls.all().keySet(), DurableLogGrpc.getCallMethod(), question, STATUS_TIMEOUT_MS)
+                .thenApply(answers -> answers.given().values().stream()
+                        .map(LogAnswer::getStatus)
+                        .toList());
+    }
+
+    @Override
+    public void answerWith(@Nullable Handler next) {
+        handler = next;
+    }
+
+    @Override
+    public void call(LogCall call, StreamObserver<LogAnswer> response) {
+        Handler present = handler;
+        var unused = (present == null ? answerWhileClosed(call) : present.answer(call))
+                .whenComplete((answer, failure) -> {
+                    if (failure == null) {
+                        response.onNext(answer);
+                        response.onCompleted();
+                    } else {
+                        response.onError(Status.UNAVAILABLE
+                                .withDescription(failure.getMessage())
+                                .asRuntimeException());
+                    }
+                });
+    }
+
+    private CompletableFuture<LogAnswer> answerWhileClosed(LogCall call) {
+        if (call.hasStatus() && !call.getStatus().getBegins()) {
+            return CompletableFuture.completedFuture(LogAnswer.newBuilder()
+                    .setStatus(LogStatus.newBuilder()
+                            .setHasLog(hasLog.getAsBoolean())
+                            .setVersion(VersionTable.KNOWN.newest())
+                            .setCommitted(-1))
+                    .build());
+        }
+        opening.run();
+        return CompletableFuture.failedFuture(
+                new IllegalStateException("the durable log of " + self() + " is not open"));
+    }
+}

@@ -1,0 +1,77 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cluster.ask;
+
+import io.grpc.MethodDescriptor;
+import io.roster.server.cluster.member.Member;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/** The connections to the other members, and the one way to ask several of them something. Thread: any. */
+public final class MemberCalls {
+
+    private final Map<String, GrpcTransport> transports = new ConcurrentHashMap<>();
+    private final Function<Member, GrpcTransport> connect;
+
+    public MemberCalls(Function<Member, GrpcTransport> connect) {
+        this.connect = connect;
+    }
+
+    /**
+     * What members have answered.
+     *
+     * @param given by member, in the order in which they were asked
+     * @param missing the members that did not answer in time, or have refused
+     */
+    record Answers<A>(Map<String, A> given, List<String> missing) {}
+
+    /** The connection to a member, which is made if there is none. */
+    public GrpcTransport transport(Member member) {
+        return transports.compute(
+                member.name(),
+                (name, present) -> present == null || present.isClosed() ? connect.apply(member) : present);
+    }
+
+    /** The connections to all present and former members. */
+    public Map<String, GrpcTransport> all() {
+        return transports;
+    }
+
+    /** Asks one member. */
+    <Q, A> CompletableFuture<A> ask(String member, MethodDescriptor<Q, A> method, Q question, long timeoutMs) {
+        GrpcTransport transport = transports.get(member);
+        return transport == null
+                ? CompletableFuture.failedFuture(new IOException(member + " does not belong to the cluster"))
+                : transport.call(method, question, timeoutMs).thenApply(parts -> parts.get(0));
+    }
+
+    /** Asks several members at once. Never fails. */
+    <Q, A> CompletableFuture<Answers<A>> ask(
+            Collection<String> members, MethodDescriptor<Q, A> method, Q question, long timeoutMs) {
+        Map<String, CompletableFuture<A>> asked = new LinkedHashMap<>();
+        members.forEach(member -> asked.put(member, ask(member, method, question, timeoutMs)));
+        return CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
+                .handle((all, failure) -> {
+                    Answers<A> answers = new Answers<>(new LinkedHashMap<>(), new ArrayList<>());
+                    asked.forEach((member, answer) -> {
+                        if (answer.isCompletedExceptionally()) {
+                            answers.missing.add(member);
+                        } else {
+                            answers.given.put(member, answer.join());
+                        }
+                    });
+                    return answers;
+                });
+    }
+
+    public void close() {
+        transports.values().forEach(GrpcTransport::close);
+    }
+}

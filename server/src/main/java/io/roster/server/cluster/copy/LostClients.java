@@ -1,0 +1,134 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cluster.copy;
+
+import io.roster.server.cluster.member.Member;
+import io.roster.server.loop.EventLoop;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ends the clients of a member that have not connected again in time after the member was lost or has restarted. Confined to
+ * the link's loop.
+ */
+final class LostClients {
+
+    private static final Logger log = LoggerFactory.getLogger(LostClients.class);
+
+    private final Member member;
+    private final LinkContext context;
+    private final EventLoop loop;
+
+    /** Earlier runs of the member, whose clients may still come back, and when each of them was lost. */
+    private final Map<Mirror, Long> earlier = new LinkedHashMap<>();
+
+    private final List<Mirror> ended = new ArrayList<>();
+
+    /** Since when the member has counted as lost. */
+    private long lostMs;
+
+    /** Whether the member has ended, as far as is known. Otherwise it may still work. */
+    private boolean hasEnded;
+
+    /** Whether an operator has said that the member will not return. */
+    private boolean isForgotten;
+
+    LostClients(Member member, LinkContext context) {
+        this.member = member;
+        this.context = context;
+        this.loop = context.loop();
+    }
+
+    void onConnect() {
+        isForgotten = false;
+        hasEnded = false;
+        keep();
+    }
+
+    /** The time of the latest run's clients starts again: they need all of it, also after an interruption of the whole network. */
+    void keep() {
+        lostMs = loop.nowMs();
+    }
+
+    /** The same for the clients of earlier runs. */
+    void keepEarlierRuns() {
+        earlier.replaceAll((run, sinceMs) -> loop.nowMs());
+    }
+
+    /** The ended runs of which self-preservation still holds registrations back. */
+    List<Mirror> heldRuns() {
+        return List.copyOf(ended);
+    }
+
+    /**
+     * The connection has ended.
+     *
+     * @param isEnd whether the member has ended, too
+     */
+    void onDisconnect(boolean isEnd) {
+        hasEnded = isEnd;
+    }
+
+    /** The member has restarted. */
+    void addEarlierRun(Mirror run) {
+        earlier.put(run, loop.nowMs());
+    }
+
+    /** The member will not return: its clients end at the next check. */
+    void forget() {
+        isForgotten = true;
+    }
+
+    boolean isForgotten() {
+        return isForgotten;
+    }
+
+    boolean hasEnded() {
+        return hasEnded;
+    }
+
+    boolean hasEarlierRuns() {
+        return !earlier.isEmpty();
+    }
+
+    /**
+     * Ends the clients whose time is over.
+     *
+     * @param present the registrations of the member's latest run; null if there are none
+     * @param isLost whether the member counts as lost
+     * @return whether the clients of the latest run have ended
+     */
+    boolean endLate(@Nullable Mirror present, boolean isLost) {
+        long nowMs = loop.nowMs();
+        ended.removeIf(run -> run.clients().digests().count() == 0);
+        long lossGraceMs = context.config().lossGraceMs();
+        earlier.entrySet().removeIf(run -> {
+            boolean isOver = isForgotten || nowMs - run.getValue() >= lossGraceMs;
+            if (isOver) {
+                end(run.getKey());
+            }
+            return isOver;
+        });
+        long graceMs =
+                hasEnded ? lossGraceMs : Math.max(lossGraceMs, context.config().partitionGraceMs());
+        if (present == null || !isLost || (!isForgotten && nowMs - lostMs < graceMs)) {
+            return false;
+        }
+        end(present);
+        return true;
+    }
+
+    private void end(Mirror run) {
+        log.warn(
+                "member {} was lost or has restarted: removing {} of its clients, which have not connected again",
+                member,
+                run.clients().all().size());
+        ended.add(run);
+        context.clients().elsewhere().end(run.clients(), loop);
+    }
+}

@@ -1,0 +1,50 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cluster.copy;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Whether this server and the connected members are more than half of all members. Otherwise the others may still work, so no
+ * member counts as lost. Confined to the loop of the {@link Membership}.
+ */
+final class Majority {
+
+    private static final Logger log = LoggerFactory.getLogger(Majority.class);
+
+    private int connected;
+    private int size;
+
+    /**
+     * @param nowConnected the number of connected members, with this server
+     * @param nowSize the number of all members
+     */
+    void update(int nowConnected, int nowSize) {
+        boolean wasConnected = isConnected();
+        connected = nowConnected;
+        size = nowSize;
+        if (wasConnected && !isConnected()) {
+            log.warn(
+                    "only {} of {} servers are connected: until it is a majority, this server keeps the instances of the others"
+                            + " and refuses changes of durable data",
+                    connected,
+                    size);
+        } else if (!wasConnected && isConnected()) {
+            log.info("{} of {} servers are connected, a majority", connected, size);
+        }
+    }
+
+    boolean isConnected() {
+        return connected > size / 2;
+    }
+
+    /** What this server cannot do without a majority; empty if there is one. */
+    String problem() {
+        return isConnected()
+                ? ""
+                : "only " + connected + " of " + size
+                        + " servers are connected: the instances of the others stay as they are,"
+                        + " and durable data cannot be changed";
+    }
+}

@@ -1,0 +1,22 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cluster.member;
+
+/**
+ * A server of the cluster.
+ *
+ * @param host the address at which other members reach it
+ * @param port its cluster port
+ */
+public record Member(String host, int port) {
+
+    /** Its name: all members know it under the same one. */
+    public String name() {
+        return (host.indexOf(':') < 0 ? host : '[' + host + ']') + ':' + port;
+    }
+
+    @Override
+    public String toString() {
+        return name();
+    }
+}

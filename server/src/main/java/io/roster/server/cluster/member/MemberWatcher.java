@@ -1,0 +1,112 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cluster.member;
+
+import java.io.IOException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Tells the cluster when its members have changed in their source. Uses a thread of its own, since reading may wait. */
+public final class MemberWatcher implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(MemberWatcher.class);
+
+    private static final long READ_MS = 3_000;
+    private static final long FIRST_READ_MS = 1_000;
+    private static final int FIRST_READS_PER_WARNING = 10;
+
+    private final ScheduledExecutorService thread;
+    private final MemberSource source;
+    private final Consumer<MemberList> cluster;
+    private MemberList present;
+    private @Nullable String problem;
+
+    /**
+     * @param present what the source has returned last
+     * @param cluster receives later lists
+     */
+    public MemberWatcher(MemberSource source, MemberList present, Consumer<MemberList> cluster) {
+        this.source = source;
+        this.present = present;
+        this.cluster = cluster;
+        this.thread = Executors.newSingleThreadScheduledExecutor(task -> {
+            Thread created = new Thread(task, "roster-members");
+            created.setDaemon(true);
+            return created;
+        });
+    }
+
+    /** Reads the members from now on. */
+    public void start() {
+        if (!source.isFixed()) {
+            var unused = thread.scheduleWithFixedDelay(this::read, 0, READ_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /**
+     * Reads the members at the start of the server. Waits until this server and more than half of the others are known: DNS may
+     * not know a new server at once.
+     *
+     * @throws IOException if the members cannot be read, and later attempts would not help
+     */
+    public static MemberList first(MemberSource source) throws IOException {
+        boolean waits = source.isDelayed();
+        for (int reads = 0; ; reads++) {
+            String problem;
+            try {
+                MemberList members = source.read();
+                if (!waits || members.others().size() + 1 > members.size() / 2) {
+                    return members;
+                }
+                problem = members.others().size() + 1 + " of " + members.size() + " members are known";
+            } catch (IOException | RuntimeException unusable) {
+                if (!waits) {
+                    throw unusable;
+                }
+                problem = String.valueOf(unusable.getMessage());
+            }
+            if (reads % FIRST_READS_PER_WARNING == 0) {
+                log.warn("waiting for the addresses of the members: {}", problem);
+            }
+            try {
+                TimeUnit.MILLISECONDS.sleep(FIRST_READ_MS);
+            } catch (InterruptedException interruption) {
+                Thread.currentThread().interrupt();
+                throw new IOException("interrupted while waiting for the addresses of the members", interruption);
+            }
+        }
+    }
+
+    /** Runs tasks that may wait for the disk. */
+    public Executor thread() {
+        return thread;
+    }
+
+    /** Reads the members now, because they have changed. Called on {@link #thread}. */
+    public void read() {
+        try {
+            MemberList next = source.read();
+            problem = null;
+            if (!next.equals(present)) {
+                present = next;
+                cluster.accept(next);
+            }
+        } catch (IOException | RuntimeException unusable) {
+            if (!String.valueOf(unusable.getMessage()).equals(problem)) {
+                problem = String.valueOf(unusable.getMessage());
+                log.warn("the members stay as they were: {}", problem);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

@@ -1,0 +1,103 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.nacos.http.call;
+
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.transport.http.Exchange;
+import io.roster.server.transport.http.FormDecoder;
+import io.roster.server.transport.http.HttpApi;
+import io.roster.server.transport.http.HttpError;
+import io.roster.server.transport.http.PlainApi;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The response formats of Nacos's HTTP APIs, and the places where requests contain credentials. */
+public enum NacosApi implements HttpApi {
+
+    /** Version 1: plain text, or JSON without an envelope. */
+    VERSION_1 {
+        @Override
+        public void writeData(Exchange exchange, @Nullable Object data) {
+            PlainApi.INSTANCE.writeData(exchange, data);
+        }
+
+        @Override
+        void write(Exchange exchange, HttpError error) {
+            exchange.text(error.status(), error.text());
+        }
+    },
+
+    /** Versions 2 and 3: JSON objects with the fields {@code code}, {@code message} and {@code data}. */
+    WRAPPED {
+        @Override
+        public void writeData(Exchange exchange, @Nullable Object data) {
+            exchange.json(200, ErrorCode.Reply.success(data));
+        }
+
+        @Override
+        void write(Exchange exchange, HttpError error) {
+            exchange.json(error.status(), ErrorCode.of(error).reply(error.text()));
+        }
+    },
+
+    /** Requests outside the naming APIs. */
+    OTHER {
+        @Override
+        public void writeData(Exchange exchange, @Nullable Object data) {
+            PlainApi.INSTANCE.writeData(exchange, data);
+        }
+
+        @Override
+        void write(Exchange exchange, HttpError error) {
+            PlainApi.INSTANCE.writeError(exchange, error);
+        }
+    };
+
+    private static final String TOKEN = "accessToken";
+    private static final String USER = "username";
+    private static final String PASSWORD = "password";
+    private static final Set<String> CREDENTIALS = Set.of(TOKEN, USER, PASSWORD, FormDecoder.ENCODING);
+
+    abstract void write(Exchange exchange, HttpError error);
+
+    /** A missing permission has the same format in all versions. */
+    @Override
+    public final void writeError(Exchange exchange, HttpError error) {
+        if (ErrorCode.of(error) == ErrorCode.ACCESS_DENIED) {
+            PlainApi.INSTANCE.writeError(exchange, error);
+        } else {
+            write(exchange, error);
+        }
+    }
+
+    @Override
+    public final HttpError error(RegistryException refusal) {
+        return NacosError.of(refusal);
+    }
+
+    @Override
+    public final Set<String> credentials() {
+        return CREDENTIALS;
+    }
+
+    /**
+     * The token from the first place that has one: the Authorization header, a header or a parameter of Nacos's own.
+     */
+    @Override
+    public final @Nullable String token(Exchange exchange) {
+        String token = HttpApi.super.token(exchange);
+        if (token == null) {
+            token = exchange.header(TOKEN);
+        }
+        return token == null ? exchange.parameters().find(TOKEN) : token;
+    }
+
+    /** Some clients send their password with each request, for example the npm client. */
+    @Override
+    public final @Nullable UserPassword userPassword(Exchange exchange) {
+        String user = exchange.parameters().find(USER);
+        return user == null
+                ? null
+                : new UserPassword(user, exchange.parameters().values().getOrDefault(PASSWORD, ""));
+    }
+}

@@ -1,0 +1,128 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.nacos.http.call;
+
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.security.Permission;
+import io.roster.server.security.Role;
+import io.roster.server.transport.http.Exchange;
+import io.roster.server.transport.http.HttpApi;
+import io.roster.server.transport.http.RequestCall;
+import io.roster.server.transport.http.Router;
+
+/**
+ * Adds the routes of one API version below one path. The service of a request is decoded once; the caller is authorized
+ * for this value, and the call of the route gets the same value.
+ */
+public final class RouteGroup {
+
+    /** Handles a request for one service. */
+    @FunctionalInterface
+    public interface ServiceCall {
+        void answer(Exchange exchange, ServiceName service);
+    }
+
+    private final Router router;
+    private final String base;
+    private final HttpApi api;
+    private final HttpContext context;
+    private final RequestCall before;
+    private final boolean isShort;
+
+    private RouteGroup(
+            Router router, String base, HttpApi api, HttpContext context, RequestCall before, boolean isShort) {
+        this.router = router;
+        this.base = base;
+        this.api = api;
+        this.context = context;
+        this.before = before;
+        this.isShort = isShort;
+    }
+
+    /**
+     * @param before called before the call of each route; may throw a refusal
+     */
+    public RouteGroup(Router router, String base, HttpApi api, HttpContext context, RequestCall before) {
+        this(router, base, api, context, before, false);
+    }
+
+    public RouteGroup(Router router, String base, HttpApi api, HttpContext context) {
+        this(router, base, api, context, exchange -> {});
+    }
+
+    /** The same group for calls that need only microseconds; see {@link Router#addShort}. */
+    public RouteGroup ofShortCalls() {
+        return new RouteGroup(router, base, api, context, before, true);
+    }
+
+    public RouteGroup get(String path, Permission permission, RequestCall call) {
+        return add("GET", path, permission, call);
+    }
+
+    public RouteGroup get(String path, Permission permission, ServiceCall call) {
+        return add("GET", path, permission, inService(permission, call));
+    }
+
+    public RouteGroup post(String path, Permission permission, RequestCall call) {
+        return add("POST", path, permission, call);
+    }
+
+    public RouteGroup post(String path, Permission permission, ServiceCall call) {
+        return add("POST", path, permission, inService(permission, call));
+    }
+
+    public RouteGroup put(String path, Permission permission, RequestCall call) {
+        return add("PUT", path, permission, call);
+    }
+
+    public RouteGroup put(String path, Permission permission, ServiceCall call) {
+        return add("PUT", path, permission, inService(permission, call));
+    }
+
+    public RouteGroup patch(String path, Permission permission, ServiceCall call) {
+        return add("PATCH", path, permission, inService(permission, call));
+    }
+
+    public RouteGroup delete(String path, Permission permission, RequestCall call) {
+        return add("DELETE", path, permission, call);
+    }
+
+    public RouteGroup delete(String path, Permission permission, ServiceCall call) {
+        return add("DELETE", path, permission, inService(permission, call));
+    }
+
+    /** Adds a route for all paths with a prefix; the rest of the path becomes a parameter. */
+    public RouteGroup getBelow(String prefix, String parameter, Permission permission, RequestCall call) {
+        router.addPrefix(base + prefix, parameter, api, permission, withBefore(call));
+        return this;
+    }
+
+    private RouteGroup add(String method, String path, Permission permission, RequestCall call) {
+        if (isShort) {
+            router.addShort(method, base + path, api, permission, withBefore(call));
+        } else {
+            router.add(method, base + path, api, permission, withBefore(call));
+        }
+        return this;
+    }
+
+    private RequestCall withBefore(RequestCall call) {
+        return exchange -> {
+            context.shared().clients().usages().countRequest(exchange.caller().authenticatedName());
+            before.answer(exchange);
+            call.answer(exchange);
+        };
+    }
+
+    private RequestCall inService(Permission permission, ServiceCall call) {
+        Role role = permission.roleInService();
+        if (role == null) {
+            throw new IllegalArgumentException(permission + " (expected: a permission for one service)");
+        }
+        return exchange -> {
+            ServiceName service = context.reader().service(exchange.parameters());
+            context.shared().access().authorize(exchange.caller(), role, service, exchange.action());
+            call.answer(exchange, service);
+        };
+    }
+}

@@ -1,0 +1,345 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.nacos.http.config;
+
+import io.roster.server.config.ConfigAttributes;
+import io.roster.server.config.ConfigCommand;
+import io.roster.server.config.ConfigEntry;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ConfigRules;
+import io.roster.server.config.ConfigVersion;
+import io.roster.server.config.GrayRule;
+import io.roster.server.config.GrayVersion;
+import io.roster.server.operator.ConfigOperations;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.nacos.http.call.ErrorCode;
+import io.roster.server.protocol.nacos.http.call.FormReader;
+import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.http.call.NacosApi;
+import io.roster.server.protocol.nacos.http.call.NacosError;
+import io.roster.server.protocol.nacos.model.ConfigNames;
+import io.roster.server.transport.http.Exchange;
+import io.roster.server.transport.http.HttpDate;
+import io.roster.server.transport.http.HttpError;
+import io.roster.server.transport.http.Parameters;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The calls of programs that read, publish and watch configurations. Thread: any. */
+final class ConfigCalls {
+
+    /**
+     * How long a refusal is held back if the server stores no configurations or has no memory for a long poll. The npm client
+     * repeats a refused request for 6 s without a pause; without this time, it would send thousands.
+     */
+    private static final long REFUSAL_MS = 500;
+
+    /** The codes of reached limits, by the field of the refusal. */
+    private static final Map<String, ErrorCode> LIMITS = Map.of(
+            "gray", ErrorCode.TOO_MANY_GRAY,
+            "group", ErrorCode.GROUP_QUOTA,
+            "namespace", ErrorCode.NAMESPACE_QUOTA,
+            "content", ErrorCode.CONTENT_QUOTA);
+
+    /** Clients expect the answer to a long poll a little before their own time has passed. */
+    private static final long EARLIER_MS = 500;
+
+    private static final long LEAST_HOLD_MS = 10_000;
+    private static final int MAX_LISTENED = 10_000;
+    private static final char FIELD = 2;
+    private static final char ENTRY = 1;
+    private static final String NOT_FOUND = "config data not exist";
+    private final ConfigOperations configs;
+    private final FormReader reader;
+    private final ConfigPolls polls;
+
+    ConfigCalls(HttpContext context) {
+        this.configs = context.shared().operator().configs();
+        this.reader = context.reader();
+        this.polls = new ConfigPolls(context.shared());
+        configs.listen(polls);
+        configs.clients().add(polls);
+    }
+
+    /** The configuration that a request names; the parameters have other names in each version of the API. */
+    ConfigKey key(Exchange exchange) {
+        Parameters parameters = exchange.parameters();
+        String group = parameters.text("groupName", parameters.text("group", ""));
+        if (group.isEmpty()) {
+            throw HttpError.missing(parameters.has("groupName") ? "groupName" : "group");
+        }
+        String tenant = parameters.text("namespaceId", parameters.text("tenant", ""));
+        return ConfigNames.key(reader.decoder(), tenant, group, parameters.required("dataId"));
+    }
+
+    private static Map<String, String> labels(Exchange exchange) {
+        String tag = exchange.header(GrayRule.TAG_LABEL);
+        return tag == null ? Map.of() : Map.of(GrayRule.TAG_LABEL, tag);
+    }
+
+    /** The version for the caller, or null. With the parameter tag only the version of this tag. */
+    private @Nullable ConfigVersion version(Exchange exchange, ConfigKey key) {
+        ConfigEntry entry = configs.find(exchange.caller(), key, exchange.action());
+        String tag = exchange.parameters().find("tag");
+        if (entry == null || tag == null) {
+            return entry == null ? null : entry.versionFor(exchange.host(), labels(exchange));
+        }
+        GrayVersion gray = entry.gray(ConfigNames.TAG + tag);
+        return gray == null ? null : gray.version();
+    }
+
+    private static NacosError notFound() {
+        return NacosError.of(404, ErrorCode.RESOURCE_NOT_FOUND, NOT_FOUND);
+    }
+
+    /** Versions 1 and 2. */
+    void get(Exchange exchange) {
+        ConfigVersion version = version(exchange, key(exchange));
+        if (version == null) {
+            throw notFound();
+        }
+        exchange.answerWhen(configs.content(version), content -> {
+            exchange.setHeader(
+                    "Config-Type", ConfigRules.inOneLine(version.attributes().type()));
+            exchange.setHeader("Content-MD5", version.digest().md5Text());
+            exchange.setHeader(
+                    "Encrypted-Data-Key",
+                    ConfigRules.inOneLine(version.attributes().encryptedDataKey()));
+            exchange.setHeader(
+                    "Last-Modified",
+                    HttpDate.format(Instant.ofEpochMilli(version.change().atMs())));
+            exchange.setHeader("Cache-Control", "no-cache,no-store");
+            if (version.gray().equals(GrayRule.BETA)) {
+                exchange.setHeader("isBeta", "true");
+            } else if (version.gray().startsWith(ConfigNames.TAG)) {
+                exchange.setHeader("tag", encode(version.gray().substring(ConfigNames.TAG.length())));
+            }
+            if (exchange.api() == NacosApi.WRAPPED) {
+                exchange.data(new String(content, StandardCharsets.UTF_8));
+            } else {
+                exchange.send(200, "text/plain;charset=UTF-8", content);
+            }
+        });
+    }
+
+    private static String encode(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+
+    private record Answer(
+            int resultCode,
+            int errorCode,
+            @Nullable String message,
+            @Nullable String requestId,
+            String content,
+            String encryptedDataKey,
+            String contentType,
+            String md5,
+            long lastModified,
+            @Nullable String tag,
+            boolean beta,
+            boolean success) {}
+
+    /** Version 3 for clients; a missing configuration has status 200. */
+    void getOfClient(Exchange exchange) {
+        ConfigVersion version = version(exchange, key(exchange));
+        if (version == null) {
+            exchange.json(200, ErrorCode.RESOURCE_NOT_FOUND.reply(null));
+            return;
+        }
+        exchange.answerWhen(
+                configs.content(version),
+                content -> exchange.data(new Answer(
+                        200,
+                        0,
+                        null,
+                        null,
+                        new String(content, StandardCharsets.UTF_8),
+                        version.attributes().encryptedDataKey(),
+                        version.attributes().type(),
+                        version.digest().md5Text(),
+                        version.change().atMs(),
+                        version.gray().startsWith(ConfigNames.TAG)
+                                ? version.gray().substring(ConfigNames.TAG.length())
+                                : null,
+                        version.gray().equals(GrayRule.BETA),
+                        true)));
+    }
+
+    void publish(Exchange exchange) {
+        ConfigKey key = key(exchange);
+        Parameters parameters = exchange.parameters();
+        String text = parameters.values().get("content");
+        if (text == null) {
+            throw HttpError.missing("content");
+        }
+        byte[] content = ConfigRules.content(text.getBytes(StandardCharsets.UTF_8), text.isBlank());
+        ConfigAttributes.Patch attributes = ConfigRules.attributes(new ConfigAttributes.Patch(
+                ConfigNames.type(parameters.find("type")),
+                parameters.find("appName"),
+                // An empty value removes the tags.
+                parameters
+                        .values()
+                        .getOrDefault("config_tags", parameters.values().get("configTags")),
+                parameters.find("desc"),
+                parameters.find("use"),
+                parameters.find("effect"),
+                parameters.find("schema"),
+                parameters.text("encryptedDataKey", "")));
+        ConfigNames.Gray gray = ConfigNames.gray(header(exchange, "betaIps"), parameters.find("tag"));
+        execute(
+                exchange,
+                key,
+                new ConfigCommand.Publish(
+                        key,
+                        gray.name(),
+                        gray.rule(),
+                        content,
+                        attributes,
+                        new ConfigCommand.Condition(null, header(exchange, "casMd5")),
+                        configs.change(exchange.caller(), "")));
+    }
+
+    private static @Nullable String header(Exchange exchange, String name) {
+        String value = exchange.header(name);
+        return value == null || value.isBlank() ? null : value.strip();
+    }
+
+    void remove(Exchange exchange) {
+        ConfigKey key = key(exchange);
+        String tag = exchange.parameters().find("tag");
+        remove(exchange, key, tag == null ? "" : ConfigNames.TAG + tag);
+    }
+
+    /** Removes the version for some addresses. */
+    void removeBeta(Exchange exchange) {
+        remove(exchange, key(exchange), GrayRule.BETA);
+    }
+
+    private void remove(Exchange exchange, ConfigKey key, String gray) {
+        execute(
+                exchange,
+                key,
+                new ConfigCommand.Remove(
+                        key, gray, ConfigCommand.Condition.NONE, configs.change(exchange.caller(), "")));
+    }
+
+    private void execute(Exchange exchange, ConfigKey key, ConfigCommand command) {
+        configs.execute(exchange.caller(), key, exchange.action(), command, exchange.whenDone(outcome -> {
+            RegistryException refusal = outcome.refusal();
+            if (outcome.isRefusedWith(RegistryException.Code.FAILED_PRECONDITION)) {
+                exchange.answerAfter(
+                        REFUSAL_MS,
+                        waiting -> waiting.fail(NacosError.of(
+                                501, ErrorCode.DISABLED, String.valueOf(refusal == null ? "" : refusal.getMessage()))));
+            } else if (refusal != null) {
+                ErrorCode limit = LIMITS.get(refusal.field());
+                throw limit == null ? refusal : NacosError.badRequest(limit, String.valueOf(refusal.getMessage()));
+            } else if (exchange.api() == NacosApi.WRAPPED) {
+                exchange.data(true);
+            } else {
+                exchange.json(200, true);
+            }
+        }));
+    }
+
+    /**
+     * Answers a long poll: at once if a configuration differs from what the client has, otherwise when one changes or when the
+     * time has passed that the client has requested. After an error, clients would send the next request at once, again and
+     * again. So configurations that the caller may not read count as unchanged.
+     */
+    void listen(Exchange exchange) {
+        Map<ConfigKey, ConfigPolls.Listened> listened = read(exchange);
+        Predicate<ConfigKey> hasChanged = key -> {
+            ConfigPolls.Listened each = listened.get(key);
+            return each != null && !md5(exchange, key).equals(each.md5());
+        };
+        StringBuilder changed = new StringBuilder();
+        listened.forEach((key, each) -> {
+            if (hasChanged.test(key)) {
+                changed.append(each.answer());
+            }
+        });
+        long waitMs = exchange.header("Long-Pulling-Timeout-No-Hangup") == null ? requestedMs(exchange) : 0;
+        if (exchange.header("Long-Pulling-Timeout") == null) {
+            // The oldest clients read the answer here.
+            exchange.setHeader("Probe-Modify-Response-New", changed.toString());
+        }
+        if (changed.length() > 0 || waitMs == 0) {
+            exchange.text(200, changed.toString());
+            return;
+        }
+        ConfigPolls.Poll poll;
+        try {
+            poll = polls.add(exchange, labels(exchange), listened);
+        } catch (RegistryException full) {
+            exchange.answerAfter(REFUSAL_MS, held -> {
+                throw full;
+            });
+            return;
+        }
+        poll.holdBack(
+                exchange.answerAfter(waitMs, held -> {
+                    if (poll.endUnchanged()) {
+                        held.text(200, "");
+                    }
+                }),
+                hasChanged);
+    }
+
+    /** Reads what the client has, without the configurations that the caller may not read. */
+    private Map<ConfigKey, ConfigPolls.Listened> read(Exchange exchange) {
+        Map<ConfigKey, ConfigPolls.Listened> all = new LinkedHashMap<>();
+        Predicate<ConfigKey> readable = configs.readable(exchange.caller());
+        String listened = exchange.parameters().values().get("Listening-Configs");
+        if (listened == null) {
+            throw HttpError.missing("Listening-Configs");
+        }
+        for (String entry : listened.split(String.valueOf(ENTRY), -1)) {
+            String[] fields = entry.split(String.valueOf(FIELD), -1);
+            if (fields.length < 3) {
+                continue;
+            }
+            if (all.size() == MAX_LISTENED) {
+                throw RegistryException.exhausted("listened configurations", MAX_LISTENED, "send several requests");
+            }
+            String tenant = fields.length > 3 ? fields[3] : "";
+            ConfigKey key;
+            try {
+                key = ConfigNames.key(reader.decoder(), tenant, fields[1], fields[0]);
+            } catch (RegistryException invalid) {
+                // No configuration can have this name; the client must hear of all others nevertheless.
+                continue;
+            }
+            if (readable.test(key)) {
+                // The client finds its listener by exactly these texts.
+                String answer = encode(fields[0]) + "%02" + encode(fields[1])
+                        + (fields.length > 3 ? "%02" + encode(tenant) : "") + "%01";
+                all.put(key, new ConfigPolls.Listened(answer, fields[2]));
+            }
+        }
+        return all;
+    }
+
+    private String md5(Exchange exchange, ConfigKey key) {
+        ConfigEntry entry = configs.all().find(key);
+        ConfigVersion version = entry == null ? null : entry.versionFor(exchange.host(), labels(exchange));
+        return version == null ? "" : version.digest().md5Text();
+    }
+
+    /** How long to hold the answer back; 0 if the header is absent or malformed. */
+    private static long requestedMs(Exchange exchange) {
+        String text = exchange.header("Long-Pulling-Timeout");
+        try {
+            long requested = text == null ? 0 : Long.parseLong(text.strip());
+            return requested <= 0 ? 0 : Math.max(Math.min(LEAST_HOLD_MS, requested), requested - EARLIER_MS);
+        } catch (NumberFormatException notANumber) {
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,98 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.nacos.http.config;
+
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ListeningClient;
+import io.roster.server.operator.ConfigOperations;
+import io.roster.server.protocol.nacos.http.call.ErrorCode;
+import io.roster.server.protocol.nacos.http.call.FormReader;
+import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.http.call.NacosApi;
+import io.roster.server.security.Role;
+import io.roster.server.transport.http.Exchange;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** The calls about the clients that listen to configurations. Thread: any. */
+final class ConfigListenerCalls {
+
+    private final ConfigOperations configs;
+    private final ConfigCalls calls;
+    private final FormReader reader;
+
+    ConfigListenerCalls(HttpContext context, ConfigCalls calls) {
+        this.configs = context.shared().operator().configs();
+        this.calls = calls;
+        this.reader = context.reader();
+    }
+
+    /** The answer of version 1. The misspelled name is that of Nacos. */
+    private record Collected(int collectStatus, Map<String, String> lisentersGroupkeyStatus) {}
+
+    /**
+     * The answer of version 3.
+     *
+     * @param queryType config or ip
+     */
+    private record Listeners(String queryType, Map<String, String> listenersStatus) {}
+
+    private static void answer(Exchange exchange, String queryType, Map<String, String> digests) {
+        exchange.data(
+                exchange.api() == NacosApi.WRAPPED ? new Listeners(queryType, digests) : new Collected(200, digests));
+    }
+
+    /** The addresses of the clients of all servers that listen to a configuration, with the MD5 of what they have. */
+    void ofConfig(Exchange exchange) {
+        exchange.answerWhen(
+                configs.listening(exchange.caller(), calls.key(exchange), exchange.action()),
+                (Map<String, List<ListeningClient>> byServer) -> {
+                    Map<String, String> digests = new TreeMap<>();
+                    byServer.values().forEach(all -> all.forEach(each -> digests.put(each.address(), each.md5())));
+                    answer(exchange, "config", digests);
+                });
+    }
+
+    /** What the clients of all servers at an address report about themselves. */
+    void reports(Exchange exchange) {
+        reports(exchange, true);
+    }
+
+    /** The same for the clients of this server. */
+    void reportsHere(Exchange exchange) {
+        reports(exchange, false);
+    }
+
+    private void reports(Exchange exchange, boolean isWholeCluster) {
+        String address = exchange.parameters().required("ip");
+        exchange.answerWhen(
+                configs.reports(
+                        exchange.caller(),
+                        address,
+                        exchange.parameters().find("dataId") == null ? null : calls.key(exchange),
+                        isWholeCluster,
+                        exchange.action()),
+                // Nacos wraps the answer of version 3 twice.
+                reports ->
+                        exchange.data(exchange.api() == NacosApi.WRAPPED ? ErrorCode.Reply.success(reports) : reports));
+    }
+
+    /** The configurations to which the clients of this server at an address listen. */
+    void atAddress(Exchange exchange) {
+        configs.authorizeSome(
+                exchange.caller(), Role.OPERATE, reader.namespace(exchange.parameters(), "tenant"), exchange.action());
+        String address = exchange.parameters().required("ip");
+        Predicate<ConfigKey> readable = configs.readable(exchange.caller());
+        exchange.continueLater(() -> {
+            Map<String, String> digests = new TreeMap<>();
+            configs.clients().at(address).forEach((key, client) -> {
+                if (readable.test(key)) {
+                    digests.put(key.dataId() + '+' + key.group() + '+' + key.namespace(), client.md5());
+                }
+            });
+            answer(exchange, "ip", digests);
+        });
+    }
+}

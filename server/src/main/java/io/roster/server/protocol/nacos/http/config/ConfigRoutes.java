@@ -1,0 +1,92 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.nacos.http.config;
+
+import static io.roster.server.security.Permission.NONE;
+import static io.roster.server.security.Permission.OPERATE_ALL;
+import static io.roster.server.security.Permission.OPERATE_ANY;
+import static io.roster.server.security.Permission.OPTIONAL;
+import static io.roster.server.security.Permission.READ_ANY;
+import static io.roster.server.security.Permission.WRITE;
+
+import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.http.call.NacosApi;
+import io.roster.server.protocol.nacos.http.call.RouteGroup;
+import io.roster.server.transport.http.Router;
+
+/** The routes of configuration management. Each call checks the permission for its configuration. */
+public final class ConfigRoutes {
+
+    private final HttpContext context;
+    private final ConfigCalls config;
+    private final ConfigAdminCalls configAdmin;
+    private final ConfigTransferCalls configTransfers;
+    private final ConfigListenerCalls configListeners;
+    private final ConfigServerCalls configServer;
+
+    public ConfigRoutes(HttpContext context) {
+        this.context = context;
+        this.config = new ConfigCalls(context);
+        this.configTransfers = new ConfigTransferCalls(context, config);
+        this.configAdmin = new ConfigAdminCalls(context, config, configTransfers);
+        this.configListeners = new ConfigListenerCalls(context, config);
+        this.configServer = new ConfigServerCalls(context);
+    }
+
+    public void addTo(Router router, String contextPath) {
+        new RouteGroup(router, contextPath + "/v1/cs", NacosApi.VERSION_1, context)
+                .post("/configs/listener", OPTIONAL, config::listen)
+                .get("/configs", READ_ANY, configAdmin::getOrSearch)
+                .post("/configs", WRITE, configAdmin::publishOrImport)
+                .delete("/configs", WRITE, configAdmin::remove)
+                .get("/configs/listener", OPERATE_ANY, configListeners::ofConfig)
+                .get("/listener", OPERATE_ANY, configListeners::atAddress)
+                .get("/configs/catalog", READ_ANY, configAdmin::catalog)
+                .get("/capacity", READ_ANY, configServer::capacity)
+                .post("/capacity", OPERATE_ALL, configServer::changeCapacity)
+                .get("/metrics/cluster", OPERATE_ALL, configListeners::reports)
+                .get("/metrics/current", OPERATE_ALL, configListeners::reportsHere)
+                .get("/health", NONE, configServer::health)
+                .post("/ops/localCache", OPERATE_ALL, configServer::refresh)
+                .put("/ops/log", OPERATE_ALL, configServer::changeLogLevel)
+                .get("/history", READ_ANY, configAdmin::historyOrDetail)
+                .get("/history/configs", READ_ANY, configAdmin::ofNamespace)
+                .get("/history/previous", READ_ANY, configAdmin::historyDetail);
+        new RouteGroup(router, contextPath + "/v2/cs", NacosApi.WRAPPED, context)
+                .get("/config", READ_ANY, config::get)
+                .post("/config", WRITE, config::publish)
+                .delete("/config", WRITE, config::remove)
+                .get("/config/searchDetail", READ_ANY, configAdmin::list)
+                .get("/history/list", READ_ANY, configAdmin::history)
+                .get("/history/configs", READ_ANY, configAdmin::ofNamespace)
+                .get("/history", READ_ANY, configAdmin::historyDetail)
+                .get("/history/detail", READ_ANY, configAdmin::historyDetail)
+                .get("/history/previous", READ_ANY, configAdmin::historyDetail);
+        new RouteGroup(router, contextPath + "/v3/admin/cs", NacosApi.WRAPPED, context)
+                .get("/config", READ_ANY, configAdmin::detail)
+                .post("/config", WRITE, config::publish)
+                .delete("/config", WRITE, config::remove)
+                .delete("/config/batch", WRITE, configTransfers::removeAll)
+                .put("/config/metadata", WRITE, configTransfers::describe)
+                .get("/config/export", READ_ANY, configTransfers::export)
+                .post("/config/import", WRITE, configTransfers::importAll)
+                .post("/config/clone", WRITE, configTransfers::copy)
+                .get("/config/listener", OPERATE_ANY, configListeners::ofConfig)
+                .get("/listener", OPERATE_ANY, configListeners::atAddress)
+                .get("/capacity", READ_ANY, configServer::capacity)
+                .post("/capacity", OPERATE_ALL, configServer::changeCapacity)
+                .get("/metrics/cluster", OPERATE_ALL, configListeners::reports)
+                .get("/metrics/ip", OPERATE_ALL, configListeners::reportsHere)
+                .post("/ops/localCache", OPERATE_ALL, configServer::refresh)
+                .put("/ops/log", OPERATE_ALL, configServer::changeLogLevel)
+                .get("/config/list", READ_ANY, configAdmin::list)
+                .get("/history/configs", READ_ANY, configAdmin::ofNamespace)
+                .get("/config/beta", READ_ANY, configAdmin::beta)
+                .delete("/config/beta", WRITE, config::removeBeta)
+                .get("/history/list", READ_ANY, configAdmin::history)
+                .get("/history", READ_ANY, configAdmin::historyDetail)
+                .get("/history/previous", READ_ANY, configAdmin::historyDetail);
+        new RouteGroup(router, contextPath + "/v3/client/cs", NacosApi.WRAPPED, context)
+                .get("/config", READ_ANY, config::getOfClient);
+    }
+}

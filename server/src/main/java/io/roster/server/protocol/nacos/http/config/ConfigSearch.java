@@ -1,0 +1,105 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.nacos.http.config;
+
+import io.roster.server.config.ConfigEntry;
+import io.roster.server.config.ConfigVersion;
+import io.roster.server.operator.ConfigOperations;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.nacos.model.NamePattern;
+import io.roster.server.transport.http.Parameters;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a search for configurations demands. All names and attributes are compared first, and only then a content is read. It must
+ * not be used on an event loop.
+ */
+final class ConfigSearch {
+
+    /** The contents that one search may look through. */
+    private static final long MAX_READ_BYTES = 256 << 20;
+
+    /** The contents in one answer. */
+    private static final long MAX_SHOWN_BYTES = 10 << 20;
+
+    private final Predicate<String> dataId;
+    private final Predicate<String> group;
+    private final String app;
+    private final List<String> types;
+    private final List<String> tags;
+
+    /** The parts of a text that the content must have, in this order. */
+    private final List<String> parts;
+
+    private final ConfigOperations configs;
+    private long readBytes;
+    private long shownBytes;
+
+    ConfigSearch(Parameters parameters, ConfigOperations configs) {
+        this.dataId = wanted(parameters, "dataId");
+        this.group = wanted(parameters, parameters.has("groupName") ? "groupName" : "group");
+        this.app = parameters.text("appName", "");
+        this.types = list(parameters.text("type", parameters.text("types", "")), ",");
+        this.tags = list(parameters.text("configTags", parameters.text("config_tags", "")), ",");
+        this.parts = list(parameters.text("configDetail", parameters.text("config_detail", "")), "\\*");
+        this.configs = configs;
+    }
+
+    private static List<String> list(String text, String separator) {
+        return List.of(text.split(separator, -1)).stream()
+                .filter(part -> !part.isEmpty())
+                .toList();
+    }
+
+    private static Predicate<String> wanted(Parameters parameters, String name) {
+        String text = parameters.find(name);
+        if (text == null) {
+            return any -> true;
+        }
+        return parameters.text("search", "blur").equals("accurate")
+                ? text::equals
+                : NamePattern.of(name, text)::matches;
+    }
+
+    /** Whether a configuration is found. */
+    boolean finds(ConfigEntry entry, ConfigVersion current) {
+        return dataId.test(entry.key().dataId())
+                && group.test(entry.key().group())
+                && (app.isEmpty() || app.equals(current.attributes().app()))
+                && (types.isEmpty() || types.contains(current.attributes().type()))
+                && (tags.isEmpty()
+                        || list(current.attributes().tags(), ",").stream().anyMatch(tags::contains))
+                && (parts.isEmpty() || hasParts(content(current)));
+    }
+
+    private boolean hasParts(String content) {
+        int from = 0;
+        for (String part : parts) {
+            int found = content.indexOf(part, from);
+            if (found < 0) {
+                return false;
+            }
+            from = found + part.length();
+        }
+        return true;
+    }
+
+    /** The content of a version for the answer; null if the answer would be too long. */
+    @Nullable
+    String shown(ConfigVersion version) {
+        shownBytes += version.digest().length();
+        return shownBytes > MAX_SHOWN_BYTES ? null : content(version);
+    }
+
+    private String content(ConfigVersion version) {
+        readBytes += version.digest().length();
+        if (readBytes > MAX_READ_BYTES) {
+            throw RegistryException.exhausted(
+                    "bytes of a search", MAX_READ_BYTES, "name a group, or a part of the dataId");
+        }
+        return new String(configs.read(version), StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,98 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.nacos.http.config;
+
+import io.roster.server.config.ConfigQuota;
+import io.roster.server.config.ConfigRules;
+import io.roster.server.operator.ConfigOperations;
+import io.roster.server.operator.OperatorService;
+import io.roster.server.protocol.nacos.http.call.FormReader;
+import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.security.Role;
+import io.roster.server.transport.http.Exchange;
+import io.roster.server.transport.http.HttpError;
+import io.roster.server.transport.http.Parameters;
+import org.jspecify.annotations.Nullable;
+
+/** The calls about configuration management as a whole. Thread: any. */
+final class ConfigServerCalls {
+
+    private final OperatorService operator;
+    private final FormReader reader;
+
+    ConfigServerCalls(HttpContext context) {
+        this.operator = context.shared().operator();
+        this.reader = context.reader();
+    }
+
+    /**
+     * How much a group or a namespace uses.
+     *
+     * @param quota the most configurations; 0 if there is no quota: in Nacos, that stands for the default
+     * @param usage the number of configurations
+     * @param maxSize the longest content in bytes
+     */
+    private record Capacity(
+            @Nullable String group, @Nullable String tenant, int quota, int usage, int maxSize) {}
+
+    private static String group(Parameters parameters) {
+        return parameters.text("groupName", parameters.text("group", ""));
+    }
+
+    /** Without a namespace, a group belongs to the default one. */
+    private String namespace(Parameters parameters) {
+        return reader.namespaceId(parameters.text("namespaceId", parameters.text("tenant", "")));
+    }
+
+    void capacity(Exchange exchange) {
+        String group = group(exchange.parameters());
+        String namespace = namespace(exchange.parameters());
+        ConfigOperations configs = operator.configs();
+        configs.authorizeSome(exchange.caller(), Role.READ, namespace, exchange.action());
+        ConfigQuota quota = configs.all().quota(namespace, group);
+        exchange.data(new Capacity(
+                group.isEmpty() ? null : group,
+                group.isEmpty() ? namespace : null,
+                quota == null ? 0 : quota.configs(),
+                configs.all().count(namespace, group),
+                quota == null || quota.contentBytes() == 0 ? ConfigRules.MAX_CONTENT_BYTES : quota.contentBytes()));
+    }
+
+    /** Sets the limits of a group or a namespace. What is missing in the request stays as it is; 0 removes a limit. */
+    void changeCapacity(Exchange exchange) {
+        Parameters parameters = exchange.parameters();
+        if (parameters.find("quota") == null && parameters.find("maxSize") == null) {
+            throw HttpError.missing("quota");
+        }
+        String group = group(parameters);
+        String namespace = namespace(parameters);
+        ConfigQuota present = operator.configs().all().quota(namespace, group);
+        int configs = parameters.number("quota", present == null ? 0 : present.configs(), 0, Integer.MAX_VALUE);
+        int bytes = parameters.number(
+                "maxSize", present == null ? 0 : present.contentBytes(), 0, ConfigRules.MAX_CONTENT_BYTES);
+        operator.configs()
+                .setQuota(
+                        exchange.caller(),
+                        exchange.action(),
+                        new ConfigQuota(namespace, group, configs, bytes),
+                        exchange.whenDone(outcome -> {
+                            outcome.result();
+                            exchange.data(true);
+                        }));
+    }
+
+    void health(Exchange exchange) {
+        exchange.text(200, "UP");
+    }
+
+    /** Nacos copies all configurations from its database then. Here, readers always get the latest ones. */
+    void refresh(Exchange exchange) {
+        exchange.data("Local cache updated from store!");
+    }
+
+    void changeLogLevel(Exchange exchange) {
+        Parameters parameters = exchange.parameters();
+        operator.setLogLevel(exchange.caller(), parameters.required("logName"), parameters.required("logLevel"));
+        exchange.data(true);
+    }
+}

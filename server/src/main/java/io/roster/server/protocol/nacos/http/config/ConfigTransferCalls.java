@@ -1,0 +1,314 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.nacos.http.config;
+
+import io.roster.server.config.ConfigArchive;
+import io.roster.server.config.ConfigAttributes;
+import io.roster.server.config.ConfigCommand;
+import io.roster.server.config.ConfigEntry;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ConfigRules;
+import io.roster.server.config.ConfigVersion;
+import io.roster.server.operator.ConfigOperations;
+import io.roster.server.operator.ConfigTransfers;
+import io.roster.server.operator.ConfigTransfers.Effect;
+import io.roster.server.operator.ConfigTransfers.Existing;
+import io.roster.server.operator.ConfigTransfers.Imported;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.nacos.http.call.ErrorCode;
+import io.roster.server.protocol.nacos.http.call.FormReader;
+import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.http.call.NacosApi;
+import io.roster.server.protocol.nacos.http.call.NacosError;
+import io.roster.server.protocol.nacos.model.JsonReader;
+import io.roster.server.security.Role;
+import io.roster.server.transport.http.Exchange;
+import io.roster.server.transport.http.HttpError;
+import io.roster.server.transport.http.Multipart;
+import io.roster.server.transport.http.Parameters;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The calls of consoles and tools that copy, change or remove several configurations. Thread: any. */
+final class ConfigTransferCalls {
+
+    private static final DateTimeFormatter FILE_TIME = DateTimeFormatter.ofPattern("yyyyMMddHHmmss");
+
+    private final ConfigOperations configs;
+    private final ConfigTransfers transfers;
+    private final ConfigCalls calls;
+    private final FormReader reader;
+
+    ConfigTransferCalls(HttpContext context, ConfigCalls calls) {
+        this.configs = context.shared().operator().configs();
+        this.transfers = configs.transfers();
+        this.calls = calls;
+        this.reader = context.reader();
+    }
+
+    /** The ids in a parameter: the revisions in which configurations were created; null if it is absent. */
+    private static @Nullable Set<String> ids(Parameters parameters) {
+        String ids = parameters.find("ids");
+        return ids == null ? null : Set.of(ids.replace(" ", "").split(",", -1));
+    }
+
+    /**
+     * The configurations with some ids. One that the caller may not read is left out, as if it did not exist: ids are easy to guess,
+     * and a refusal would contain its name.
+     *
+     * @throws RegistryException with PERMISSION_DENIED if the caller may read one of them, but lacks the role
+     */
+    private List<ConfigEntry> withIds(Exchange exchange, Set<String> ids, Role role) {
+        Predicate<ConfigKey> readable = configs.readable(exchange.caller());
+        List<ConfigEntry> found = new ArrayList<>();
+        for (ConfigEntry entry : configs.all().all()) {
+            if (entry.current() != null && ids.contains(Long.toString(entry.created())) && readable.test(entry.key())) {
+                configs.authorize(exchange.caller(), role, entry.key(), exchange.action());
+                found.add(entry);
+            }
+        }
+        return found;
+    }
+
+    /** Sends a zip file with some configurations, or with all of a namespace. */
+    void export(Exchange exchange) {
+        Parameters parameters = exchange.parameters();
+        Set<String> ids = ids(parameters);
+        List<ConfigEntry> entries = new ArrayList<>();
+        if (ids != null) {
+            entries.addAll(withIds(exchange, ids, Role.READ));
+        } else {
+            String namespace = reader.namespace(parameters, "tenant");
+            String group = parameters.text("groupName", parameters.text("group", ""));
+            String dataId = parameters.text("dataId", "");
+            Predicate<ConfigKey> readable = configs.readable(exchange.caller());
+            for (ConfigEntry entry : configs.all().ofNamespace(namespace)) {
+                ConfigKey key = entry.key();
+                if (entry.current() != null
+                        && (group.isEmpty() || group.equals(key.group()))
+                        && (dataId.isEmpty() || dataId.equals(key.dataId()))
+                        && readable.test(key)) {
+                    entries.add(entry);
+                }
+            }
+        }
+        boolean isVersion1 = parameters.flag("export", false);
+        exchange.answerWhen(transfers.archive(entries, isVersion1), archive -> {
+            exchange.setHeader(
+                    "Content-Disposition",
+                    "attachment;filename=nacos_config_export_" + FILE_TIME.format(ZonedDateTime.now(ZoneOffset.UTC))
+                            + ".zip");
+            exchange.send(200, "application/octet-stream", archive);
+        });
+    }
+
+    /** A configuration in the answer to an import. */
+    private record Named(String dataId, String group) {}
+
+    /** The answer to an import. */
+    private record Result(
+            int succCount,
+            int skipCount,
+            List<Named> failData,
+            List<Named> skipData,
+            int unrecognizedCount,
+            List<Named> unrecognizedData) {}
+
+    private static Result result(List<Imported> effects, Existing existing) {
+        List<Named> skipped = effects.stream()
+                .filter(each -> each.effect() == Effect.SKIPPED)
+                .map(each -> new Named(each.key().dataId(), each.key().group()))
+                .toList();
+        boolean isRefused = existing == Existing.REFUSE && !skipped.isEmpty();
+        return new Result(
+                isRefused ? 0 : effects.size() - skipped.size(),
+                isRefused ? 0 : skipped.size(),
+                isRefused ? skipped : List.of(),
+                isRefused ? List.of() : skipped,
+                0,
+                List.of());
+    }
+
+    private static Existing existing(Parameters parameters) {
+        String policy = parameters.text("policy", "ABORT");
+        return switch (policy.toUpperCase(Locale.ROOT)) {
+            case "ABORT" -> Existing.REFUSE;
+            case "SKIP" -> Existing.SKIP;
+            case "OVERWRITE" -> Existing.REPLACE;
+            default -> throw HttpError.illegal("policy", "the value should be ABORT, SKIP or OVERWRITE.");
+        };
+    }
+
+    /** Publishes all configurations of a zip file, or none. */
+    void importAll(Exchange exchange) {
+        Multipart form;
+        try {
+            form = Multipart.of(exchange);
+        } catch (HttpError malformed) {
+            authorizeImport(exchange, exchange.parameters());
+            throw malformed;
+        }
+        String namespace = authorizeImport(exchange, form.fields());
+        byte[] archive = form.files().get("file");
+        if (archive == null || archive.length == 0) {
+            throw NacosError.badRequest(
+                    ErrorCode.FILE_EMPTY, "the form has no file (expected: a zip file as \"file\")");
+        }
+        List<ConfigArchive.Item> items;
+        try {
+            items = ConfigArchive.read(archive);
+        } catch (RegistryException invalid) {
+            throw NacosError.badRequest(ErrorCode.FILE_INVALID, String.valueOf(invalid.getMessage()));
+        }
+        publish(exchange, namespace, items, existing(form.fields()));
+    }
+
+    /** The namespace that the parameters or the form name. */
+    private String authorizeImport(Exchange exchange, Parameters fields) {
+        String namespace = reader.namespace(fields, "namespace");
+        configs.authorizeSome(exchange.caller(), Role.WRITE, namespace, exchange.action());
+        return namespace;
+    }
+
+    private void publish(Exchange exchange, String namespace, List<ConfigArchive.Item> items, Existing existing) {
+        exchange.answerWhen(
+                transfers.publish(
+                        exchange.caller(),
+                        namespace,
+                        items,
+                        existing,
+                        false,
+                        configs.change(exchange.caller(), ""),
+                        exchange.action()),
+                done -> answer(exchange, result(done.configurations(), existing)));
+    }
+
+    /** Consoles of version 1 expect an object with a code here. */
+    private record Version1(
+            int code, @Nullable String message, @Nullable Object data) {}
+
+    private static void answer(Exchange exchange, @Nullable Object data) {
+        exchange.data(exchange.api() == NacosApi.WRAPPED ? data : new Version1(200, null, data));
+    }
+
+    /** The target of a copy. */
+    private record Copy(String id, String group, String dataId) {}
+
+    /** Copies configurations into another namespace; the body names them and their new names. */
+    void copy(Exchange exchange) {
+        Parameters parameters = exchange.parameters();
+        String target = reader.namespaceId(
+                parameters.text("targetNamespaceId", parameters.text("namespaceId", parameters.text("tenant", ""))));
+        configs.authorizeSome(exchange.caller(), Role.WRITE, target, exchange.action());
+        Map<String, Copy> copies = new HashMap<>();
+        try {
+            JsonReader.read(
+                    new String(exchange.body(), StandardCharsets.UTF_8),
+                    json -> json.array(element -> {
+                        Map<String, String> fields = new HashMap<>();
+                        element.object((name, value) -> fields.put(name, value.text()));
+                        String id = fields.getOrDefault("cfgId", fields.getOrDefault("configId", ""));
+                        copies.put(
+                                id,
+                                new Copy(
+                                        id,
+                                        fields.getOrDefault("targetGroupName", fields.getOrDefault("group", "")),
+                                        fields.getOrDefault("targetDataId", fields.getOrDefault("dataId", ""))));
+                    }));
+        } catch (IOException malformed) {
+            throw NacosError.badRequest(ErrorCode.PARAMETER_INVALID, JsonReader.problem(malformed));
+        }
+        Existing existing = existing(parameters);
+        List<ConfigEntry> entries = withIds(exchange, copies.keySet(), Role.READ);
+        if (entries.isEmpty()) {
+            throw NacosError.badRequest(ErrorCode.NOTHING_SELECTED, "no configuration has one of these ids");
+        }
+        exchange.answerWhen(
+                transfers.items(entries).thenCompose(items -> {
+                    List<ConfigArchive.Item> renamed = new ArrayList<>();
+                    for (int i = 0; i < items.size(); i++) {
+                        ConfigArchive.Item item = items.get(i);
+                        Copy copy = copies.get(Long.toString(entries.get(i).created()));
+                        renamed.add(new ConfigArchive.Item(
+                                copy == null || copy.group().isEmpty() ? item.group() : copy.group(),
+                                copy == null || copy.dataId().isEmpty() ? item.dataId() : copy.dataId(),
+                                item.content(),
+                                item.attributes()));
+                    }
+                    return transfers.publish(
+                            exchange.caller(),
+                            target,
+                            renamed,
+                            existing,
+                            false,
+                            configs.change(exchange.caller(), ""),
+                            exchange.action());
+                }),
+                done -> answer(exchange, result(done.configurations(), existing)));
+    }
+
+    /** Removes the configurations with some ids together. */
+    void removeAll(Exchange exchange) {
+        configs.authorizeSome(
+                exchange.caller(), Role.WRITE, reader.namespace(exchange.parameters(), "tenant"), exchange.action());
+        Set<String> ids = ids(exchange.parameters());
+        if (ids == null) {
+            throw HttpError.missing("ids");
+        }
+        List<ConfigKey> keys = withIds(exchange, ids, Role.WRITE).stream()
+                .map(ConfigEntry::key)
+                .toList();
+        exchange.answerWhen(
+                transfers.remove(exchange.caller(), keys, configs.change(exchange.caller(), ""), exchange.action()),
+                done -> answer(exchange, true));
+    }
+
+    /** Changes the description and the tags of a configuration, not its content. */
+    void describe(Exchange exchange) {
+        ConfigKey key = calls.key(exchange);
+        configs.authorize(exchange.caller(), Role.WRITE, key, exchange.action());
+        ConfigEntry entry = configs.find(exchange.caller(), key, exchange.action());
+        ConfigVersion current = entry == null ? null : entry.current();
+        if (current == null) {
+            throw NacosError.of(404, ErrorCode.RESOURCE_NOT_FOUND, "Config not exist, please publish Config first.");
+        }
+        Parameters parameters = exchange.parameters();
+        ConfigAttributes.Patch patch = ConfigRules.attributes(new ConfigAttributes.Patch(
+                null,
+                null,
+                parameters.values().get("configTags"),
+                parameters.values().get("desc"),
+                null,
+                null,
+                null,
+                current.attributes().encryptedDataKey()));
+        CompletableFuture<byte[]> content = configs.content(current);
+        exchange.answerWhen(
+                content,
+                bytes -> configs.execute(
+                        exchange.caller(),
+                        key,
+                        exchange.action(),
+                        new ConfigCommand.Publish(
+                                key,
+                                "",
+                                null,
+                                bytes,
+                                patch,
+                                new ConfigCommand.Condition(current.revision(), null),
+                                configs.change(exchange.caller(), "")),
+                        exchange.whenApplied(outcome -> exchange.data(true))));
+    }
+}

@@ -1,0 +1,118 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.nacos.http.naming;
+
+import io.roster.server.client.Client;
+import io.roster.server.client.IpPortBasedClient;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.ClaimView;
+import io.roster.server.core.state.Registration;
+import io.roster.server.operator.OperatorService;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.ProtocolContext;
+import io.roster.server.protocol.nacos.http.call.ErrorCode;
+import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.http.call.NacosError;
+import io.roster.server.protocol.nacos.http.call.Page;
+import io.roster.server.push.SubscriptionView;
+import io.roster.server.transport.http.Exchange;
+
+/** The clients of the server, their registrations and subscriptions: versions 2 and 3. Thread: any. */
+final class ClientCalls {
+
+    private final ProtocolContext shared;
+    private final OperatorService operator;
+    private final ClientFormat format;
+
+    ClientCalls(HttpContext context, ClientFormat format) {
+        this.shared = context.shared();
+        this.operator = shared.operator();
+        this.format = format;
+    }
+
+    private record Detail(
+            String clientId,
+            boolean ephemeral,
+            long lastUpdatedTime,
+            String clientType,
+            String connectType,
+            String appName,
+            String version,
+            String clientIp,
+            int clientPort) {}
+
+    void list(Exchange exchange) {
+        exchange.continueLater(() -> exchange.data(operator.clientsAfter(exchange.caller(), "").stream()
+                .limit(Page.MAX_SIZE)
+                .map(Client::id)
+                .toList()));
+    }
+
+    void get(Exchange exchange) {
+        Client client = client(exchange);
+        long idleMs = Math.max(0, shared.nowMs() - client.lastActiveMs());
+        ClientAddress shown = ClientAddress.of(client);
+        exchange.data(new Detail(
+                client.id(),
+                !(client instanceof IpPortBasedClient address) || address.isEphemeral(),
+                System.currentTimeMillis() - idleMs,
+                client instanceof IpPortBasedClient ? "ipPort" : "connection",
+                client.info().protocol(),
+                client.info().app(),
+                client.info().sdk(),
+                shown.ip(),
+                shown.port()));
+    }
+
+    void registrations(Exchange exchange) {
+        AddressFilter filter = AddressFilter.of(exchange.parameters());
+        exchange.data(client(exchange).registrations().stream()
+                .filter(Registration.class::isInstance)
+                .map(Registration.class::cast)
+                .filter(claim -> filter.accepts(claim.instance().key()))
+                .map(format::registration)
+                .toList());
+    }
+
+    void subscriptions(Exchange exchange) {
+        exchange.answerWhen(
+                operator.subscriptionsOf(exchange.caller(), client(exchange)),
+                subscriptions -> exchange.data(
+                        subscriptions.stream().map(format::subscription).toList()));
+    }
+
+    void publishers(Exchange exchange, ServiceName service) {
+        AddressFilter filter = AddressFilter.of(exchange.parameters());
+        exchange.answerWhen(
+                operator.claims(exchange.caller(), service),
+                claims -> exchange.data(claims.stream()
+                        .map(ClaimView::registration)
+                        .filter(claim -> filter.accepts(claim.instance().key()))
+                        .map(format::registeringClient)
+                        .toList()));
+    }
+
+    void subscribers(Exchange exchange, ServiceName service) {
+        AddressFilter filter = AddressFilter.of(exchange.parameters());
+        exchange.answerWhen(
+                operator.subscriptionsTo(exchange.caller(), service),
+                subscriptions -> exchange.data(subscriptions.stream()
+                        .map(SubscriptionView::client)
+                        .distinct()
+                        .filter(client -> filter.accepts(ClientAddress.ofSubscriber(client)))
+                        .map(format::subscribingClient)
+                        .toList()));
+    }
+
+    private Client client(Exchange exchange) {
+        String id = exchange.parameters().required("clientId");
+        try {
+            return operator.client(exchange.caller(), id);
+        } catch (RegistryException refusal) {
+            if (refusal.code() == RegistryException.Code.NOT_FOUND) {
+                throw NacosError.of(404, ErrorCode.RESOURCE_NOT_FOUND, "clientId [ " + id + " ] not exist");
+            }
+            throw refusal;
+        }
+    }
+}

@@ -1,0 +1,152 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.nacos.http.naming;
+
+import io.roster.server.core.command.EphemeralCommand.RecordHeartbeat;
+import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.AddressClients;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.ProtocolContext;
+import io.roster.server.protocol.nacos.http.call.ErrorCode;
+import io.roster.server.protocol.nacos.http.call.FormReader;
+import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.model.InstanceBody;
+import io.roster.server.protocol.nacos.model.NacosDecoder;
+import io.roster.server.protocol.nacos.model.Switches;
+import io.roster.server.transport.http.Exchange;
+import io.roster.server.transport.http.HttpError;
+import io.roster.server.transport.http.Parameters;
+import java.io.IOException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Heartbeats over HTTP. Thread: any. */
+final class HeartbeatCalls {
+
+    /** The parameter that contains a full heartbeat. */
+    private static final String BEAT = "beat";
+
+    private static final int RECORDED = 10_200;
+    private static final int NOT_REGISTERED = 20_404;
+
+    private final ProtocolContext shared;
+    private final FormReader reader;
+    private final Switches switches;
+    private final InstanceCalls instances;
+    private final InstanceSearch search;
+
+    HeartbeatCalls(HttpContext context, InstanceCalls instances) {
+        this.shared = context.shared();
+        this.reader = context.reader();
+        this.switches = context.switches();
+        this.instances = instances;
+        this.search = new InstanceSearch(context);
+    }
+
+    /** The answer to a heartbeat. */
+    private record Answer(long clientBeatInterval, int code, boolean lightBeatEnabled) {}
+
+    /**
+     * Versions 1 and 2. A full heartbeat contains the whole instance and registers it if it is unknown or in another
+     * cluster. After a light heartbeat for an unknown instance, or one that names none, the client must register it.
+     */
+    void heartbeat(Exchange exchange, ServiceName service) {
+        Parameters parameters = exchange.parameters();
+        String json = parameters.find(BEAT);
+        if (json != null && !json.equals(NacosDecoder.NULL)) {
+            InstanceBody beat = read(json);
+            if (!beat.ephemeral) {
+                throw HttpError.illegal("ephemeral", "persistent instances send no heartbeats.");
+            }
+            Instance full = reader.instance(parameters, beat);
+            record(exchange, service, full.key(), full, !beat.cluster.isEmpty(), answer(exchange));
+        } else if (parameters.values().containsKey(BEAT) && !parameters.has("ip")) {
+            answer(exchange).accept(null);
+        } else {
+            record(exchange, service, reader.key(parameters), null, false, answer(exchange));
+        }
+    }
+
+    private Consumer<@Nullable Long> answer(Exchange exchange) {
+        return intervalMs -> exchange.json(
+                200,
+                new Answer(
+                        intervalMs == null
+                                        || intervalMs
+                                                == reader.limits().heartbeats().intervalMs()
+                                ? switches.heartbeatIntervalMs()
+                                : intervalMs,
+                        intervalMs == null ? NOT_REGISTERED : RECORDED,
+                        switches.hasLightHeartbeats()));
+    }
+
+    private static InstanceBody read(String json) {
+        try {
+            return InstanceBody.readHeartbeat(json);
+        } catch (IOException unreadable) {
+            throw HttpError.illegal(BEAT, "it should be a JSON object.");
+        }
+    }
+
+    /** Version 3: a registration with {@code heartBeat=true}. */
+    void heartbeatOfForm(Exchange exchange, ServiceName service) {
+        record(exchange, service, reader.key(exchange.parameters()), null, false, intervalMs -> {
+            if (intervalMs == null) {
+                exchange.json(200, ErrorCode.INSTANCE_NOT_FOUND.reply(null));
+            } else {
+                exchange.data("ok");
+            }
+        });
+    }
+
+    /**
+     * Records a heartbeat of the instance that an address has registered, whatever its cluster.
+     *
+     * @param full the whole instance, if the heartbeat contains it
+     * @param hasCluster whether the whole instance names its cluster; the instance then moves there
+     * @param answer receives how often heartbeats must come, or null if the instance is not registered
+     */
+    private void record(
+            Exchange exchange,
+            ServiceName service,
+            InstanceKey address,
+            @Nullable Instance full,
+            boolean hasCluster,
+            Consumer<@Nullable Long> answer) {
+        Instance present = AddressClients.mayRenew(
+                        shared.clients(), service, address, exchange.caller().authenticatedName())
+                ? search.registeredBy(service, address)
+                : null;
+        if (full != null && (present == null || (hasCluster && !present.key().equals(address)))) {
+            register(exchange, service, full, answer);
+        } else if (present == null) {
+            answer.accept(null);
+        } else if (!present.isHealthy()) {
+            // The application has registered the instance as unhealthy; in Nacos a heartbeat makes it healthy.
+            register(exchange, service, present.withHealthy(true), answer);
+        } else {
+            shared.execute(
+                    exchange.caller(),
+                    new RecordHeartbeat(
+                            service,
+                            AddressClients.claim(service, present.key()),
+                            () -> instances.client(exchange, service, present.key())),
+                    exchange.whenDone(outcome -> {
+                        if (!outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)) {
+                            answer.accept(outcome.result().intervalMs());
+                        } else if (full == null) {
+                            answer.accept(null);
+                        } else {
+                            register(exchange, service, full, answer);
+                        }
+                    }));
+        }
+    }
+
+    private void register(Exchange exchange, ServiceName service, Instance instance, Consumer<@Nullable Long> answer) {
+        long intervalMs = reader.limits().heartbeatsOf(instance).intervalMs();
+        instances.register(exchange, service, instance, () -> answer.accept(intervalMs));
+    }
+}

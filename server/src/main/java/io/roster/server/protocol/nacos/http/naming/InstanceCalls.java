@@ -1,0 +1,251 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.nacos.http.naming;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.roster.server.client.Client;
+import io.roster.server.client.ClientInfo;
+import io.roster.server.core.command.DurableCommand.DeregisterPersistentInstances;
+import io.roster.server.core.command.DurableCommand.RegisterPersistentInstances;
+import io.roster.server.core.command.DurableCommand.SetOverride;
+import io.roster.server.core.command.EphemeralCommand.DeregisterAll;
+import io.roster.server.core.command.EphemeralCommand.ReplaceInstances;
+import io.roster.server.core.command.InstanceMatch;
+import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.InstanceOverride;
+import io.roster.server.core.model.Lease;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.AddressClients;
+import io.roster.server.core.state.ClaimView;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.ProtocolContext;
+import io.roster.server.protocol.nacos.http.call.ErrorCode;
+import io.roster.server.protocol.nacos.http.call.FormReader;
+import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.http.call.NacosApi;
+import io.roster.server.protocol.nacos.http.call.NacosError;
+import io.roster.server.protocol.nacos.model.GroupedName;
+import io.roster.server.protocol.nacos.model.Host;
+import io.roster.server.protocol.nacos.model.InstanceKinds;
+import io.roster.server.transport.http.Exchange;
+import io.roster.server.transport.http.Parameters;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Requests for one instance: registration by its application, and overrides by operators. Thread: any. */
+final class InstanceCalls {
+
+    private final ProtocolContext shared;
+    private final FormReader reader;
+    private final InstanceSearch search;
+    private final InstanceKinds kinds;
+
+    InstanceCalls(HttpContext context) {
+        this.shared = context.shared();
+        this.reader = context.reader();
+        this.search = new InstanceSearch(context);
+        this.kinds = context.kinds();
+    }
+
+    void register(Exchange exchange, ServiceName service) {
+        Instance instance = reader.instance(exchange.parameters());
+        if (instance.isPersistent()) {
+            kinds.check(service, true);
+            shared.execute(
+                    exchange.caller(),
+                    new RegisterPersistentInstances(service, List.of(instance), InstanceMatch.ADDRESS),
+                    exchange.whenApplied(outcome -> exchange.data("ok")));
+        } else {
+            register(exchange, service, instance, () -> exchange.data("ok"));
+        }
+    }
+
+    /**
+     * Registers an instance on behalf of its own address, with a new lease. It replaces the instance that the address has
+     * in this service, so that another cluster moves the instance.
+     */
+    void register(Exchange exchange, ServiceName service, Instance instance, Runnable done) {
+        kinds.check(service, false);
+        Client client = client(exchange, service, instance.key());
+        shared.execute(
+                exchange.caller(),
+                new ReplaceInstances(service, client, List.of(instance), new Lease(shared.nowMs())),
+                exchange.whenApplied(outcome -> done.run()));
+    }
+
+    /** The client of an instance's address, created if it does not exist. */
+    Client client(Exchange exchange, ServiceName service, InstanceKey key) {
+        return AddressClients.of(shared.clients(), service, key, clientInfo(exchange, exchange.from()), shared.nowMs());
+    }
+
+    /**
+     * The description of the client that has sent a request, for operators.
+     *
+     * @param address the address to show, {@code ip:port}
+     */
+    static ClientInfo clientInfo(Exchange exchange, String address) {
+        return new ClientInfo(
+                "http",
+                address,
+                exchange.caller().authenticatedName(),
+                exchange.parameters().text("app", ""),
+                exchange.agent(),
+                Map.of(),
+                System.currentTimeMillis());
+    }
+
+    /** Removes the instance that an address has registered for itself, whatever its cluster. */
+    void deregister(Exchange exchange, ServiceName service) {
+        InstanceKey key = reader.key(exchange.parameters());
+        if (!exchange.parameters().flag("ephemeral", true)) {
+            deregisterPersistent(exchange, service, key);
+            return;
+        }
+        Client client = shared.clients().find(AddressClients.id(service, key.ip(), key.port()));
+        if (client == null) {
+            answerWithoutRemoval(exchange, service, key);
+            return;
+        }
+        shared.execute(exchange.caller(), new DeregisterAll(service, client), exchange.whenDone(outcome -> {
+            if (outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)) {
+                answerWithoutRemoval(exchange, service, key);
+            } else {
+                outcome.result();
+                exchange.data("ok");
+            }
+        }));
+    }
+
+    private void deregisterPersistent(Exchange exchange, ServiceName service, InstanceKey key) {
+        shared.execute(
+                exchange.caller(),
+                new DeregisterPersistentInstances(service, List.of(key), InstanceMatch.ADDRESS),
+                exchange.whenDone(outcome -> {
+                    if (outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)) {
+                        answerWithoutRemoval(exchange, service, key);
+                    } else {
+                        outcome.result();
+                        exchange.data("ok");
+                    }
+                }));
+    }
+
+    /**
+     * Answers when nothing was removed. An instance that does not exist is no error, as with Nacos: a program may
+     * deregister twice. An instance that stays is one: clients on other protocols own theirs.
+     */
+    private void answerWithoutRemoval(Exchange exchange, ServiceName service, InstanceKey key) {
+        exchange.answerWhen(shared.registry().claimsAt(service, key.ip(), key.port()), claims -> {
+            ClaimView found = InstanceSearch.find(claims, key, false);
+            if (found == null) {
+                exchange.data("ok");
+                return;
+            }
+            throw NacosError.of(
+                    404,
+                    ErrorCode.RESOURCE_NOT_FOUND,
+                    InstanceSearch.text(service, key)
+                            + (found.registration().instance().isPersistent()
+                                    ? " is persistent (expected: ephemeral=false)"
+                                    : " was registered over gRPC; only its client can deregister it"));
+        });
+    }
+
+    /**
+     * Overrides all values of an instance: absent ones become the default. As with Nacos, the instance need not be
+     * registered yet.
+     */
+    void replace(Exchange exchange, ServiceName service) {
+        Instance instance = reader.instance(exchange.parameters());
+        if (!shared.registry().exists(service)) {
+            throw NacosError.badRequest(
+                    ErrorCode.INSTANCE,
+                    "service not found, namespace: " + service.namespace() + ", service: " + GroupedName.of(service)
+                            + "; " + InstanceSearch.text(service, instance.key()) + " is not registered");
+        }
+        boolean hasCluster = reader.hasCluster(exchange.parameters());
+        InstanceKey key = instance.key();
+        exchange.answerWhen(shared.registry().claimsAt(service, key.ip(), key.port()), claims -> {
+            ClaimView found = InstanceSearch.find(claims, key, hasCluster);
+            override(
+                    exchange,
+                    new SetOverride(
+                            service,
+                            found == null
+                                    ? key
+                                    : found.registration().instance().key(),
+                            new InstanceOverride(instance.isEnabled(), instance.weight(), instance.metadata()),
+                            SetOverride.Condition.ALWAYS));
+        });
+    }
+
+    /** Overrides the given values of an instance. */
+    void patch(Exchange exchange, ServiceName service) {
+        Parameters parameters = exchange.parameters();
+        boolean hasEnabled = parameters.has("enabled") || parameters.has("enable");
+        InstanceOverride patch = new InstanceOverride(
+                hasEnabled ? (Boolean) parameters.flag("enabled", "enable", true) : null,
+                reader.weight(parameters),
+                reader.metadata(parameters));
+        search.find(
+                exchange,
+                service,
+                instance -> override(
+                        exchange,
+                        new SetOverride(service, instance.key(), patch, SetOverride.Condition.INSTANCE_REGISTERED)));
+    }
+
+    private void override(Exchange exchange, SetOverride command) {
+        shared.execute(exchange.caller(), command, exchange.whenDone(outcome -> {
+            if (outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)) {
+                throw InstanceSearch.notRegistered(command.service(), command.key(), true);
+            }
+            outcome.result();
+            exchange.data("ok");
+        }));
+    }
+
+    /** One instance, disabled or not. */
+    void get(Exchange exchange, ServiceName service) {
+        search.find(exchange, service, instance -> exchange.data(Detail.of(exchange, service, instance)));
+    }
+
+    /**
+     * The answer of {@link #get}. Version 1 calls the service {@code service}, the others {@code serviceName}; clients of
+     * version 3 also read {@code ephemeral}.
+     */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    private record Detail(
+            @Nullable String service,
+            @Nullable String serviceName,
+            String ip,
+            int port,
+            String clusterName,
+            double weight,
+            boolean healthy,
+            boolean enabled,
+            @Nullable Boolean ephemeral,
+            String instanceId,
+            Map<String, String> metadata) {
+
+        static Detail of(Exchange exchange, ServiceName service, Instance instance) {
+            boolean isVersion1 = exchange.api() == NacosApi.VERSION_1;
+            String name = GroupedName.of(service);
+            InstanceKey key = instance.key();
+            return new Detail(
+                    isVersion1 ? name : null,
+                    isVersion1 ? null : name,
+                    key.ip(),
+                    key.port(),
+                    key.cluster(),
+                    instance.weight(),
+                    instance.isHealthy(),
+                    instance.isEnabled(),
+                    isVersion1 ? null : !instance.isPersistent(),
+                    Host.id(service, key),
+                    instance.metadata());
+        }
+    }
+}

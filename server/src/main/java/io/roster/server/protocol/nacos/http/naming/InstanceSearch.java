@@ -1,0 +1,111 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.nacos.http.naming;
+
+import io.roster.server.client.Client;
+import io.roster.server.client.ClientRegistration;
+import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.AddressClients;
+import io.roster.server.core.state.ClaimView;
+import io.roster.server.core.state.Registration;
+import io.roster.server.protocol.ProtocolContext;
+import io.roster.server.protocol.nacos.http.call.ErrorCode;
+import io.roster.server.protocol.nacos.http.call.FormReader;
+import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.http.call.NacosError;
+import io.roster.server.protocol.nacos.model.GroupedName;
+import io.roster.server.transport.http.Exchange;
+import io.roster.server.transport.http.Parameters;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the registered instance that a request names. Over HTTP, as in the gRPC protocol of Nacos, a service has one instance
+ * for each IP address and port, so requests need not name its cluster. Thread: any.
+ */
+final class InstanceSearch {
+
+    private final ProtocolContext shared;
+    private final FormReader reader;
+
+    InstanceSearch(HttpContext context) {
+        this.shared = context.shared();
+        this.reader = context.reader();
+    }
+
+    /** The instance that an address has registered for itself, as the application sent it; null if there is none. */
+    @Nullable
+    Instance registeredBy(ServiceName service, InstanceKey address) {
+        Client client = shared.clients().find(AddressClients.id(service, address.ip(), address.port()));
+        if (client == null) {
+            return null;
+        }
+        for (ClientRegistration registration : client.registrations()) {
+            if (registration instanceof Registration claim
+                    && isAt(address, claim.instance().key())
+                    && claim.service().equals(service)) {
+                return claim.instance();
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Finds the instance of the parameters {@code ip}, {@code port} and, if it is given, {@code clusterName}, whichever
+     * client has registered it. If it is not registered, the request fails with an error that names it.
+     *
+     * @param then receives the instance with its overrides, disabled or not
+     */
+    void find(Exchange exchange, ServiceName service, Consumer<Instance> then) {
+        Parameters parameters = exchange.parameters();
+        InstanceKey key = reader.key(parameters);
+        boolean hasCluster = reader.hasCluster(parameters);
+        exchange.answerWhen(shared.registry().claimsAt(service, key.ip(), key.port()), claims -> {
+            ClaimView found = find(claims, key, hasCluster);
+            if (found == null) {
+                throw notRegistered(service, key, hasCluster);
+            }
+            then.accept(found.effective());
+        });
+    }
+
+    /**
+     * The newest claim of an instance, or null.
+     *
+     * @param hasCluster whether the cluster must be that of the key; if not, it is only preferred
+     */
+    static @Nullable ClaimView find(List<ClaimView> claims, InstanceKey key, boolean hasCluster) {
+        ClaimView elsewhere = null;
+        for (ClaimView claim : claims) {
+            InstanceKey present = claim.registration().instance().key();
+            if (claim.isNewest() && present.equals(key)) {
+                return claim;
+            }
+            if (claim.isNewest() && !hasCluster && elsewhere == null && isAt(key, present)) {
+                elsewhere = claim;
+            }
+        }
+        return elsewhere;
+    }
+
+    static boolean isAt(InstanceKey address, InstanceKey key) {
+        return key.port() == address.port() && key.ip().equals(address.ip());
+    }
+
+    /** The error for an instance that is not registered. It begins with the text of Nacos. */
+    static NacosError notRegistered(ServiceName service, InstanceKey key, boolean hasCluster) {
+        return NacosError.of(
+                404,
+                ErrorCode.RESOURCE_NOT_FOUND,
+                "no matched ip found! " + text(service, key) + " is not registered"
+                        + (hasCluster ? " in cluster " + key.cluster() : ""));
+    }
+
+    /** An instance in error messages. */
+    static String text(ServiceName service, InstanceKey key) {
+        return "instance " + key.ip() + ':' + key.port() + " of " + GroupedName.of(service);
+    }
+}

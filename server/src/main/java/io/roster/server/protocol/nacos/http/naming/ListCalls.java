@@ -1,0 +1,96 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.nacos.http.naming;
+
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.core.model.View;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.ProtocolContext;
+import io.roster.server.protocol.nacos.http.call.ErrorCode;
+import io.roster.server.protocol.nacos.http.call.FormReader;
+import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.http.call.NacosApi;
+import io.roster.server.protocol.nacos.model.ServiceInfo;
+import io.roster.server.protocol.nacos.model.Switches;
+import io.roster.server.protocol.nacos.udp.UdpPush;
+import io.roster.server.transport.http.Exchange;
+import io.roster.server.transport.http.HttpApi;
+import io.roster.server.transport.http.Parameters;
+import java.util.function.Supplier;
+
+/** Queries of consumers for the list of a service. Equal requests share one encoded list. Thread: any. */
+final class ListCalls {
+
+    private final ProtocolContext shared;
+    private final FormReader reader;
+    private final Switches switches;
+    private final UdpPush udp;
+
+    ListCalls(HttpContext context) {
+        this.shared = context.shared();
+        this.reader = context.reader();
+        this.switches = context.switches();
+        this.udp = context.udp();
+    }
+
+    /** The key of an encoded answer among the values derived from a snapshot. */
+    private record Key(HttpApi api, boolean isBare, String clusters, View view, long cacheMs) {}
+
+    /**
+     * Version 1. A request with {@code udpPort} also subscribes the client to pushes by UDP. Such a client replaces its
+     * whole list with the response, so after a restart of the server it would drop instances that have not registered
+     * again yet. If the server has not restored its state, it therefore refuses the request during startup grace, and the
+     * client keeps its list.
+     */
+    void list(Exchange exchange, ServiceName service) {
+        Parameters parameters = exchange.parameters();
+        String clusters = parameters.text("clusters", "");
+        View view = reader.view(parameters, clusters);
+        // A browser cannot receive datagrams. A web page could direct them to another program of its visitor.
+        int udpPort = exchange.isFromBrowser() ? 0 : parameters.number("udpPort", 0, 0, 65_535);
+        if (udpPort > 0 && shared.startupGrace().mayMissMostInstances()) {
+            throw RegistryException.of(
+                            RegistryException.Code.UNAVAILABLE,
+                            "the server has just started and its lists may be incomplete; try again")
+                    .retryAfter(shared.startupGrace().remainingMs());
+        }
+        ServiceSnapshot snapshot = answer(exchange, service, clusters, view, false);
+        if (udpPort > 0) {
+            udp.subscribe(
+                    new UdpPush.Target(exchange.peer().getAddress(), udpPort, service, clusters, view),
+                    shared.clients(),
+                    InstanceCalls.clientInfo(exchange, exchange.host() + ':' + udpPort),
+                    snapshot.revision());
+        }
+    }
+
+    /** Version 2. */
+    void listOfCluster(Exchange exchange, ServiceName service) {
+        String clusters = exchange.parameters().text("clusterName", "");
+        answer(exchange, service, clusters, reader.view(exchange.parameters(), clusters), false);
+    }
+
+    /** Version 3: only the instances. */
+    void listBare(Exchange exchange, ServiceName service) {
+        String clusters = exchange.parameters().text("clusterName", "");
+        answer(exchange, service, clusters, reader.view(exchange.parameters(), clusters), true);
+    }
+
+    private ServiceSnapshot answer(Exchange exchange, ServiceName service, String clusters, View view, boolean isBare) {
+        shared.queries().overHttp().increment();
+        ServiceSnapshot snapshot = shared.registry().snapshot(service);
+        Key key = new Key(exchange.api(), isBare, clusters, view, switches.cacheMs());
+        Supplier<byte[]> encode = () -> encode(snapshot, key);
+        // Requests for several clusters are rarely equal: their answers are not cached.
+        boolean isCommon = clusters.indexOf(',') < 0;
+        exchange.encodedJson(200, isCommon ? snapshot.derived(view).get(key, encode) : encode.get());
+        return snapshot;
+    }
+
+    private byte[] encode(ServiceSnapshot snapshot, Key key) {
+        ServiceInfo info = ServiceInfo.of(snapshot, key.view(), key.clusters(), key.cacheMs(), reader.limits());
+        Object list = key.isBare() ? info.hosts() : info;
+        return Exchange.encode(key.api() == NacosApi.WRAPPED ? ErrorCode.Reply.success(list) : list);
+    }
+}

@@ -1,0 +1,177 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.nacos.http.naming;
+
+import static io.roster.server.security.Permission.OPERATE;
+import static io.roster.server.security.Permission.OPERATE_ALL;
+import static io.roster.server.security.Permission.PER_REQUEST;
+import static io.roster.server.security.Permission.READ;
+import static io.roster.server.security.Permission.READ_ANY;
+import static io.roster.server.security.Permission.WRITE;
+
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.http.call.NacosApi;
+import io.roster.server.protocol.nacos.http.call.RouteGroup;
+import io.roster.server.protocol.nacos.http.server.ServerCalls;
+import io.roster.server.transport.http.Exchange;
+import io.roster.server.transport.http.Router;
+
+/** The routes of the naming APIs, version by version. */
+public final class NamingRoutes {
+
+    private static final String[] OPERATOR_PATHS = {"/operator", "/ops"};
+
+    private final HttpContext context;
+    private final InstanceCalls instances;
+    private final ListCalls lists;
+    private final HeartbeatCalls heartbeats;
+    private final StatusCalls statuses;
+    private final MetadataCalls metadata;
+    private final ServiceCalls services;
+    private final CatalogCalls catalog;
+    private final SubscriberCalls subscribers;
+    private final OverrideCalls overrides;
+    private final SwitchCalls switches;
+    private final ServerCalls server;
+
+    public NamingRoutes(HttpContext context) {
+        this.context = context;
+        this.instances = new InstanceCalls(context);
+        this.lists = new ListCalls(context);
+        this.heartbeats = new HeartbeatCalls(context, instances);
+        this.statuses = new StatusCalls(context);
+        this.metadata = new MetadataCalls(context);
+        this.services = new ServiceCalls(context);
+        this.catalog = new CatalogCalls(context);
+        this.subscribers = new SubscriberCalls(context);
+        this.overrides = new OverrideCalls(context);
+        this.switches = new SwitchCalls(context);
+        this.server = new ServerCalls(context);
+    }
+
+    public void addTo(Router router, String contextPath) {
+        String v1 = contextPath + "/v1/ns";
+        String v2 = contextPath + "/v2/ns";
+        String v3 = contextPath + "/v3/admin/ns";
+        version1(new RouteGroup(router, v1, NacosApi.VERSION_1, context, switches::checkServerStatus));
+        version1Operator(new RouteGroup(router, v1, NacosApi.VERSION_1, context));
+        version2(new RouteGroup(router, v2, NacosApi.WRAPPED, context));
+        version3(new RouteGroup(router, contextPath + "/v3/client/ns", NacosApi.WRAPPED, context));
+        version3Admin(new RouteGroup(router, v3, NacosApi.WRAPPED, context));
+        clients(new RouteGroup(router, v2, NacosApi.WRAPPED, context), ClientFormat.VERSION_2);
+        clients(new RouteGroup(router, v3, NacosApi.WRAPPED, context), ClientFormat.VERSION_3);
+    }
+
+    /** The routes that are the same in versions 1 and 2. */
+    private void instancesAndServices(RouteGroup version) {
+        version.ofShortCalls()
+                .post("/instance", WRITE, instances::register)
+                .delete("/instance", WRITE, instances::deregister)
+                .put("/instance/beat", WRITE, heartbeats::heartbeat);
+        version.put("/instance", OPERATE, instances::replace)
+                .patch("/instance", OPERATE, instances::patch)
+                .get("/instance", READ, instances::get)
+                .getBelow("/instance/statuses/", StatusCalls.KEY, PER_REQUEST, statuses::list)
+                .put("/instance/metadata/batch", OPERATE, metadata::put)
+                .delete("/instance/metadata/batch", OPERATE, metadata::delete)
+                .get("/instance/overrides", OPERATE, overrides::list)
+                .delete("/instance/override", OPERATE, overrides::remove)
+                .post("/service", OPERATE, services::create)
+                .delete("/service", OPERATE, services::remove)
+                .put("/service", OPERATE, services::update)
+                .get("/service", READ, services::get)
+                .put("/cluster", OPERATE, services::configureCluster)
+                .get("/catalog/instances", READ, catalog::instances)
+                .put("/health", OPERATE, statuses::set)
+                .put("/health/instance", OPERATE, statuses::set);
+    }
+
+    private void metricsAndSwitches(RouteGroup version) {
+        for (String operator : OPERATOR_PATHS) {
+            version.get(operator + "/metrics", PER_REQUEST, server::metrics)
+                    .get(operator + "/switches", OPERATE_ALL, switches::get)
+                    .put(operator + "/switches", OPERATE_ALL, switches::put);
+        }
+    }
+
+    private void version1(RouteGroup v1) {
+        instancesAndServices(v1);
+        v1.get("/instance/list", READ, lists::list)
+                .get("/instance/statuses", PER_REQUEST, statuses::list)
+                .get("/service/list", READ_ANY, catalog::names)
+                .get("/service/names", READ_ANY, catalog::search)
+                .post("/service/names", READ_ANY, catalog::search)
+                .get("/service/subscribers", OPERATE, subscribers::list)
+                .get("/catalog/services", READ_ANY, catalog::services)
+                .get("/catalog/service", READ, catalog::service)
+                .get("/service/selector/types", READ_ANY, server::selectorTypes)
+                .get("/health/checkers", READ_ANY, server::healthCheckers)
+                .get("/health/server", READ_ANY, server::greeting);
+    }
+
+    private void version1Operator(RouteGroup v1) {
+        metricsAndSwitches(v1);
+        for (String operator : OPERATOR_PATHS) {
+            v1.get(operator + "/servers", READ_ANY, server::members)
+                    .get(operator + "/distro/client", READ_ANY, server::responsible);
+        }
+    }
+
+    private void version2(RouteGroup v2) {
+        instancesAndServices(v2);
+        metricsAndSwitches(v2);
+        v2.get("/instance/list", READ, lists::listOfCluster).get("/service/list", READ_ANY, catalog::namesWrapped);
+    }
+
+    private void version3(RouteGroup v3) {
+        v3.ofShortCalls()
+                .post("/instance", WRITE, this::registerOrHeartbeat)
+                .delete("/instance", WRITE, instances::deregister);
+        v3.get("/instance/list", READ, lists::listBare);
+    }
+
+    private void registerOrHeartbeat(Exchange exchange, ServiceName service) {
+        if (exchange.parameters().flag("heartBeat", false)) {
+            heartbeats.heartbeatOfForm(exchange, service);
+        } else {
+            instances.register(exchange, service);
+        }
+    }
+
+    private void version3Admin(RouteGroup v3) {
+        v3.post("/instance", OPERATE, instances::register)
+                .delete("/instance", OPERATE, instances::deregister)
+                .put("/instance", OPERATE, instances::replace)
+                .put("/instance/partial", OPERATE, instances::patch)
+                .get("/instance", READ, instances::get)
+                .get("/instance/list", READ, catalog::instancesBare)
+                .put("/instance/metadata/batch", OPERATE, metadata::put)
+                .delete("/instance/metadata/batch", OPERATE, metadata::delete)
+                .get("/instance/overrides", OPERATE, overrides::list)
+                .delete("/instance/override", OPERATE, overrides::remove)
+                .post("/service", OPERATE, services::create)
+                .delete("/service", OPERATE, services::remove)
+                .put("/service", OPERATE, services::update)
+                .get("/service", READ, services::get)
+                .put("/cluster", OPERATE, services::configureCluster)
+                .get("/service/list", READ_ANY, catalog::servicesPaged)
+                .get("/service/subscribers", OPERATE, subscribers::listPaged)
+                .get("/service/selector/types", READ_ANY, server::selectorTypesWrapped)
+                .get("/health/checkers", READ_ANY, server::healthCheckers)
+                .put("/health/instance", OPERATE, statuses::set)
+                .get("/ops/metrics", PER_REQUEST, server::metrics)
+                .get("/ops/switches", OPERATE_ALL, switches::get)
+                .put("/ops/switches", OPERATE_ALL, switches::put);
+    }
+
+    private void clients(RouteGroup group, ClientFormat format) {
+        ClientCalls clients = new ClientCalls(context, format);
+        group.get("/client/list", OPERATE_ALL, clients::list)
+                .get("/client", OPERATE_ALL, clients::get)
+                .get("/client/publish/list", OPERATE_ALL, clients::registrations)
+                .get("/client/subscribe/list", OPERATE_ALL, clients::subscriptions)
+                .get("/client/service/publisher/list", OPERATE, clients::publishers)
+                .get("/client/service/subscriber/list", OPERATE, clients::subscribers);
+    }
+}

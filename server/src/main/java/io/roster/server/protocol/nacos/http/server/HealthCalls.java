@@ -1,0 +1,55 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.nacos.http.server;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.roster.server.operator.DurableLogView;
+import io.roster.server.operator.Members;
+import io.roster.server.operator.ServerState;
+import io.roster.server.transport.http.Exchange;
+import io.roster.server.transport.http.PlainApi;
+import java.util.function.Supplier;
+
+/** Liveness and readiness of the server, for platforms and load balancers. Thread: any. */
+public final class HealthCalls {
+
+    private final Supplier<ServerState> state;
+    private final Supplier<DurableLogView> durableLog;
+    private final Members members;
+
+    /**
+     * @param durableLog the log of the durable data
+     * @param members the servers of the cluster
+     */
+    public HealthCalls(Supplier<ServerState> state, Supplier<DurableLogView> durableLog, Members members) {
+        this.state = state;
+        this.durableLog = durableLog;
+        this.members = members;
+    }
+
+    /**
+     * An answer.
+     *
+     * @param durable what is wrong with the durable data; the server still serves everything else
+     * @param cluster what a starting server waits for, or why it is cut off from the others
+     */
+    @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    private record Health(String status, String durable, String cluster) {}
+
+    void live(Exchange exchange) {
+        exchange.json(200, new Health("live", "", ""));
+    }
+
+    public void ready(Exchange exchange) {
+        ServerState now = state.get();
+        exchange.json(
+                now == ServerState.READY ? 200 : 503,
+                new Health(now.text(), durableLog.get().trouble(), members.problem()));
+    }
+
+    /** Any other request to a server that starts. */
+    void notYet(Exchange exchange) {
+        String reason = members.problem();
+        PlainApi.writeError(exchange, 503, "the server is starting" + (reason.isEmpty() ? "" : ": " + reason));
+    }
+}

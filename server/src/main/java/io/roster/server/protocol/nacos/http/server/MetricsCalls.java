@@ -1,0 +1,170 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.nacos.http.server;
+
+import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.protocol.ProtocolContext;
+import io.roster.server.protocol.nacos.http.call.FormReader;
+import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.telemetry.Metrics;
+import io.roster.server.transport.http.Exchange;
+import io.roster.server.transport.http.HttpError;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** What Prometheus reads: the metrics of the server, and the instances to monitor. Thread: any. */
+final class MetricsCalls {
+
+    /** The parameter that contains the rest of Nacos's path for targets. */
+    static final String PATH = "path";
+
+    /** The most instances in one answer: it is encoded as a whole. */
+    private static final int MAX_TARGETS = 10_000;
+
+    private static final Pattern NOT_IN_LABELS = Pattern.compile("[^A-Za-z0-9_]");
+
+    private final ProtocolContext shared;
+    private final FormReader reader;
+
+    /** Created when it is needed: its classes take a while to load. */
+    private volatile @Nullable Metrics metrics;
+
+    MetricsCalls(HttpContext context) {
+        this.shared = context.shared();
+        this.reader = context.reader();
+    }
+
+    private Metrics metrics() {
+        Metrics present = metrics;
+        if (present == null) {
+            synchronized (this) {
+                present = metrics == null
+                        ? new Metrics(
+                                shared.operator(), shared.fanouts(), shared.access(), shared.pauses(), shared.queries())
+                        : metrics;
+                metrics = present;
+            }
+        }
+        return present;
+    }
+
+    void all(Exchange exchange) {
+        exchange.continueLater(() -> send(exchange, metrics().all(exchange.header("Accept"))));
+    }
+
+    void ofNacos(Exchange exchange) {
+        exchange.continueLater(() -> send(exchange, metrics().ofNacos(exchange.header("Accept"))));
+    }
+
+    private static void send(Exchange exchange, Metrics.Page page) {
+        exchange.text(200, page.type(), page.body());
+    }
+
+    /** An instance in the format of Prometheus's HTTP service discovery. */
+    private record Target(List<String> targets, Map<String, String> labels) {
+
+        /** The labels with this prefix have an effect only if the configuration of Prometheus uses them. */
+        private static final String METADATA = "__meta_roster_metadata_";
+
+        static Target of(ServiceName service, Instance instance) {
+            Map<String, String> labels = metadata(METADATA, instance);
+            labels.put("__meta_roster_namespace", service.namespace());
+            labels.put("__meta_roster_group", service.group());
+            labels.put("__meta_roster_service", service.name());
+            labels.put("__meta_roster_cluster", instance.key().cluster());
+            labels.put("__meta_roster_healthy", Boolean.toString(instance.isHealthy()));
+            return new Target(List.of(address(instance)), labels);
+        }
+
+        static Target ofNacos(Instance instance) {
+            Map<String, String> labels = new TreeMap<>();
+            metadata("", instance)
+                    .forEach((name, value) -> labels.put(isReserved(name) ? METADATA + name : name, value));
+            labels.put("__meta_clusterName", instance.key().cluster());
+            return new Target(List.of(address(instance)), labels);
+        }
+
+        /**
+         * Whether Prometheus takes the address, the path or the identity of a target from this label. Nacos lets everybody who
+         * may register an instance set them.
+         */
+        private static boolean isReserved(String name) {
+            return name.startsWith("__") || name.equals("job") || name.equals("instance");
+        }
+
+        private static String address(Instance instance) {
+            String ip = instance.key().ip();
+            return (ip.indexOf(':') < 0 ? ip : '[' + ip + ']')
+                    + ':'
+                    + instance.key().port();
+        }
+
+        /** The names of labels have only letters, digits and underscores, and do not begin with a digit. */
+        private static Map<String, String> metadata(String prefix, Instance instance) {
+            Map<String, String> labels = new TreeMap<>();
+            instance.metadata().forEach((key, value) -> {
+                String name = prefix + NOT_IN_LABELS.matcher(key).replaceAll("_");
+                if (!name.isEmpty()) {
+                    labels.put(Character.isDigit(name.charAt(0)) ? '_' + name : name, value);
+                }
+            });
+            return labels;
+        }
+    }
+
+    /** The instances of one service, of one namespace or of all that the caller may read. */
+    void targets(Exchange exchange) {
+        String namespace = exchange.parameters().find("namespaceId");
+        String service = exchange.parameters().find("serviceName");
+        exchange.continueLater(() -> {
+            List<Target> targets = new ArrayList<>();
+            for (ServiceName name :
+                    services(exchange, namespace == null ? null : reader.namespaceId(namespace), service)) {
+                shared.registry().snapshot(name).all().instances().forEach(each -> targets.add(Target.of(name, each)));
+            }
+            exchange.json(200, targets);
+        });
+    }
+
+    /** The same in the format of Nacos: {@code /namespaceId/{id}/service/{name}}, both optional. */
+    void targetsOfNacos(Exchange exchange) {
+        String[] parts = exchange.parameters().text(PATH, "").split("/", -1);
+        String namespace = parts.length > 1 ? reader.namespaceId(parts[1]) : null;
+        String service = parts.length > 3 ? parts[3] : null;
+        exchange.continueLater(() -> {
+            List<Target> targets = new ArrayList<>();
+            for (ServiceName name : services(exchange, namespace, service)) {
+                shared.registry().snapshot(name).all().instances().forEach(each -> targets.add(Target.ofNacos(each)));
+            }
+            exchange.json(200, targets);
+        });
+    }
+
+    private List<ServiceName> services(Exchange exchange, @Nullable String namespace, @Nullable String service) {
+        Predicate<ServiceName> readable = shared.access().readable(exchange.caller());
+        List<ServiceName> found = new ArrayList<>();
+        Iterator<ServiceName> names = shared.registry().names(namespace, null, null);
+        int instances = 0;
+        while (names.hasNext()) {
+            ServiceName name = names.next();
+            if ((service == null || name.name().equals(service)) && readable.test(name)) {
+                found.add(name);
+                instances += shared.registry().snapshot(name).all().total();
+                if (instances > MAX_TARGETS && found.size() > 1) {
+                    throw HttpError.illegal(
+                            "serviceName",
+                            "the services have more than " + MAX_TARGETS
+                                    + " instances together. Ask for one service or one namespace.");
+                }
+            }
+        }
+        return found;
+    }
+}

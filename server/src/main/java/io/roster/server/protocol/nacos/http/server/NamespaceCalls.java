@@ -1,0 +1,202 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.nacos.http.server;
+
+import io.roster.server.core.command.DurableCommand.DeclareService;
+import io.roster.server.core.command.NamespaceCommand;
+import io.roster.server.core.model.Namespace;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.operator.OperatorService;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.nacos.http.call.ErrorCode;
+import io.roster.server.protocol.nacos.http.call.FormReader;
+import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.http.call.NacosApi;
+import io.roster.server.protocol.nacos.http.call.NacosError;
+import io.roster.server.transport.http.Exchange;
+import io.roster.server.transport.http.HttpError;
+import io.roster.server.transport.http.Parameters;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** The namespaces. Thread: any. */
+final class NamespaceCalls {
+
+    private static final int GLOBAL = 0;
+    private static final int QUOTA = 200;
+
+    private final OperatorService operator;
+    private final FormReader reader;
+    private final Version version;
+
+    /** In what the versions of the API differ. */
+    enum Version {
+        VERSIONS_1_AND_2(2, ErrorCode.NAMESPACE_ILLEGAL),
+        VERSION_3(1, ErrorCode.NAMESPACE_EXISTS);
+
+        /** The type of a namespace that an operator has created. */
+        private final int customType;
+
+        private final ErrorCode duplicate;
+
+        Version(int customType, ErrorCode duplicate) {
+            this.customType = customType;
+            this.duplicate = duplicate;
+        }
+    }
+
+    NamespaceCalls(HttpContext context, Version version) {
+        this.version = version;
+        this.operator = context.shared().operator();
+        this.reader = context.reader();
+    }
+
+    private record Item(
+            String namespace,
+            String namespaceShowName,
+            @Nullable String namespaceDesc,
+            int quota,
+            int configCount,
+            int type) {}
+
+    /**
+     * A namespace in an answer.
+     *
+     * @param publicId the id that the default namespace has in this version of the API
+     */
+    private Item item(Namespace namespace, String publicId) {
+        boolean isPublic = namespace.id().equals(ServiceName.DEFAULT_NAMESPACE);
+        return new Item(
+                isPublic ? publicId : namespace.id(),
+                namespace.name(),
+                namespace.description().isEmpty() ? null : namespace.description(),
+                QUOTA,
+                operator.configs().count(namespace.id()),
+                isPublic ? GLOBAL : version.customType);
+    }
+
+    /** The namespaces in the format of version 1. */
+    private record Items(int code, @Nullable String message, List<Item> data) {}
+
+    /** Version 1: all namespaces, one of them, or whether one exists. */
+    void list(Exchange exchange) {
+        Parameters parameters = exchange.parameters();
+        exchange.continueLater(() -> {
+            if (parameters.flag("checkNamespaceIdExist", false)) {
+                exchange.json(200, find(exchange, parameters.required("customNamespaceId")) != null);
+            } else if ("all".equals(parameters.text("show", ""))) {
+                exchange.json(200, item(existing(exchange, parameters.text("namespaceId", "")), ""));
+            } else {
+                exchange.data(new Items(200, null, items(exchange, "")));
+            }
+        });
+    }
+
+    /** Versions 2 and 3. */
+    void listWrapped(Exchange exchange) {
+        exchange.continueLater(() -> exchange.data(items(exchange, ServiceName.DEFAULT_NAMESPACE)));
+    }
+
+    private List<Item> items(Exchange exchange, String publicId) {
+        return operator.namespaces(exchange.caller()).stream()
+                .map(namespace -> item(namespace, publicId))
+                .toList();
+    }
+
+    private @Nullable Namespace find(Exchange exchange, String id) {
+        String wanted = reader.namespaceId(id);
+        return operator.namespaces(exchange.caller()).stream()
+                .filter(namespace -> namespace.id().equals(wanted))
+                .findAny()
+                .orElse(null);
+    }
+
+    private Namespace existing(Exchange exchange, String id) {
+        Namespace found = find(exchange, id);
+        if (found == null) {
+            throw notFound(id);
+        }
+        return found;
+    }
+
+    private static NacosError notFound(String id) {
+        return NacosError.of(404, ErrorCode.NAMESPACE_NOT_FOUND, "namespaceId [ " + id + " ] not exist");
+    }
+
+    void get(Exchange exchange) {
+        exchange.continueLater(() -> exchange.data(item(
+                existing(exchange, exchange.parameters().text("namespaceId", "")), ServiceName.DEFAULT_NAMESPACE)));
+    }
+
+    /** Whether a namespace exists: 1 or 0. */
+    void check(Exchange exchange) {
+        String id = exchange.parameters().required("namespaceId");
+        exchange.continueLater(() -> exchange.data(find(exchange, id) == null ? 0 : 1));
+    }
+
+    void create(Exchange exchange) {
+        Parameters parameters = exchange.parameters();
+        String given = parameters.text("customNamespaceId", parameters.text("namespaceId", ""));
+        String id = given.isBlank() ? UUID.randomUUID().toString() : given;
+        put(exchange, id, parameters.required("namespaceName"), DeclareService.Condition.NEW);
+    }
+
+    /** Version 1 has other names for the parameters. */
+    void update(Exchange exchange) {
+        Parameters parameters = exchange.parameters();
+        String id = parameters.text("namespace", parameters.text("namespaceId", ""));
+        if (id.isEmpty()) {
+            throw HttpError.missing("namespaceId");
+        }
+        String name = parameters.text("namespaceShowName", parameters.text("namespaceName", ""));
+        if (name.isEmpty()) {
+            throw HttpError.missing("namespaceName");
+        }
+        // A namespace that only has services exists, too.
+        exchange.continueLater(() -> put(
+                exchange,
+                id,
+                name,
+                find(exchange, id) == null ? DeclareService.Condition.EXISTING : DeclareService.Condition.ALWAYS));
+    }
+
+    private void put(Exchange exchange, String id, String name, DeclareService.Condition condition) {
+        Namespace namespace =
+                reader.limits().namespace(id, name, exchange.parameters().text("namespaceDesc", ""));
+        execute(exchange, new NamespaceCommand.Put(namespace, condition));
+    }
+
+    void delete(Exchange exchange) {
+        execute(
+                exchange,
+                new NamespaceCommand.Remove(
+                        reader.namespaceId(exchange.parameters().required("namespaceId"))));
+    }
+
+    private void execute(Exchange exchange, NamespaceCommand command) {
+        operator.execute(exchange.caller(), command, exchange.whenDone(outcome -> {
+            boolean isDuplicate = command instanceof NamespaceCommand.Put put
+                    && put.condition() == DeclareService.Condition.NEW
+                    && outcome.isRefusedWith(RegistryException.Code.FAILED_PRECONDITION);
+            if (exchange.api() != NacosApi.WRAPPED) {
+                // Version 1 answers a duplicate with false.
+                checkApplied(command, isDuplicate ? Outcome.applied(0, null) : outcome);
+                exchange.json(200, !isDuplicate);
+            } else if (isDuplicate) {
+                throw NacosError.badRequest(version.duplicate, "namespaceId [" + command.id() + "] already exist");
+            } else {
+                checkApplied(command, outcome);
+                exchange.data(true);
+            }
+        }));
+    }
+
+    private static void checkApplied(NamespaceCommand command, Outcome<?> outcome) {
+        if (outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)) {
+            throw notFound(command.id());
+        }
+        outcome.result();
+    }
+}

@@ -1,0 +1,238 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.nacos.http.server;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.roster.server.client.Client;
+import io.roster.server.client.ConnectionBasedClient;
+import io.roster.server.client.IpPortBasedClient;
+import io.roster.server.operator.MemberView;
+import io.roster.server.operator.OperatorService;
+import io.roster.server.operator.ServerState;
+import io.roster.server.operator.ServerStats;
+import io.roster.server.protocol.ProtocolContext;
+import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.model.Switches;
+import io.roster.server.security.Role;
+import io.roster.server.transport.http.Exchange;
+import io.roster.server.transport.http.HttpError;
+import java.lang.management.ManagementFactory;
+import java.net.InetSocketAddress;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The status and the statistics of the server, and the members of its cluster. Thread: any. */
+public final class ServerCalls {
+
+    /** The selector types that are stored; none has an effect. */
+    private static final List<String> SELECTORS = List.of("label", "none");
+
+    /** The health checkers of clusters, with their fields. */
+    private static final Map<String, Object> CHECKERS = new TreeMap<>(Map.of(
+            "TCP", Map.of(),
+            "HTTP", new TreeMap<>(Map.of("path", "", "headers", "", "expectedResponseCode", 200)),
+            "NONE", Map.of()));
+
+    private final ProtocolContext shared;
+    private final OperatorService operator;
+    private final Switches switches;
+    private final Supplier<ServerState> state;
+
+    public ServerCalls(HttpContext context) {
+        this.shared = context.shared();
+        this.operator = shared.operator();
+        this.switches = context.switches();
+        this.state = context.state();
+    }
+
+    private record Status(String status) {}
+
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    private record Metrics(
+            String status,
+            long serviceCount,
+            long instanceCount,
+            long subscribeCount,
+            long responsibleInstanceCount,
+            int clientCount,
+            int connectionBasedClientCount,
+            int ephemeralIpPortClientCount,
+            int persistentIpPortClientCount,
+            int responsibleClientCount,
+            double load,
+            double mem) {}
+
+    /** The status, which every caller may read. Operators may request the statistics, too. */
+    public void metrics(Exchange exchange) {
+        if (isStatusOnly(exchange)) {
+            exchange.data(new Status(status()));
+        } else {
+            exchange.continueLater(() -> exchange.data(numbers(exchange)));
+        }
+    }
+
+    /** Other callers than operators learn nothing about values that are neither true nor false. */
+    private boolean isStatusOnly(Exchange exchange) {
+        try {
+            return exchange.parameters().flag("onlyStatus", true);
+        } catch (HttpError malformed) {
+            shared.access().authorizeAll(exchange.caller(), Role.OPERATE, exchange.action());
+            throw malformed;
+        }
+    }
+
+    private Metrics numbers(Exchange exchange) {
+        ServerStats stats = operator.stats(exchange.caller());
+        Collection<Client> clients = operator.clientsAfter(exchange.caller(), "");
+        int connections = (int)
+                clients.stream().filter(ConnectionBasedClient.class::isInstance).count();
+        int persistent = (int) clients.stream()
+                .filter(client -> client instanceof IpPortBasedClient address && !address.isEphemeral())
+                .count();
+        Runtime runtime = Runtime.getRuntime();
+        return new Metrics(
+                status(),
+                stats.registry().services(),
+                stats.registry().claims(),
+                stats.subscriptions(),
+                stats.registry().claims(),
+                stats.clients(),
+                connections,
+                Math.max(0, stats.clients() - connections - persistent),
+                persistent,
+                stats.clients(),
+                ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage(),
+                (double) (runtime.totalMemory() - runtime.freeMemory()) / runtime.maxMemory());
+    }
+
+    private String status() {
+        String declared = switches.status();
+        if (declared != null) {
+            return declared;
+        }
+        return switch (state.get()) {
+            case STARTING -> "STARTING";
+            case READY -> "UP";
+            case STOPPING, UNRESPONSIVE -> "DOWN";
+        };
+    }
+
+    /** A member of the cluster. */
+    private record Member(
+            String ip, int port, String state, String address, int failAccessCnt, Map<String, String> extendInfo) {
+
+        static Member of(String ip, int port, String state) {
+            return new Member(ip, port, state, ip + ':' + port, 0, Map.of());
+        }
+
+        static Member self(Exchange exchange) {
+            InetSocketAddress local = exchange.local();
+            return of(local.getAddress().getHostAddress(), local.getPort(), "UP");
+        }
+
+        static Member of(MemberView member) {
+            return of(
+                    member.info().host(),
+                    member.info().port(),
+                    switch (member.state()) {
+                        case SELF, CONNECTED -> member.isUsable() ? "UP" : "STARTING";
+                        case COPYING -> "STARTING";
+                        case LOST, ENDED -> "DOWN";
+                    });
+        }
+    }
+
+    /** The servers of the cluster, as far as their main port is known; without a cluster this one. */
+    private List<Member> all(Exchange exchange) {
+        List<MemberView> members = operator.server().members().all();
+        return members.isEmpty()
+                ? List.of(Member.self(exchange))
+                : members.stream()
+                        .filter(member -> member.info().port() > 0)
+                        .map(Member::of)
+                        .toList();
+    }
+
+    private record Members(List<Member> servers) {}
+
+    private record Responsible(String responsibleServer) {}
+
+    public void members(Exchange exchange) {
+        exchange.data(new Members(all(exchange)));
+    }
+
+    void memberList(Exchange exchange) {
+        exchange.data(all(exchange));
+    }
+
+    /** The addresses of the servers that can be used, one in each line, as Nacos clients read them from an endpoint. */
+    void addresses(Exchange exchange) {
+        exchange.text(
+                200,
+                all(exchange).stream()
+                        .filter(member -> member.state().equals("UP"))
+                        .map(member -> member.address() + '\n')
+                        .collect(Collectors.joining()));
+    }
+
+    void self(Exchange exchange) {
+        exchange.data(Member.self(exchange));
+    }
+
+    /** The member that is responsible for a client: this one. */
+    public void responsible(Exchange exchange) {
+        exchange.data(new Responsible(Member.self(exchange).address()));
+    }
+
+    private record Greeting(String msg) {}
+
+    public void greeting(Exchange exchange) {
+        exchange.data(new Greeting(
+                "Hello! I am Roster and healthy! local port:" + exchange.local().getPort()));
+    }
+
+    /** The types of selectors in the format of version 1. */
+    private record SelectorTypes(int code, @Nullable String message, List<String> data) {}
+
+    public void selectorTypes(Exchange exchange) {
+        exchange.data(new SelectorTypes(200, null, SELECTORS));
+    }
+
+    public void selectorTypesWrapped(Exchange exchange) {
+        exchange.data(SELECTORS);
+    }
+
+    /** The types of active health checks. */
+    public void healthCheckers(Exchange exchange) {
+        exchange.data(CHECKERS);
+    }
+
+    /** The generators of ids: none. */
+    void idGenerators(Exchange exchange) {
+        exchange.data(List.of());
+    }
+
+    /** The properties that clients and consoles read before they choose an API. */
+    void state(Exchange exchange) {
+        exchange.data(Map.of(
+                "version",
+                operator.server().identity().version(),
+                "startup_mode",
+                operator.server().members().all().isEmpty() ? "standalone" : "cluster",
+                "function_mode",
+                "naming",
+                "auth_enabled",
+                Boolean.toString(shared.access().isOn()),
+                "auth_system_type",
+                "",
+                "login_page_enabled",
+                "false",
+                "server_port",
+                Integer.toString(exchange.local().getPort())));
+    }
+}

@@ -1,0 +1,137 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.nacos.http.server;
+
+import static io.roster.server.security.Permission.NONE;
+import static io.roster.server.security.Permission.OPERATE;
+import static io.roster.server.security.Permission.OPERATE_ALL;
+import static io.roster.server.security.Permission.READ_ALL;
+import static io.roster.server.security.Permission.READ_ANY;
+
+import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.http.call.NacosApi;
+import io.roster.server.protocol.nacos.http.call.RouteGroup;
+import io.roster.server.transport.http.PlainApi;
+import io.roster.server.transport.http.Router;
+
+/** The routes about the server: health, state, namespaces, users. */
+public final class ServerRoutes {
+
+    private final HttpContext context;
+    private final HealthCalls health;
+    private final ServerCalls server;
+    private final ConsoleCalls console;
+    private final NamespaceCalls namespaces;
+    private final NamespaceCalls namespacesOfVersion3;
+    private final UserCalls users;
+
+    public ServerRoutes(HttpContext context) {
+        this.context = context;
+        this.health = new HealthCalls(
+                context.state(),
+                context.shared().operator().server().durableLog(),
+                context.shared().operator().server().members());
+        this.server = new ServerCalls(context);
+        this.console = new ConsoleCalls(context);
+        this.namespaces = new NamespaceCalls(context, NamespaceCalls.Version.VERSIONS_1_AND_2);
+        this.namespacesOfVersion3 = new NamespaceCalls(context, NamespaceCalls.Version.VERSION_3);
+        this.users = new UserCalls(context);
+    }
+
+    /** The routes of a server that starts: only its health can be read. */
+    public static Router whileStarting(HttpContext context, String contextPath) {
+        ServerRoutes routes = new ServerRoutes(context);
+        Router router = new Router(PlainApi.INSTANCE, (exchange, allowed) -> routes.health.notYet(exchange));
+        routes.addHealthTo(router, contextPath);
+        return router;
+    }
+
+    private void addHealthTo(Router router, String contextPath) {
+        new RouteGroup(router, "/health", PlainApi.INSTANCE, context)
+                .ofShortCalls()
+                .get("/live", NONE, health::live)
+                .get("/ready", NONE, health::ready);
+        new RouteGroup(router, contextPath + "/v1", NacosApi.OTHER, context)
+                .get("/console/health/liveness", NONE, console::live)
+                .get("/console/health/readiness", NONE, console::ready);
+        new RouteGroup(router, contextPath + "/v2", NacosApi.WRAPPED, context)
+                .get("/console/health/liveness", NONE, console::live)
+                .get("/console/health/readiness", NONE, console::ready);
+    }
+
+    public void addTo(Router router, String contextPath) {
+        addHealthTo(router, contextPath);
+        MetricsCalls metrics = new MetricsCalls(context);
+        new RouteGroup(router, "", PlainApi.INSTANCE, context)
+                .get("/metrics", READ_ALL, metrics::all)
+                .get("/v1/roster/explain", OPERATE, new InspectionCalls(context)::explain)
+                .get("/v1/roster/targets", READ_ANY, metrics::targets);
+        new RouteGroup(router, contextPath, PlainApi.INSTANCE, context)
+                .get("/actuator/prometheus", READ_ALL, metrics::ofNacos)
+                .get("/prometheus", READ_ANY, metrics::targetsOfNacos)
+                .getBelow("/prometheus/", MetricsCalls.PATH, READ_ANY, metrics::targetsOfNacos);
+        new RouteGroup(router, contextPath, NacosApi.OTHER, context).get("/serverlist", NONE, server::addresses);
+        new RouteGroup(router, contextPath + "/v1", NacosApi.OTHER, context)
+                .get("/console/namespaces", READ_ANY, namespaces::list)
+                .post("/console/namespaces", OPERATE_ALL, namespaces::create)
+                .put("/console/namespaces", OPERATE_ALL, namespaces::update)
+                .delete("/console/namespaces", OPERATE_ALL, namespaces::delete)
+                .get("/console/server/state", READ_ANY, server::state)
+                .get("/core/cluster/nodes", READ_ANY, server::memberList)
+                .post("/auth/login", NONE, console::login)
+                .post("/auth/users/login", NONE, console::login);
+        new RouteGroup(router, contextPath + "/v2", NacosApi.WRAPPED, context)
+                .get("/console/namespace/list", READ_ANY, namespaces::listWrapped)
+                .get("/console/namespace", READ_ANY, namespaces::get)
+                .post("/console/namespace", OPERATE_ALL, namespaces::create)
+                .put("/console/namespace", OPERATE_ALL, namespaces::update)
+                .delete("/console/namespace", OPERATE_ALL, namespaces::delete)
+                .get("/core/cluster/node/self", READ_ANY, server::self)
+                .get("/core/cluster/node/list", READ_ANY, server::memberList);
+        new RouteGroup(router, contextPath + "/v3", NacosApi.WRAPPED, context)
+                .post("/auth/user/login", NONE, console::login)
+                .get("/admin/core/state", READ_ANY, server::state)
+                .get("/admin/core/state/liveness", NONE, console::live)
+                .get("/admin/core/state/readiness", NONE, console::ready)
+                .get("/admin/core/ops/readiness", NONE, console::ready)
+                .get("/admin/core/namespace/list", READ_ANY, namespacesOfVersion3::listWrapped)
+                .get("/admin/core/namespace/check", READ_ANY, namespacesOfVersion3::check)
+                .get("/admin/core/namespace", READ_ANY, namespacesOfVersion3::get)
+                .post("/admin/core/namespace", OPERATE_ALL, namespacesOfVersion3::create)
+                .put("/admin/core/namespace", OPERATE_ALL, namespacesOfVersion3::update)
+                .delete("/admin/core/namespace", OPERATE_ALL, namespacesOfVersion3::delete)
+                .get("/admin/core/ops/ids", READ_ANY, server::idGenerators)
+                .get("/admin/core/cluster/node/self", READ_ANY, server::self)
+                .get("/admin/core/cluster/node/list", READ_ANY, server::memberList);
+        accounts(
+                        new RouteGroup(router, contextPath + "/v1/auth", NacosApi.VERSION_1, context),
+                        "/users",
+                        "/roles",
+                        "/permissions")
+                .get("/users", OPERATE_ALL, users::listUsers)
+                .get("/roles", OPERATE_ALL, users::listRoles)
+                .get("/permissions", OPERATE_ALL, users::listPermissions);
+        accounts(
+                        new RouteGroup(router, contextPath + "/v3/auth", NacosApi.WRAPPED, context),
+                        "/user",
+                        "/role",
+                        "/permission")
+                .get("/user/list", OPERATE_ALL, users::listUsers)
+                .get("/role/list", OPERATE_ALL, users::listRoles)
+                .get("/permission/list", OPERATE_ALL, users::listPermissions);
+    }
+
+    /** The routes about users, roles and permissions that differ only in their paths. */
+    private RouteGroup accounts(RouteGroup group, String user, String role, String permission) {
+        return group.post(user, OPERATE_ALL, users::createUser)
+                .post(user + "/admin", OPERATE_ALL, users::createAdmin)
+                .put(user, OPERATE_ALL, users::changePassword)
+                .delete(user, OPERATE_ALL, users::deleteUser)
+                .get(user + "/search", OPERATE_ALL, users::searchUsers)
+                .post(role, OPERATE_ALL, users::addRole)
+                .delete(role, OPERATE_ALL, users::removeRole)
+                .get(role + "/search", OPERATE_ALL, users::searchRoles)
+                .post(permission, OPERATE_ALL, users::addPermission)
+                .delete(permission, OPERATE_ALL, users::removePermission);
+    }
+}

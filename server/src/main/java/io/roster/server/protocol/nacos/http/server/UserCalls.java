@@ -1,0 +1,248 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.nacos.http.server;
+
+import io.roster.server.operator.AccessOperations;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.nacos.http.call.ErrorCode;
+import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.http.call.NacosApi;
+import io.roster.server.protocol.nacos.http.call.NacosError;
+import io.roster.server.protocol.nacos.http.call.Page;
+import io.roster.server.protocol.nacos.http.call.Page.PageOf;
+import io.roster.server.protocol.nacos.model.NamePattern;
+import io.roster.server.security.Account;
+import io.roster.server.security.AccountEditor;
+import io.roster.server.security.Accounts;
+import io.roster.server.security.Grant;
+import io.roster.server.security.PrincipalView;
+import io.roster.server.security.UserRole;
+import io.roster.server.transport.http.Exchange;
+import io.roster.server.transport.http.Parameters;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The management of users, roles and permissions. Users in the users file can be read, but not changed. Thread: any. */
+final class UserCalls {
+
+    private static final String USERNAME = "username";
+    private static final String ROLE = "role";
+    private static final int PAGE_SIZE = 100;
+
+    private final AccessOperations operations;
+
+    UserCalls(HttpContext context) {
+        this.operations = context.shared().operator().accounts();
+    }
+
+    /** Version 1 answers with this object, although its other answers have no envelope. */
+    private record Done(int code, String message, @Nullable Object data) {}
+
+    /** A user; the password is never shown. */
+    private record User(String username, String password) {}
+
+    private record RoleOfUser(String role, String username) {}
+
+    private record Permission(String role, String resource, String action) {}
+
+    private void change(
+            Exchange exchange, String name, String message, Function<AccountEditor, CompletableFuture<Void>> change) {
+        exchange.answerWhen(operations.change(exchange.caller(), exchange.action(), name, change), done -> {
+            if (exchange.api() == NacosApi.WRAPPED) {
+                exchange.data(message);
+            } else {
+                exchange.json(200, new Done(200, message, null));
+            }
+        });
+    }
+
+    private static String password(Exchange exchange, String parameter) {
+        exchange.parameters().required(parameter);
+        // With its white space.
+        return exchange.parameters().values().getOrDefault(parameter, "");
+    }
+
+    void createUser(Exchange exchange) {
+        String name = exchange.parameters().required(USERNAME);
+        String password = password(exchange, "password");
+        change(exchange, name, "create user ok!", editor -> editor.createUser(name, password));
+    }
+
+    void changePassword(Exchange exchange) {
+        String name = exchange.parameters().required(USERNAME);
+        String password = password(exchange, "newPassword");
+        change(exchange, name, "update user ok!", editor -> editor.setPassword(name, password));
+    }
+
+    void deleteUser(Exchange exchange) {
+        String name = exchange.parameters().required(USERNAME);
+        change(exchange, name, "delete user ok!", editor -> editor.deleteUser(name));
+    }
+
+    /** Nacos creates its first administrator with this call. Here the users file has the first one. */
+    void createAdmin(Exchange exchange) {
+        exchange.fail(NacosError.of(
+                409, ErrorCode.RESOURCE_CONFLICT, "have admin user cannot use it: the users file has the first user"));
+    }
+
+    void listUsers(Exchange exchange) {
+        Predicate<String> isWanted = wanted(exchange.parameters(), USERNAME);
+        exchange.continueLater(() -> exchange.data(page(
+                exchange,
+                users(exchange).filter(isWanted).map(name -> new User(name, "")).toList())));
+    }
+
+    /** The names that contain a text. */
+    void searchUsers(Exchange exchange) {
+        String text = exchange.parameters().text(USERNAME, "");
+        exchange.continueLater(() -> exchange.data(
+                users(exchange).filter(name -> name.contains(text)).toList()));
+    }
+
+    private Stream<String> users(Exchange exchange) {
+        return operations.principals(exchange.caller()).stream()
+                .filter(each -> each.kind() == PrincipalView.Kind.USER)
+                .map(PrincipalView::name);
+    }
+
+    /** Gives a user a role, which is created if it does not exist. */
+    void addRole(Exchange exchange) {
+        String role = exchange.parameters().required(ROLE);
+        String user = exchange.parameters().required(USERNAME);
+        change(exchange, user, "add role ok!", editor -> {
+            CompletableFuture<Void> exists = editor.accounts().role(role) == null
+                    ? editor.editRole(role, grants -> grants)
+                    : CompletableFuture.completedFuture(null);
+            return exists.thenCompose(done -> editor.editUser(user, account -> with(account, role)));
+        });
+    }
+
+    private static Account with(Account account, String role) {
+        if (account.roles().contains(role)) {
+            return account;
+        }
+        List<String> roles = new ArrayList<>(account.roles());
+        roles.add(role);
+        return account.withRoles(roles);
+    }
+
+    /** Takes a role from one user, or removes it. */
+    void removeRole(Exchange exchange) {
+        String role = exchange.parameters().required(ROLE);
+        String user = exchange.parameters().find(USERNAME);
+        if (user == null) {
+            change(exchange, role, "delete role of user  ok!", editor -> editor.deleteRole(role));
+            return;
+        }
+        change(
+                exchange,
+                user,
+                "delete role of user " + user + " ok!",
+                editor -> editor.editUser(user, account -> {
+                    List<String> left = new ArrayList<>(account.roles());
+                    if (!left.remove(role)) {
+                        throw notFound("role " + role + " of user " + user);
+                    }
+                    return account.withRoles(left);
+                }));
+    }
+
+    void listRoles(Exchange exchange) {
+        Predicate<String> isWantedUser = wanted(exchange.parameters(), USERNAME);
+        Predicate<String> isWantedRole = wanted(exchange.parameters(), ROLE);
+        exchange.continueLater(() -> exchange.data(page(
+                exchange,
+                operations.accounts(exchange.caller()).all().stream()
+                        .filter(account -> isWantedUser.test(account.name()))
+                        .flatMap(account -> account.roles().stream()
+                                .filter(isWantedRole)
+                                .map(role -> new RoleOfUser(role, account.name())))
+                        .toList())));
+    }
+
+    /** The names that contain a text. */
+    void searchRoles(Exchange exchange) {
+        String text = exchange.parameters().text(ROLE, "");
+        exchange.continueLater(() -> exchange.data(roles(operations.accounts(exchange.caller()))
+                .map(UserRole::name)
+                .filter(name -> name.contains(text))
+                .toList()));
+    }
+
+    private static Stream<UserRole> roles(Accounts accounts) {
+        return Stream.concat(Stream.of(UserRole.ADMIN), accounts.roles().stream());
+    }
+
+    void addPermission(Exchange exchange) {
+        changePermission(exchange, "add permission ok!", (grants, permission) -> {
+            Grant grant = permission.grant();
+            if (!grants.contains(grant)) {
+                grants.add(grant);
+            }
+        });
+    }
+
+    void removePermission(Exchange exchange) {
+        changePermission(exchange, "delete permission ok!", (grants, permission) -> {
+            if (!grants.removeIf(permission::describes)) {
+                throw notFound("permission " + permission.action() + " on " + permission.resource());
+            }
+        });
+    }
+
+    private void changePermission(Exchange exchange, String message, BiConsumer<List<Grant>, PermissionText> change) {
+        Parameters parameters = exchange.parameters();
+        String role = parameters.required(ROLE);
+        PermissionText permission = new PermissionText(parameters.required("resource"), parameters.required("action"));
+        change(exchange, role, message, editor -> {
+            if (editor.accounts().role(role) == null) {
+                throw notFound("role " + role);
+            }
+            return editor.editRole(role, present -> {
+                List<Grant> grants = new ArrayList<>(present);
+                change.accept(grants, permission);
+                return grants;
+            });
+        });
+    }
+
+    private static RegistryException notFound(String what) {
+        return RegistryException.of(RegistryException.Code.NOT_FOUND, what + " not found!");
+    }
+
+    void listPermissions(Exchange exchange) {
+        Predicate<String> isWanted = wanted(exchange.parameters(), ROLE);
+        exchange.continueLater(() -> exchange.data(page(
+                exchange,
+                roles(operations.accounts(exchange.caller()))
+                        .filter(role -> isWanted.test(role.name()))
+                        .flatMap(role -> role.grants().stream()
+                                .map(PermissionText::of)
+                                .map(text -> new Permission(role.name(), text.resource(), text.action())))
+                        .toList())));
+    }
+
+    /** Whether a name is meant by a request: the same name, or one with a pattern if the search is blurred. */
+    private static Predicate<String> wanted(Parameters parameters, String parameter) {
+        String text = parameters.find(parameter);
+        if (text == null) {
+            return name -> true;
+        }
+        if (parameters.text("search", "accurate").equals("blur")) {
+            NamePattern pattern = NamePattern.of(parameter, text);
+            return pattern::matches;
+        }
+        return text::equals;
+    }
+
+    private static <T> PageOf<T> page(Exchange exchange, List<T> all) {
+        Page page = Page.of(exchange.parameters(), PAGE_SIZE);
+        return PageOf.of(page, all.size(), page.cut(all));
+    }
+}

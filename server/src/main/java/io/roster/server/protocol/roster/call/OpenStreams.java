@@ -1,0 +1,78 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.roster.call;
+
+import io.roster.proto.v1.GoAway;
+import io.roster.proto.v1.Servers;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The open streams of this protocol. Thread: any. */
+public final class OpenStreams {
+
+    /** An open stream. Any thread may call it. */
+    public interface OpenStream {
+        /** Sends a GoAway message and ends the stream once all requests have their reply. */
+        void goAway(GoAway reason);
+
+        /**
+         * Asks the client to connect to another server. The client ends the stream when it has another one.
+         *
+         * @return false if it was asked before, or if clients of this kind ignore the request
+         */
+        default boolean askToLeave(GoAway reason) {
+            return false;
+        }
+
+        /** The servers of the cluster to which the client can connect have changed. */
+        default void announce(Servers servers) {}
+
+        /** Permissions have changed: ends the stream if its caller may no longer read what it is subscribed to. */
+        void reauthorize();
+    }
+
+    private final Set<OpenStream> open = ConcurrentHashMap.newKeySet();
+    private final AtomicLong serial = new AtomicLong();
+
+    public void add(OpenStream stream) {
+        open.add(stream);
+    }
+
+    public void remove(OpenStream stream) {
+        open.remove(stream);
+    }
+
+    public int count() {
+        return open.size();
+    }
+
+    /** A number that no other stream of this server has had. */
+    public long nextSerial() {
+        return serial.incrementAndGet();
+    }
+
+    public void goAway(GoAway reason) {
+        open.forEach(stream -> stream.goAway(reason));
+    }
+
+    /** Asks some streams to leave; returns how many were asked. */
+    public int askToLeave(GoAway reason, int most) {
+        int asked = 0;
+        for (OpenStream stream : open) {
+            if (asked == most) {
+                break;
+            }
+            asked += stream.askToLeave(reason) ? 1 : 0;
+        }
+        return asked;
+    }
+
+    public void announce(Servers servers) {
+        open.forEach(stream -> stream.announce(servers));
+    }
+
+    public void reauthorize() {
+        open.forEach(OpenStream::reauthorize);
+    }
+}

@@ -1,0 +1,69 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.roster.config;
+
+import io.roster.proto.v1.ConfigKey;
+import io.roster.proto.v1.Configuration;
+import io.roster.proto.v1.GrayRule;
+import io.roster.server.config.ConfigAttributes;
+import io.roster.server.config.ConfigChange;
+import io.roster.server.config.ConfigVersion;
+import io.roster.server.config.ContentDigest;
+import java.nio.charset.StandardCharsets;
+
+/** Converts configurations to messages. Stateless; thread: any. */
+final class ConfigEncoder {
+
+    private ConfigEncoder() {}
+
+    static ConfigKey key(io.roster.server.config.ConfigKey key) {
+        return ConfigKey.newBuilder()
+                .setNamespace(key.namespace())
+                .setGroup(key.group())
+                .setDataId(key.dataId())
+                .build();
+    }
+
+    /** A version without its content. */
+    static Configuration.Builder version(io.roster.server.config.ConfigKey key, ConfigVersion version) {
+        ConfigAttributes attributes = version.attributes();
+        ConfigChange change = version.change();
+        Configuration.Builder message = Configuration.newBuilder()
+                .setKey(key(key))
+                .setRevision(version.revision())
+                .setType(attributes.type())
+                .setApp(attributes.app())
+                .setTags(attributes.tags())
+                .setDescription(attributes.description())
+                .setEncryptedDataKey(attributes.encryptedDataKey())
+                .setAuthor(change.author())
+                .setAddress(change.address())
+                .setChangedAtMs(change.atMs())
+                .setMessage(change.message())
+                .setGray(version.gray())
+                .setRemoved(version.isRemoval());
+        ContentDigest content = version.content();
+        if (content != null) {
+            message.setMd5(content.md5Text()).setLength(content.length());
+        }
+        return message;
+    }
+
+    static GrayRule rule(io.roster.server.config.GrayRule rule) {
+        GrayRule.Builder message = GrayRule.newBuilder().setPriority(rule.priority());
+        return switch (rule.kind()) {
+            case ADDRESS -> message.setAddresses(rule.expression()).build();
+            case TAG -> message.setTag(rule.expression()).build();
+            case LABEL -> message.setLabel(rule.expression()).build();
+            case PERCENT ->
+                message.setPercent(Integer.parseInt(rule.expression())).build();
+        };
+    }
+
+    /** A version with its content. */
+    static Configuration version(io.roster.server.config.ConfigKey key, ConfigVersion version, byte[] content) {
+        return version(key, version)
+                .setContent(new String(content, StandardCharsets.UTF_8))
+                .build();
+    }
+}

@@ -1,0 +1,87 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.roster.config;
+
+import io.roster.server.config.ConfigEntry;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ConfigState;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NoSuchElementException;
+import java.util.TreeMap;
+
+/**
+ * The configurations that a Watch call has named, by their names or by how these begin. No selector selects what another one does,
+ * so each configuration is visited once, and only the selector before its name can match. Immutable.
+ */
+final class ConfigSelection {
+
+    /** Whether each selector is the beginning of a name. */
+    private final NavigableMap<ConfigKey, Boolean> selectors = new TreeMap<>();
+
+    /** A name, or the beginning of names. */
+    record Selector(ConfigKey key, boolean isPrefix) {}
+
+    ConfigSelection(Collection<Selector> wanted) {
+        List<Selector> sorted = wanted.stream()
+                .sorted(Comparator.comparing(Selector::key).thenComparing(each -> !each.isPrefix()))
+                .toList();
+        for (Selector each : sorted) {
+            if (!matches(each.key())) {
+                selectors.put(each.key(), each.isPrefix());
+            }
+        }
+    }
+
+    /** The names and beginnings of names, without those that another one includes. */
+    Collection<ConfigKey> keys() {
+        return Collections.unmodifiableSet(selectors.keySet());
+    }
+
+    boolean matches(ConfigKey key) {
+        Map.Entry<ConfigKey, Boolean> before = selectors.floorEntry(key);
+        if (before == null || !before.getValue()) {
+            return before != null && before.getKey().equals(key);
+        }
+        ConfigKey prefix = before.getKey();
+        return key.namespace().equals(prefix.namespace())
+                && key.group().equals(prefix.group())
+                && key.dataId().startsWith(prefix.dataId());
+    }
+
+    /** The selected configurations, found while they are visited. */
+    Iterator<ConfigEntry> in(ConfigState state) {
+        Iterator<Map.Entry<ConfigKey, Boolean>> remaining = selectors.entrySet().iterator();
+        return new Iterator<>() {
+
+            private Iterator<ConfigEntry> found = Collections.emptyIterator();
+
+            @Override
+            public boolean hasNext() {
+                while (!found.hasNext() && remaining.hasNext()) {
+                    Map.Entry<ConfigKey, Boolean> next = remaining.next();
+                    ConfigEntry entry = next.getValue() ? null : state.find(next.getKey());
+                    found = next.getValue()
+                            ? state.startingWith(next.getKey()).iterator()
+                            : entry == null
+                                    ? Collections.emptyIterator()
+                                    : List.of(entry).iterator();
+                }
+                return found.hasNext();
+            }
+
+            @Override
+            public ConfigEntry next() {
+                if (!hasNext()) {
+                    throw new NoSuchElementException();
+                }
+                return found.next();
+            }
+        };
+    }
+}

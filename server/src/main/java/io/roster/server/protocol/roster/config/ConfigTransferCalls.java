@@ -1,0 +1,178 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.roster.config;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.grpc.stub.StreamObserver;
+import io.roster.proto.v1.ConfigListener;
+import io.roster.proto.v1.ConfigQuota;
+import io.roster.proto.v1.ExportConfigsRequest;
+import io.roster.proto.v1.ExportConfigsResponse;
+import io.roster.proto.v1.ImportConfigsRequest;
+import io.roster.proto.v1.ImportConfigsResponse;
+import io.roster.proto.v1.ImportedConfig;
+import io.roster.proto.v1.ListConfigListenersRequest;
+import io.roster.proto.v1.ListConfigListenersResponse;
+import io.roster.proto.v1.ListConfigQuotasRequest;
+import io.roster.proto.v1.ListConfigQuotasResponse;
+import io.roster.proto.v1.SetConfigQuotaResponse;
+import io.roster.server.config.ConfigArchive;
+import io.roster.server.config.ConfigChange;
+import io.roster.server.config.ConfigEntry;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ConfigRules;
+import io.roster.server.config.ListeningClient;
+import io.roster.server.operator.ConfigOperations;
+import io.roster.server.operator.ConfigTransfers;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.roster.call.NativeDecoder;
+import io.roster.server.protocol.roster.call.UnaryReplies;
+import io.roster.server.security.Caller;
+import io.roster.server.security.Role;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/** The calls of operators about many configurations, or about their clients. Thread: any that may work for long. */
+final class ConfigTransferCalls {
+
+    private static final String IMPORT = "Config.Import";
+
+    private final ConfigOperations configs;
+    private final NativeDecoder decoder;
+
+    ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
+        this.configs = configs;
+        this.decoder = decoder;
+    }
+
+    void listListeners(
+            ListConfigListenersRequest request, StreamObserver<ListConfigListenersResponse> call, Caller caller) {
+        ConfigKey key = ConfigCalls.key(request.getKey(), decoder);
+        UnaryReplies.answerWhen(
+                call, configs.listening(caller, key, "Config.ListListeners"), ConfigTransferCalls::listeners);
+    }
+
+    private static ListConfigListenersResponse listeners(Map<String, List<ListeningClient>> byServer) {
+        List<ConfigListener> all = new ArrayList<>();
+        byServer.forEach((server, clients) -> clients.forEach(each -> all.add(ConfigListener.newBuilder()
+                .setAddress(each.address())
+                .setApp(each.app())
+                .setRevision(each.revision())
+                .setCurrent(each.isCurrent())
+                .setGray(each.gray())
+                .setServer(server)
+                .build())));
+        all.sort(Comparator.comparing(ConfigListener::getCurrent).thenComparing(ConfigListener::getAddress));
+        return ListConfigListenersResponse.newBuilder()
+                .addAllListeners(all)
+                .setBehind((int) all.stream().filter(each -> !each.getCurrent()).count())
+                .build();
+    }
+
+    void setQuota(ConfigQuota request, StreamObserver<SetConfigQuotaResponse> call, Caller caller) {
+        configs.setQuota(
+                caller,
+                "Config.SetQuota",
+                new io.roster.server.config.ConfigQuota(
+                        decoder.limits().namespace(request.getNamespace()),
+                        request.getGroup(),
+                        request.getConfigs(),
+                        request.getContentBytes()),
+                UnaryReplies.answering(call, outcome -> SetConfigQuotaResponse.getDefaultInstance()));
+    }
+
+    void listQuotas(ListConfigQuotasRequest request, StreamObserver<ListConfigQuotasResponse> call, Caller caller) {
+        ListConfigQuotasResponse.Builder response = ListConfigQuotasResponse.newBuilder();
+        configs.quotas(caller, "Config.ListQuotas")
+                .forEach(quota -> response.addQuotasBuilder()
+                        .setNamespace(quota.namespace())
+                        .setGroup(quota.group())
+                        .setConfigs(quota.configs())
+                        .setContentBytes(quota.contentBytes())
+                        .setUsed(configs.all().count(quota.namespace(), quota.group())));
+        UnaryReplies.answer(call, response.build());
+    }
+
+    void export(ExportConfigsRequest request, StreamObserver<ExportConfigsResponse> call, Caller caller) {
+        String namespace = decoder.limits().namespace(request.getNamespace());
+        Predicate<ConfigKey> readable = configs.readable(caller);
+        List<ConfigEntry> entries = new ArrayList<>();
+        for (ConfigEntry entry : configs.all().ofNamespace(namespace)) {
+            ConfigKey key = entry.key();
+            if (entry.current() != null
+                    && (request.getGroup().isEmpty() || key.group().equals(request.getGroup()))
+                    && key.dataId().startsWith(request.getDataIdPrefix())
+                    && readable.test(key)) {
+                entries.add(entry);
+            }
+        }
+        UnaryReplies.answerWhen(
+                call,
+                entries.isEmpty()
+                        ? CompletableFuture.completedFuture(new byte[0])
+                        : configs.transfers().archive(entries, false),
+                archive -> ExportConfigsResponse.newBuilder()
+                        .setConfigs(entries.size())
+                        .setArchive(UnsafeByteOperations.unsafeWrap(archive))
+                        .build());
+    }
+
+    void importAll(ImportConfigsRequest request, StreamObserver<ImportConfigsResponse> call, Caller caller) {
+        String namespace = decoder.limits().namespace(request.getNamespace());
+        configs.authorizeSome(caller, Role.WRITE, namespace, IMPORT);
+        ConfigTransfers.Existing existing = switch (request.getExisting()) {
+            case EXISTING_CONFIGS_SKIP -> ConfigTransfers.Existing.SKIP;
+            case EXISTING_CONFIGS_REPLACE -> ConfigTransfers.Existing.REPLACE;
+            default -> ConfigTransfers.Existing.REFUSE;
+        };
+        ConfigChange change = configs.change(caller, ConfigRules.message(request.getMessage()));
+        List<ConfigArchive.Item> items = ConfigArchive.read(request.getArchive().toByteArray());
+        List<String> mistakes =
+                request.getForce() ? Collections.nCopies(items.size(), "") : ConfigTransfers.syntaxProblems(items);
+        if (!request.getCheckOnly()) {
+            refuseMistakes(items, mistakes);
+        }
+        UnaryReplies.answerWhen(
+                call,
+                configs.transfers().publish(caller, namespace, items, existing, request.getCheckOnly(), change, IMPORT),
+                done -> response(done, existing, mistakes));
+    }
+
+    private static void refuseMistakes(List<ConfigArchive.Item> items, List<String> mistakes) {
+        for (int i = 0; i < items.size(); i++) {
+            if (!mistakes.get(i).isEmpty()) {
+                throw RegistryException.invalid(
+                        "archive",
+                        items.get(i).group() + '/' + items.get(i).dataId() + ": " + mistakes.get(i),
+                        "the syntax of its type, or force to publish it nevertheless");
+            }
+        }
+    }
+
+    private static ImportConfigsResponse response(
+            ConfigTransfers.Import done, ConfigTransfers.Existing existing, List<String> mistakes) {
+        ImportConfigsResponse.Builder response =
+                ImportConfigsResponse.newBuilder().setRevision(done.revision());
+        List<ConfigTransfers.Imported> effects = done.configurations();
+        for (ConfigTransfers.Imported each : effects) {
+            response.addConfigsBuilder()
+                    .setProblem(mistakes.get(response.getConfigsCount() - 1))
+                    .setKey(ConfigEncoder.key(each.key()))
+                    .setEffect(
+                            switch (each.effect()) {
+                                case ADDED -> ImportedConfig.Effect.EFFECT_ADDED;
+                                case REPLACED -> ImportedConfig.Effect.EFFECT_REPLACED;
+                                case SKIPPED -> ImportedConfig.Effect.EFFECT_SKIPPED;
+                                case UNCHANGED -> ImportedConfig.Effect.EFFECT_UNCHANGED;
+                            });
+        }
+        return response.setRefused(existing == ConfigTransfers.Existing.REFUSE
+                        && effects.stream().anyMatch(each -> each.effect() == ConfigTransfers.Effect.SKIPPED))
+                .build();
+    }
+}

@@ -1,0 +1,326 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.roster.config;
+
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.roster.proto.v1.ConfigEvent;
+import io.roster.proto.v1.ConfigSelector;
+import io.roster.proto.v1.GoAway;
+import io.roster.proto.v1.WatchConfigsRequest;
+import io.roster.server.client.CloseReason;
+import io.roster.server.config.ConfigEntry;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ConfigVersion;
+import io.roster.server.config.ListeningClient;
+import io.roster.server.core.model.Budget;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.operator.ConfigOperations;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.roster.call.NativeDecoder;
+import io.roster.server.protocol.roster.call.OpenStreams;
+import io.roster.server.protocol.roster.call.RosterContext;
+import io.roster.server.security.Caller;
+import io.roster.server.security.Role;
+import io.roster.server.transport.grpc.CallerAttributes;
+import io.roster.server.transport.grpc.StreamCall;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One Watch call of the Config service. It keeps the keys of the configurations that the caller has not received yet; a slow
+ * caller gets the latest version of each. Confined to its loop.
+ */
+final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
+        implements OpenStreams.OpenStream, ConfigWatchers.Watcher {
+
+    private static final Logger log = LoggerFactory.getLogger(ConfigWatchStream.class);
+
+    /** Longer contents must be requested, because most callers do not need them at once. */
+    private static final int MAX_CONTENT_BYTES = 64 << 10;
+
+    private static final int MAX_SELECTORS = 1_000;
+
+    /** The memory of a place in {@link #changed}. */
+    private static final long UNSENT_BYTES = 60;
+
+    /** Configurations visited in one slice: well under a millisecond. */
+    private static final int SLICE = 5_000;
+
+    private final RosterContext context;
+    private final ConfigOperations configs;
+    private final ConfigWatchers watchers;
+    private final Caller caller;
+    private final Budget.Reservation memory;
+    private final long openedAtMs;
+    private final Set<ConfigKey> changed = new LinkedHashSet<>();
+
+    /** The counted memory of the configurations that must be sent at first. */
+    private long unsentBytes;
+
+    private @Nullable WatchConfigsRequest request;
+
+    /** What the caller wants; set before it is subscribed. */
+    private volatile ConfigSelection selected = new ConfigSelection(List.of());
+
+    /** Those of the caller; set before it is subscribed. */
+    private volatile Map<String, String> labels = Map.of();
+
+    /** The revision until which the caller has everything when {@link #changed} is empty. */
+    private long revision;
+
+    /** The caller has been sent everything until this revision. Written by the loop. */
+    private volatile long sent;
+
+    /** Whether a content is being read. */
+    private boolean isReading;
+
+    /** Whether {@link #push} runs: a content in memory is sent within it, and then the next one is its turn. */
+    private boolean isPushing;
+
+    /** Whether everything was found that the caller needs at first. Before that, nothing is sent. */
+    private boolean isWatching;
+
+    /** Whether a change of a watched configuration was reported since the last call of {@link #onReported}. */
+    private volatile boolean isNotified;
+
+    ConfigWatchStream(RosterContext context, ConfigWatchers watchers, ServerCall<?, Object> call) {
+        super(call, context.shared().fanouts().here(), context.limits());
+        this.context = context;
+        this.watchers = watchers;
+        this.configs = context.shared().operator().configs();
+        this.caller = CallerAttributes.of(context.shared().access(), call.getAttributes());
+        this.memory = context.shared().listening(caller);
+        this.openedAtMs = context.shared().operator().server().members().wallClockMs();
+    }
+
+    @Override
+    protected void handle(WatchConfigsRequest message) {
+        request = message;
+    }
+
+    @Override
+    protected void onHalfClosed() {
+        try {
+            watch();
+        } catch (RegistryException refusal) {
+            refuse(refusal);
+        }
+    }
+
+    private void watch() {
+        WatchConfigsRequest wanted = request;
+        if (wanted == null || wanted.getSelectorsCount() == 0 || wanted.getSelectorsCount() > MAX_SELECTORS) {
+            throw RegistryException.invalid(
+                    "selectors", wanted == null ? 0 : wanted.getSelectorsCount(), "1 to " + MAX_SELECTORS);
+        }
+        selected = new ConfigSelection(
+                wanted.getSelectorsList().stream().map(this::decode).toList());
+        labels = NativeDecoder.labels(wanted.getLabelsMap());
+        memory.add(Budget.bytes(labels)
+                + wanted.getSelectorsList().stream()
+                        .mapToLong(each -> Budget.bytes(each.getNamespace(), each.getGroup(), each.getDataId()))
+                        .sum());
+        authorize();
+        // First the listener, so that no change is missed.
+        watchers.add(this);
+        context.streams().add(this);
+        revision = watchers.reported();
+        loop().inSlices(
+                        selected.in(configs.all()),
+                        SLICE,
+                        entry -> {
+                            if (!hasEnded() && isNews(entry, wanted.getAfterRevision()) && changed.add(entry.key())) {
+                                countUnsent();
+                            }
+                            return 1;
+                        },
+                        this::start);
+    }
+
+    /** One more configuration must be sent at first; there may be very many, and the caller may not read. */
+    private void countUnsent() {
+        try {
+            memory.add(UNSENT_BYTES);
+            unsentBytes += UNSENT_BYTES;
+        } catch (RegistryException full) {
+            refuse(full);
+        }
+    }
+
+    private ConfigSelection.Selector decode(ConfigSelector selector) {
+        ConfigKey key = new ConfigKey(
+                context.decoder().limits().namespace(selector.getNamespace()),
+                selector.getGroup().isEmpty() ? ServiceName.DEFAULT_GROUP : selector.getGroup(),
+                selector.getDataId());
+        return new ConfigSelection.Selector(key, selector.getPrefix());
+    }
+
+    private void start() {
+        isWatching = true;
+        if (!hasEnded() && changed.isEmpty()) {
+            // So that the caller does not wait for more.
+            send(ConfigEvent.newBuilder());
+        }
+        push();
+    }
+
+    /** Whether the caller needs the present version. One that has nothing needs no removals. */
+    private static boolean isNews(ConfigEntry entry, long afterRevision) {
+        return entry.history().get(0).revision() > afterRevision && (afterRevision > 0 || entry.current() != null);
+    }
+
+    private void authorize() {
+        selected.keys().forEach(key -> configs.authorize(caller, Role.READ, key, "Config.Watch"));
+    }
+
+    @Override
+    public @Nullable ListeningClient describe(ConfigKey key, @Nullable ConfigEntry entry) {
+        if (!selected.matches(key)) {
+            return null;
+        }
+        ConfigVersion wanted = entry == null ? null : entry.versionFor(peer().host(), labels);
+        boolean isCurrent = entry == null || entry.history().get(0).revision() <= sent;
+        return new ListeningClient(
+                peer().host(),
+                "",
+                isCurrent && wanted != null ? wanted.revision() : 0,
+                isCurrent && wanted != null ? wanted.digest().md5Text() : "",
+                wanted == null ? "" : wanted.gray(),
+                isCurrent);
+    }
+
+    @Override
+    public void onChange(ConfigKey key) {
+        if (selected.matches(key)) {
+            isNotified = true;
+            onLoop(() -> changed.add(key));
+        }
+    }
+
+    /** Only now is it known which revision the caller has after these changes: a later one may concern it, too. */
+    @Override
+    public void onReported(long until) {
+        if (isNotified) {
+            isNotified = false;
+            onLoop(() -> {
+                revision = Math.max(revision, until);
+                push();
+                if (isWatching && !hasEnded() && !isReading && changed.isEmpty() && sent < revision) {
+                    send(ConfigEvent.newBuilder());
+                }
+            });
+        }
+    }
+
+    /** Sends the next configurations, and after the last one the revision until which the caller has everything. */
+    private void push() {
+        if (!isWatching || isPushing) {
+            return;
+        }
+        isPushing = true;
+        try {
+            while (!hasEnded() && !isReading && out().isReady() && !changed.isEmpty()) {
+                Iterator<ConfigKey> next = changed.iterator();
+                ConfigKey key = next.next();
+                next.remove();
+                send(key);
+            }
+        } finally {
+            isPushing = false;
+        }
+        if (changed.isEmpty()) {
+            memory.remove(unsentBytes);
+            unsentBytes = 0;
+        }
+        if (!hasEnded() && !out().isReady()) {
+            fanout().slowConsumers().add(out());
+        }
+    }
+
+    private void send(ConfigKey key) {
+        ConfigEntry entry = configs.all().find(key);
+        if (entry == null || isOutdated(entry.history().get(0))) {
+            return;
+        }
+        ConfigVersion version = entry.versionFor(peer().host(), labels);
+        if (version == null) {
+            send(ConfigEvent.newBuilder()
+                    .setConfig(ConfigEncoder.version(key, entry.history().get(0))));
+        } else if (version.digest().length() > MAX_CONTENT_BYTES) {
+            send(ConfigEvent.newBuilder().setConfig(ConfigEncoder.version(key, version)));
+        } else {
+            isReading = true;
+            var unused = configs.content(version)
+                    .whenComplete((content, failure) -> onLoop(() -> {
+                        isReading = false;
+                        if (failure != null) {
+                            log.error("the content of {} cannot be read", key, failure);
+                            refuse(RegistryException.of(
+                                    RegistryException.Code.INTERNAL,
+                                    "a content cannot be read; see the log of the server"));
+                            return;
+                        }
+                        send(ConfigEvent.newBuilder().setConfig(ConfigEncoder.version(key, version, content)));
+                        push();
+                    }));
+        }
+    }
+
+    /**
+     * Whether the caller has this change, or a later one, from a server that was ahead of this one. After a restored backup new changes
+     * have low revisions, too, so the time decides.
+     */
+    private boolean isOutdated(ConfigVersion version) {
+        return request != null
+                && version.revision() <= request.getAfterRevision()
+                && version.change().atMs() < openedAtMs;
+    }
+
+    private void send(ConfigEvent.Builder event) {
+        out().send(event.setRevision(changed.isEmpty() ? revision : 0).build());
+        if (changed.isEmpty()) {
+            sent = revision;
+        }
+    }
+
+    @Override
+    protected void onWritable() {
+        push();
+    }
+
+    @Override
+    public void goAway(GoAway reason) {
+        onLoop(() -> close(
+                Status.UNAVAILABLE.withDescription("the server is stopping; watch again"),
+                CloseReason.GRACEFUL,
+                "the server asked it to leave"));
+    }
+
+    @Override
+    public void reauthorize() {
+        onLoop(() -> {
+            if (!out().isClosed()) {
+                try {
+                    authorize();
+                } catch (RegistryException refusal) {
+                    refuse(refusal);
+                }
+            }
+        });
+    }
+
+    @Override
+    protected void onEnd(CloseReason reason, String message) {
+        context.streams().remove(this);
+        watchers.remove(this);
+        memory.end();
+        changed.clear();
+    }
+}

@@ -1,0 +1,7 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+/** The service {@code roster.v1.Config}. */
+@NullMarked
+package io.roster.server.protocol.roster.config;
+
+import org.jspecify.annotations.NullMarked;

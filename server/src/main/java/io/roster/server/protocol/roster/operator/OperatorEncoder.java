@@ -1,0 +1,304 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.roster.operator;
+
+import io.roster.proto.v1.Claim;
+import io.roster.proto.v1.ClientDetail;
+import io.roster.proto.v1.ClientKind;
+import io.roster.proto.v1.ClientSummary;
+import io.roster.proto.v1.DurableLog;
+import io.roster.proto.v1.ExplainResponse;
+import io.roster.proto.v1.HeldRemovals;
+import io.roster.proto.v1.InstanceCheck;
+import io.roster.proto.v1.InstanceOverride;
+import io.roster.proto.v1.InstanceRef;
+import io.roster.proto.v1.Member;
+import io.roster.proto.v1.ProbeResult;
+import io.roster.proto.v1.ServerSummary;
+import io.roster.proto.v1.Subscriber;
+import io.roster.proto.v1.Subscription;
+import io.roster.server.client.Client;
+import io.roster.server.client.ConnectionBasedClient;
+import io.roster.server.client.IpPortBasedClient;
+import io.roster.server.client.PrincipalUsage;
+import io.roster.server.client.RemoteClient;
+import io.roster.server.core.model.Namespace;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.ClaimView;
+import io.roster.server.core.state.OverrideView;
+import io.roster.server.core.state.Registration;
+import io.roster.server.health.probe.CheckView;
+import io.roster.server.operator.DurableLogView;
+import io.roster.server.operator.Explanation;
+import io.roster.server.operator.MemberInfo;
+import io.roster.server.operator.MemberView;
+import io.roster.server.operator.PrincipalStats;
+import io.roster.server.operator.ServerInfo;
+import io.roster.server.operator.ServerStats;
+import io.roster.server.protocol.roster.call.NativeEncoder;
+import io.roster.server.push.SubscriptionView;
+import java.util.List;
+
+/** Builds the answers of the Operator service. Stateless; thread: any. */
+final class OperatorEncoder {
+
+    private OperatorEncoder() {}
+
+    static ServerSummary server(ServerInfo server, ServerStats stats, long epoch) {
+        return ServerSummary.newBuilder()
+                .setServerId(server.identity().serverId())
+                .setVersion(server.identity().version())
+                .setEpoch(epoch)
+                .setUptimeMs(stats.uptimeMs())
+                .setStreams(stats.streams())
+                .setClients(stats.clients())
+                .setServices(stats.registry().services())
+                .setClaims(stats.registry().claims())
+                .setSubscriptions(stats.subscriptions())
+                .setRejectedCommands(stats.registry().rejectedCommands())
+                .setHeldRemovals(stats.registry().heldRemovals())
+                .setSelfPreservationActivations(stats.registry().selfPreservationActivations())
+                .setSlowConsumers(stats.slowConsumers())
+                .setRejectedStreams(stats.rejectedStreams())
+                .setConnections(stats.connections())
+                .setRejectedConnections(stats.rejectedConnections())
+                .setPartialMessageBytes(stats.partialMessageBytes())
+                .setInternalFailures(stats.registry().failures())
+                .setRegistryBytes(stats.registry().bytes())
+                .setUnreadBytes(stats.unreadBytes())
+                .setSlowConsumerConnections(stats.slowConsumerConnections())
+                .setStartupGraceMs(stats.startupGraceMs())
+                .setCheckedInstances(stats.checks().instances())
+                .setProbes(stats.checks().run())
+                .setFailedProbes(stats.checks().failed())
+                .setLateProbes(stats.checks().late())
+                .setPublishedLists(stats.registry().published())
+                .setHeartbeats(stats.registry().heartbeats())
+                .setListedInstances(stats.registry().listed())
+                .setHealthyInstances(stats.registry().healthy())
+                .setConfigBytes(stats.configBytes())
+                .setListeningBytes(stats.listeningBytes())
+                .addAllPrincipals(
+                        stats.principals().stream().map(OperatorEncoder::usage).toList())
+                .putAllLimits(server.settings())
+                .build();
+    }
+
+    private static io.roster.proto.v1.PrincipalUsage usage(PrincipalStats stats) {
+        PrincipalUsage usage = stats.usage();
+        return io.roster.proto.v1.PrincipalUsage.newBuilder()
+                .setName(usage.principal())
+                .setClients(usage.clients())
+                .setInstances(usage.registrations())
+                .setRegistryBytes(usage.registrationBytes())
+                .setSubscriptions(usage.subscriptions())
+                .setAwaitedServices(usage.awaitedServices())
+                .setHeldBytes(stats.heldBytes())
+                .build();
+    }
+
+    static ClientKind kind(Client client) {
+        return client instanceof IpPortBasedClient ? ClientKind.CLIENT_KIND_IP_PORT : ClientKind.CLIENT_KIND_CONNECTION;
+    }
+
+    static ClientSummary client(Client client, long nowMs) {
+        ClientSummary.Builder summary = ClientSummary.newBuilder()
+                .setClientId(client.id())
+                .setKind(kind(client))
+                .setProtocol(client.info().protocol())
+                .setAddress(client.info().address())
+                .setApp(client.info().app())
+                .setSdk(client.info().sdk())
+                .setConnectedAtMs(client.info().connectedAtMs())
+                .setIdleMs(Math.max(0, nowMs - client.lastActiveMs()))
+                .setRegistrations(client.registrationCount())
+                .setSubscriptions(client.subscriptionCount())
+                .putAllLabels(client.info().labels());
+        Long disconnectedAtMs = client instanceof ConnectionBasedClient stream ? stream.disconnectedAtMs() : null;
+        if (disconnectedAtMs != null) {
+            summary.setDisconnectedForMs(nowMs - disconnectedAtMs);
+        }
+        return summary.build();
+    }
+
+    static ClientDetail detail(Client client, List<SubscriptionView> subscriptions, long nowMs) {
+        ClientDetail.Builder detail = ClientDetail.newBuilder().setClient(client(client, nowMs));
+        client.registrations().forEach(registration -> {
+            if (registration instanceof Registration claim) {
+                detail.addRegistrations(InstanceRef.newBuilder()
+                        .setService(NativeEncoder.ref(claim.service()))
+                        .setInstance(NativeEncoder.key(claim.instance().key())));
+            }
+        });
+        subscriptions.forEach(each -> detail.addSubscriptions(subscription(each)));
+        return detail.build();
+    }
+
+    private static Subscription subscription(SubscriptionView subscription) {
+        return Subscription.newBuilder()
+                .setService(NativeEncoder.ref(subscription.service()))
+                .setView(NativeEncoder.view(subscription.view()))
+                .setSentRevision(subscription.sentRevision())
+                .setPending(subscription.isPending())
+                .build();
+    }
+
+    static Subscriber subscriber(SubscriptionView subscription) {
+        return Subscriber.newBuilder()
+                .setClientId(subscription.client().id())
+                .setAddress(subscription.client().info().address())
+                .setApp(subscription.client().info().app())
+                .setView(NativeEncoder.view(subscription.view()))
+                .setSentRevision(subscription.sentRevision())
+                .setPending(subscription.isPending())
+                .build();
+    }
+
+    static Claim claim(ServiceName service, ClaimView claim) {
+        Claim.Builder message = Claim.newBuilder()
+                .setInstance(NativeEncoder.instance(claim.registration().instance()))
+                .setClientId(claim.registration().client().id())
+                .setNewest(claim.isNewest())
+                .setHeartbeatTimedOut(claim.isTimedOut())
+                .setHeld(claim.isHeld())
+                .setRestored(claim.registration().isAwaitingReturn())
+                .setStamp(claim.registration().stamp());
+        if (claim.registration().client() instanceof RemoteClient remote) {
+            message.setMember(remote.home().member());
+        }
+        if (claim.silenceMs() != null) {
+            message.setSinceHeartbeatMs(claim.silenceMs());
+        }
+        if (claim.override() != null) {
+            message.setOverride(override(
+                    new OverrideView(service, claim.registration().instance().key(), claim.override())));
+        }
+        return message.build();
+    }
+
+    static HeldRemovals heldRemovals(io.roster.server.core.state.HeldRemovals held) {
+        return HeldRemovals.newBuilder()
+                .setService(NativeEncoder.ref(held.service()))
+                .setExpected(held.expected())
+                .setAlive(held.alive())
+                .setHeld(held.held())
+                .setKept(held.isKept())
+                .build();
+    }
+
+    static InstanceCheck check(CheckView view) {
+        InstanceCheck.Builder check = InstanceCheck.newBuilder()
+                .setInstance(NativeEncoder.key(view.instance()))
+                .setCheck(view.check().toString())
+                .setHealthy(view.isHealthy())
+                .setSinceMs(view.sinceMs())
+                .setNextMs(view.nextMs())
+                .setCheckedBy(view.checkedBy())
+                .setSkipped(view.skipped());
+        if (view.last() != null) {
+            check.setLastResult(ProbeResult.newBuilder()
+                    .setOutcome(
+                            switch (view.last().outcome()) {
+                                case PASSED -> ProbeResult.Outcome.OUTCOME_PASSED;
+                                case FAILED -> ProbeResult.Outcome.OUTCOME_FAILED;
+                                case REFUSED -> ProbeResult.Outcome.OUTCOME_REFUSED;
+                                case NO_ANSWER -> ProbeResult.Outcome.OUTCOME_NO_ANSWER;
+                                case NOT_RUN -> ProbeResult.Outcome.OUTCOME_NOT_RUN;
+                            })
+                    .setDetail(view.last().detail())
+                    .setTookMs(view.last().tookMs())
+                    .setAgoMs(view.lastAgoMs()));
+        }
+        return check.build();
+    }
+
+    static ExplainResponse explanation(Explanation explanation) {
+        ExplainResponse.Builder response = ExplainResponse.newBuilder().setListed(explanation.isListed());
+        explanation
+                .facts()
+                .forEach(fact -> response.addFacts(ExplainResponse.Fact.newBuilder()
+                        .setTopic(fact.topic().name())
+                        .setText(fact.text())
+                        .setReason(fact.isReason())));
+        return response.build();
+    }
+
+    static io.roster.proto.v1.Namespace namespace(Namespace namespace) {
+        return io.roster.proto.v1.Namespace.newBuilder()
+                .setId(namespace.id())
+                .setName(namespace.name())
+                .setDescription(namespace.description())
+                .build();
+    }
+
+    static InstanceOverride override(OverrideView view) {
+        InstanceOverride.Builder message = InstanceOverride.newBuilder()
+                .setService(NativeEncoder.ref(view.service()))
+                .setInstance(NativeEncoder.key(view.key()));
+        Boolean enabled = view.override().enabled();
+        Double weight = view.override().weight();
+        if (enabled != null) {
+            message.setEnabled(enabled);
+        }
+        if (weight != null) {
+            message.setWeight(weight);
+        }
+        if (view.override().metadata() != null) {
+            message.putAllMetadata(view.override().metadata());
+        }
+        return message.build();
+    }
+
+    static DurableLog durableLog(DurableLogView log) {
+        return DurableLog.newBuilder()
+                .setProblem(log.trouble())
+                .setLeader(log.leader())
+                .addAllVoters(log.voters())
+                .setTerm(log.term())
+                .setBytes(log.bytes())
+                .addAllServers(log.servers())
+                .setCommitted(log.committed())
+                .setApplied(log.applied())
+                .build();
+    }
+
+    static Member member(MemberView member) {
+        MemberInfo info = member.info();
+        MemberView.Replication replication = member.replication();
+        Member.Builder message = Member.newBuilder()
+                .setName(member.name())
+                .setState(
+                        switch (member.state()) {
+                            case SELF -> Member.State.STATE_SELF;
+                            case CONNECTED -> Member.State.STATE_CONNECTED;
+                            case COPYING -> Member.State.STATE_COPYING;
+                            case LOST, ENDED -> Member.State.STATE_LOST;
+                        })
+                .setStateMs(member.stateMs())
+                .setNodeName(info.nodeName())
+                .setHost(info.host())
+                .setPort(info.port())
+                .setGrpcPort(info.grpcPort())
+                .setEpoch(info.epoch())
+                .setVersion(info.version())
+                .setPhase(
+                        switch (info.phase()) {
+                            case UNKNOWN -> Member.Phase.PHASE_UNSPECIFIED;
+                            case JOINING -> Member.Phase.PHASE_JOINING;
+                            case SERVING -> Member.Phase.PHASE_SERVING;
+                            case LEAVING -> Member.Phase.PHASE_LEAVING;
+                        })
+                .setClients(member.clients())
+                .setInstances(member.instances())
+                .setLagMs(replication.lag().lastMs())
+                .setLagMedianMs(replication.lag().medianMs())
+                .setLagP99Ms(replication.lag().p99Ms())
+                .setWaitingServices(replication.waitingServices())
+                .setRepairs(replication.repairs())
+                .addAllDifferentSettings(member.differentSettings());
+        if (replication.comparedMs() >= 0) {
+            message.setComparedMs(replication.comparedMs());
+        }
+        return message.build();
+    }
+}

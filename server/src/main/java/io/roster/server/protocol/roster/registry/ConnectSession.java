@@ -1,0 +1,240 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.roster.registry;
+
+import io.roster.proto.v1.ClientMessage;
+import io.roster.proto.v1.Deregister;
+import io.roster.proto.v1.Have;
+import io.roster.proto.v1.InstanceRef;
+import io.roster.proto.v1.Query;
+import io.roster.proto.v1.Register;
+import io.roster.proto.v1.Reply;
+import io.roster.proto.v1.Subscribe;
+import io.roster.proto.v1.Unsubscribe;
+import io.roster.server.client.Client;
+import io.roster.server.client.CloseReason;
+import io.roster.server.core.command.DurableCommand.DeregisterPersistentInstances;
+import io.roster.server.core.command.DurableCommand.RegisterPersistentInstances;
+import io.roster.server.core.command.EphemeralCommand.DeregisterInstances;
+import io.roster.server.core.command.EphemeralCommand.RegisterInstances;
+import io.roster.server.core.command.InstanceMatch;
+import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.View;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.roster.call.NativeDecoder;
+import io.roster.server.protocol.roster.call.NativeEncoder;
+import io.roster.server.protocol.roster.call.RosterContext;
+import io.roster.server.push.Outbox;
+import io.roster.server.security.Caller;
+import io.roster.server.security.Role;
+import java.util.List;
+
+/** Handles the messages of one client on its stream, from the handshake to the end. Confined to the stream's loop. */
+final class ConnectSession {
+
+    private final RosterContext context;
+    private final Caller caller;
+    private final Client client;
+    private final StreamRegistrations registrations;
+    private final Outbox outbox;
+    private final NativeEncoder encoder;
+    private final ReplyWriter replies;
+    private final StreamReceipts receipts;
+
+    /** The namespace of services whose reference has none. */
+    private final String defaultNamespace;
+
+    private boolean isComplete;
+
+    ConnectSession(
+            RosterContext context,
+            Caller caller,
+            Client client,
+            StreamRegistrations registrations,
+            Outbox outbox,
+            NativeEncoder encoder,
+            ReplyWriter replies,
+            StreamReceipts receipts,
+            String defaultNamespace) {
+        this.context = context;
+        this.caller = caller;
+        this.client = client;
+        this.registrations = registrations;
+        this.outbox = outbox;
+        this.encoder = encoder;
+        this.replies = replies;
+        this.receipts = receipts;
+        this.defaultNamespace = defaultNamespace;
+    }
+
+    /**
+     * Handles one message after the handshake.
+     *
+     * @throws RegistryException if it is refused at once
+     */
+    void handle(ClientMessage message) {
+        client.touch(context.shared().nowMs());
+        long id = message.getRequestId();
+        switch (message.getBodyCase()) {
+            case REGISTER -> within("register", () -> register(id, message.getRegister()));
+            case DEREGISTER -> within("deregister", () -> deregister(id, message.getDeregister()));
+            case REGISTRATIONS_COMPLETE -> complete(id);
+            case HEARTBEAT -> heartbeat(id);
+            case SUBSCRIBE -> within("subscribe", () -> subscribe(id, message.getSubscribe()));
+            case UNSUBSCRIBE -> within("unsubscribe", () -> unsubscribe(id, message.getUnsubscribe()));
+            case QUERY -> within("query", () -> query(id, message.getQuery()));
+            case RECEIPT ->
+                within("receipt", () -> receipts.onReceipt(message.getReceipt().getNumber()));
+            case HELLO, BODY_NOT_SET ->
+                throw RegistryException.invalid(
+                        "body", "none", "register, deregister, heartbeat, subscribe, unsubscribe, query or receipt");
+        }
+    }
+
+    /** Runs a step; if it refuses a field, the refusal names the field's path in the whole message. */
+    private static void within(String path, Runnable step) {
+        try {
+            step.run();
+        } catch (RegistryException refusal) {
+            throw refusal.field().isEmpty() ? refusal : refusal.within(path);
+        }
+    }
+
+    private void register(long id, Register register) {
+        Ack.Level level = NativeDecoder.level(register.getAckLevel());
+        ServiceName service = context.decoder().service(register.getService(), defaultNamespace);
+        context.shared().commands().authorize(caller, RegisterInstances.class, service);
+        List<Instance> instances = context.decoder().instances(register.getInstancesList());
+        if (instances.get(0).isPersistent()) {
+            context.shared()
+                    .execute(
+                            caller,
+                            new RegisterPersistentInstances(service, instances, InstanceMatch.KEY),
+                            Ack.keyed(
+                                    NativeDecoder.requestKey(register.getRequestKey(), service.toString()),
+                                    replies.answering(id, () -> {})));
+            return;
+        }
+        RegisterInstances command = registrations.register(service, instances, register.getRepeated());
+        context.shared()
+                .execute(
+                        caller,
+                        command,
+                        Ack.at(level, replies.answering(id, () -> registrations.onRegistered(service, instances))));
+    }
+
+    private void deregister(long id, Deregister deregister) {
+        Ack.Level level = NativeDecoder.level(deregister.getAckLevel());
+        ServiceName service = context.decoder().service(deregister.getService(), defaultNamespace);
+        context.shared().commands().authorize(caller, DeregisterInstances.class, service);
+        List<InstanceKey> keys = context.decoder().keys(deregister.getInstancesList());
+        if (NativeDecoder.isPersistent(deregister.hasEphemeral(), deregister.getEphemeral())) {
+            if (keys.isEmpty()) {
+                throw RegistryException.invalid("instances", "none", "the persistent instances to remove");
+            }
+            context.shared()
+                    .execute(
+                            caller,
+                            new DeregisterPersistentInstances(service, keys, InstanceMatch.KEY),
+                            Ack.keyed(
+                                    NativeDecoder.requestKey(deregister.getRequestKey(), service.toString()),
+                                    replies.answering(id, () -> {})));
+            return;
+        }
+        context.shared()
+                .execute(
+                        caller,
+                        registrations.deregister(service, keys),
+                        Ack.at(level, replies.answering(id, () -> registrations.onDeregistered(service, keys))));
+    }
+
+    /** Only the first such message of a stream can remove anything, and each would look at all its registrations. */
+    private void complete(long id) {
+        if (isComplete) {
+            replies.ok(id, 0);
+            return;
+        }
+        isComplete = true;
+        replies.expect();
+        context.shared().registry().complete(client, () -> replies.complete(() -> replies.ok(id, 0)));
+    }
+
+    private void heartbeat(long id) {
+        replies.expect();
+        registrations.heartbeat(missing -> replies.complete(() -> answerHeartbeat(id, missing)));
+    }
+
+    private void answerHeartbeat(long id, List<StreamRegistrations.Missing> missing) {
+        if (missing.isEmpty()) {
+            replies.ok(id, 0);
+            return;
+        }
+        Reply.Builder reply = Reply.newBuilder()
+                .setRequestId(id)
+                .setCode(Reply.Code.CODE_NOT_FOUND)
+                .setMessage("not registered, register again: " + missing.size() + " instances");
+        missing.forEach(each -> reply.addNotRegistered(InstanceRef.newBuilder()
+                .setService(NativeEncoder.ref(each.service()))
+                .setInstance(NativeEncoder.key(each.key()))));
+        replies.send(reply);
+    }
+
+    private void subscribe(long id, Subscribe subscribe) {
+        ServiceName service = context.decoder().service(subscribe.getService(), defaultNamespace);
+        context.shared().access().authorize(caller, Role.READ, service, "subscribe");
+        View view = context.decoder().view(subscribe.getView());
+        long have = context.have(subscribe.hasHave(), subscribe.getHave());
+        outbox.subscribe(service, view, have, subscribe.getHave().getDigest(), (revision, known) -> {
+            if (known >= 0) {
+                replies.send(Reply.newBuilder()
+                        .setRequestId(id)
+                        .setCode(Reply.Code.CODE_OK)
+                        .setRevision(revision)
+                        .setHave(Have.newBuilder()
+                                .setEpoch(context.shared().registry().epoch())
+                                .setRevision(known)));
+            } else {
+                replies.ok(id, revision);
+            }
+        });
+    }
+
+    private void unsubscribe(long id, Unsubscribe unsubscribe) {
+        ServiceName service = context.decoder().service(unsubscribe.getService(), defaultNamespace);
+        if (!outbox.unsubscribe(service, context.decoder().view(unsubscribe.getView()))) {
+            throw RegistryException.of(
+                    RegistryException.Code.NOT_FOUND, "this stream has no such subscription to " + service);
+        }
+        replies.ok(id, 0);
+    }
+
+    private void query(long id, Query query) {
+        ServiceName service = context.decoder().service(query.getService(), defaultNamespace);
+        context.shared().access().authorize(caller, Role.READ, service, "query");
+        View view = context.decoder().view(query.getView());
+        replies.sendIfRoom(encoder.reply(id, context.shared().registry().snapshot(service), view));
+        context.shared().queries().overRoster().increment();
+    }
+
+    /**
+     * Checks that the caller may still read what it is subscribed to.
+     *
+     * @throws RegistryException if it may not
+     */
+    void reauthorize() {
+        outbox.services()
+                .forEach(service -> context.shared().access().authorize(caller, Role.READ, service, "subscribe"));
+    }
+
+    void onWritable() {
+        outbox.onReady();
+    }
+
+    /** Ends all subscriptions. */
+    void end(CloseReason reason) {
+        outbox.close(reason);
+    }
+}

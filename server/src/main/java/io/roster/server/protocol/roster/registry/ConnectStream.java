@@ -1,0 +1,332 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.roster.registry;
+
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.roster.proto.v1.ClientMessage;
+import io.roster.proto.v1.GoAway;
+import io.roster.proto.v1.ServerMessage;
+import io.roster.proto.v1.Servers;
+import io.roster.server.client.ClientStream;
+import io.roster.server.client.CloseReason;
+import io.roster.server.client.ConnectionBasedClient;
+import io.roster.server.client.PrincipalUsage;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.roster.call.OpenStreams;
+import io.roster.server.protocol.roster.call.RosterContext;
+import io.roster.server.security.Caller;
+import io.roster.server.transport.grpc.CallerAttributes;
+import io.roster.server.transport.grpc.StreamCall;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One Connect call. Each message of the client gets one reply, and a refused message does not end the stream. After the
+ * handshake the {@link ConnectSession} handles the messages.
+ */
+public final class ConnectStream extends StreamCall<InboundMessage> implements OpenStreams.OpenStream, ClientStream {
+
+    private static final Logger log = LoggerFactory.getLogger(ConnectStream.class);
+
+    private static final long MOVED_MS = 1_000;
+
+    private final RosterContext context;
+    private final Caller caller;
+    private final ReplyWriter replies;
+    private final AtomicBoolean isAskedToLeave = new AtomicBoolean();
+    private @Nullable ConnectionBasedClient client;
+    private @Nullable ConnectSession session;
+
+    /**
+     * The handshake of a client that has returned, until its earlier stream has ended, or of one that comes from another server,
+     * until this one knows what the client may have seen there.
+     */
+    private @Nullable Handshake pendingHandshake;
+
+    /**
+     * Messages that arrived during {@link #pendingHandshake}, or null if there were none. The flow control of the stream
+     * limits their number.
+     */
+    private @Nullable Queue<InboundMessage> early;
+
+    /** Continues the handshake of a stream that has taken over this one's client; runs when this stream has ended. */
+    private @Nullable Runnable successor;
+
+    private boolean isLeaving;
+
+    /** Whether another server has taken the client over. */
+    private boolean isMoving;
+
+    private boolean isHalfClosed;
+
+    public ConnectStream(RosterContext context, ServerCall<?, Object> call) {
+        super(call, context.shared().fanouts().here(), context.limits());
+        this.context = context;
+        this.caller = CallerAttributes.of(context.shared().access(), call.getAttributes());
+        this.replies = new ReplyWriter(loop(), out(), this::endIfDone);
+    }
+
+    @Override
+    protected void onOpen() {
+        context.streams().add(this);
+    }
+
+    @Override
+    protected @Nullable PrincipalUsage usage() {
+        return client == null ? null : client.usage();
+    }
+
+    @Override
+    protected void handle(InboundMessage message) {
+        if (pendingHandshake != null) {
+            early = early == null ? new ArrayDeque<>() : early;
+            early.add(message);
+            return;
+        }
+        reply(message);
+        if (!out().isReady()) {
+            fanout().slowConsumers().add(out());
+        }
+        out().handled();
+    }
+
+    private void reply(InboundMessage inbound) {
+        if (inbound instanceof InboundMessage.Malformed unreadable) {
+            replies.refuse(unreadable.requestId(), unreadable.refusal());
+            return;
+        }
+        ClientMessage message = ((InboundMessage.Decoded) inbound).message();
+        try {
+            execute(message);
+        } catch (RegistryException refusal) {
+            replies.refuse(message.getRequestId(), refusal);
+        } catch (RuntimeException failure) {
+            log.error("{} of {} failed", message.getBodyCase(), peer().address(), failure);
+            replies.refuse(
+                    message.getRequestId(),
+                    RegistryException.of(RegistryException.Code.INTERNAL, "the server failed; see its log"));
+        }
+    }
+
+    private void execute(ClientMessage message) {
+        if (isLeaving) {
+            throw RegistryException.of(RegistryException.Code.UNAVAILABLE, "the server is stopping; connect again");
+        }
+        if (message.getBodyCase() == ClientMessage.BodyCase.HELLO) {
+            if (client != null) {
+                throw precondition("a second hello (expected: one, as the first message)")
+                        .within("hello");
+            }
+            shakeHands(Handshake.read(context, caller, message));
+        } else if (session == null) {
+            throw precondition(message.getBodyCase() + " before hello (expected: hello as the first message)");
+        } else {
+            session.handle(message);
+        }
+    }
+
+    private static RegistryException precondition(String problem) {
+        return RegistryException.of(RegistryException.Code.FAILED_PRECONDITION, problem);
+    }
+
+    private void shakeHands(Handshake handshake) {
+        client = handshake.resume(this, () -> loop().execute(this::adoptRegistrations));
+        if (client != null) {
+            pendingHandshake = handshake;
+            replies.expect();
+            return;
+        }
+        CompletableFuture<Boolean> catchUp = handshake.catchUp();
+        if (catchUp.isDone() && !handshake.hasSession()) {
+            create(handshake);
+        } else {
+            pendingHandshake = handshake;
+            replies.expect();
+            var unused = catchUp.thenAccept(isComplete -> loop().execute(() -> adopt(isComplete)));
+        }
+    }
+
+    /**
+     * This server does not have the client, and it has asked the other servers of the cluster for everything new.
+     *
+     * @param isComplete whether all have answered
+     */
+    private void adopt(boolean isComplete) {
+        if (pendingHandshake != null && !hasEnded()) {
+            if (!isComplete) {
+                pendingHandshake.mayBeOlder();
+            }
+            client = pendingHandshake.adopt(this);
+        }
+        adoptRegistrations();
+    }
+
+    /** The client's earlier stream has ended, so none of its messages can take effect after those of this stream. */
+    private void adoptRegistrations() {
+        if (pendingHandshake != null && client != null) {
+            pendingHandshake.adoptRegistrations(client, () -> loop().run(this::finishPendingHandshake));
+        } else {
+            finishPendingHandshake();
+        }
+    }
+
+    private void create(Handshake handshake) {
+        Handshake.NewClient created = handshake.create(this);
+        client = created.client();
+        session = handshake.welcome(created, fanout(), out(), replies);
+    }
+
+    private void finishPendingHandshake() {
+        Handshake handshake = pendingHandshake;
+        pendingHandshake = null;
+        if (successor != null) {
+            successor.run();
+        }
+        if (handshake == null || hasEnded()) {
+            return;
+        }
+        if (client != null) {
+            session = handshake.welcomeBack(client, fanout(), out(), replies);
+        } else {
+            try {
+                create(handshake);
+            } catch (RegistryException refusal) {
+                replies.refuse(handshake.requestId(), refusal);
+            }
+        }
+        Queue<InboundMessage> waiting = early == null ? new ArrayDeque<>(0) : early;
+        early = null;
+        for (InboundMessage next = waiting.poll(); next != null && !out().isClosed(); next = waiting.poll()) {
+            reply(next);
+            out().handled();
+        }
+        replies.complete(() -> {});
+    }
+
+    @Override
+    public void handOver(Runnable then) {
+        onLoop(() -> {
+            close(
+                    Status.ABORTED.withDescription("another stream has taken this client over"),
+                    CloseReason.LOST,
+                    "another stream has taken its client over");
+            if (pendingHandshake != null) {
+                successor = then;
+            } else {
+                then.run();
+            }
+        });
+    }
+
+    @Override
+    public void endSoon() {
+        onLoop(() -> {
+            if (!isMoving) {
+                isMoving = true;
+                // The client may not have the answer of the other server yet.
+                loop().after(
+                                MOVED_MS,
+                                () -> close(
+                                        Status.ABORTED.withDescription("the client is connected to another server"),
+                                        CloseReason.LOST,
+                                        "its client is connected to another server"));
+            }
+        });
+    }
+
+    @Override
+    protected void onWritable() {
+        if (session != null) {
+            session.onWritable();
+        }
+    }
+
+    @Override
+    protected void onHalfClosed() {
+        isHalfClosed = true;
+        endIfDone();
+    }
+
+    @Override
+    public void goAway(GoAway reason) {
+        onLoop(() -> {
+            if (!isLeaving && !out().isClosed()) {
+                isLeaving = true;
+                out().send(ServerMessage.newBuilder().setGoAway(reason).build());
+                endIfDone();
+            }
+        });
+    }
+
+    @Override
+    public boolean askToLeave(GoAway reason) {
+        if (!isAskedToLeave.compareAndSet(false, true)) {
+            return false;
+        }
+        onLoop(() -> {
+            if (!isLeaving && !out().isClosed()) {
+                out().send(ServerMessage.newBuilder().setGoAway(reason).build());
+            }
+        });
+        return true;
+    }
+
+    @Override
+    public void announce(Servers servers) {
+        onLoop(() -> {
+            if (session != null && !isLeaving && !out().isClosed()) {
+                out().send(ServerMessage.newBuilder().setServers(servers).build());
+            }
+        });
+    }
+
+    @Override
+    public void reauthorize() {
+        onLoop(() -> {
+            if (session == null || out().isClosed()) {
+                return;
+            }
+            try {
+                session.reauthorize();
+            } catch (RegistryException refusal) {
+                refuse(refusal);
+            }
+        });
+    }
+
+    /** Ends a stream that the client or the server has closed, once every request has its answer. */
+    private void endIfDone() {
+        if (replies.outstanding() > 0) {
+            return;
+        }
+        if (isLeaving) {
+            close(
+                    Status.UNAVAILABLE.withDescription("the server is stopping; connect again"),
+                    CloseReason.GRACEFUL,
+                    "the server asked it to leave");
+        } else if (isHalfClosed) {
+            close(Status.OK, CloseReason.GRACEFUL, "the client closed its stream");
+        }
+    }
+
+    @Override
+    protected void onEnd(CloseReason reason, String message) {
+        context.streams().remove(this);
+        early = null;
+        boolean hasLeft = isHalfClosed || reason == CloseReason.GRACEFUL;
+        if (session != null) {
+            session.end(hasLeft ? CloseReason.GRACEFUL : reason);
+        }
+        if (client != null && hasLeft) {
+            context.shared().clients().onStreamClosed(client, this, message);
+        } else if (client != null) {
+            context.shared().clients().gracePeriods().onStreamLost(client, this, loop(), message);
+        }
+    }
+}

@@ -1,0 +1,289 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.roster.registry;
+
+import com.google.protobuf.ByteString;
+import io.roster.proto.v1.ClientKind;
+import io.roster.proto.v1.ClientMessage;
+import io.roster.proto.v1.Hello;
+import io.roster.proto.v1.ServerMessage;
+import io.roster.proto.v1.Welcome;
+import io.roster.server.client.ClientInfo;
+import io.roster.server.client.ClientStream;
+import io.roster.server.client.ConnectionBasedClient;
+import io.roster.server.client.RemoteClient;
+import io.roster.server.client.SessionHash;
+import io.roster.server.core.model.HeartbeatLimits;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.operator.ServerIdentity;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.ProtocolContext;
+import io.roster.server.protocol.roster.call.NativeDecoder;
+import io.roster.server.protocol.roster.call.NativeEncoder;
+import io.roster.server.protocol.roster.call.RosterContext;
+import io.roster.server.push.Fanout;
+import io.roster.server.push.Outbox;
+import io.roster.server.security.Caller;
+import io.roster.server.transport.grpc.GrpcOutboundStream;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/** A valid Hello, and the client and the Welcome that it leads to. Confined to the loop of the stream. */
+final class Handshake {
+
+    /** The version of this protocol. */
+    private static final int PROTOCOL_VERSION = 1;
+
+    private static final int LABEL_LENGTH = 128;
+
+    private final RosterContext context;
+    private final Caller caller;
+    private final Hello hello;
+    private final long requestId;
+    private final String namespace;
+    private final long gracePeriodMs;
+
+    /** See {@link #mayBeOlder}. */
+    private boolean mayBeOlder;
+
+    private Handshake(RosterContext context, Caller caller, ClientMessage message, String namespace) {
+        this.context = context;
+        this.caller = caller;
+        this.hello = message.getHello();
+        this.requestId = message.getRequestId();
+        this.namespace = namespace;
+        this.gracePeriodMs = isConnectionBased() ? Math.min(hello.getGracePeriodMs(), context.maxGracePeriodMs()) : 0;
+    }
+
+    private boolean isConnectionBased() {
+        return hello.getClientKind() == ClientKind.CLIENT_KIND_CONNECTION;
+    }
+
+    /**
+     * Reads and checks a Hello.
+     *
+     * @throws RegistryException if it is refused
+     */
+    static Handshake read(RosterContext context, Caller caller, ClientMessage message) {
+        Hello hello = message.getHello();
+        try {
+            check(hello);
+            String namespace = hello.getNamespace().isEmpty()
+                    ? ServiceName.DEFAULT_NAMESPACE
+                    : context.decoder().limits().namespace(hello.getNamespace());
+            return new Handshake(context, caller, message, namespace);
+        } catch (RegistryException refusal) {
+            throw refusal.within("hello");
+        }
+    }
+
+    private static void check(Hello hello) {
+        if (hello.getProtocolVersion() > PROTOCOL_VERSION || hello.getProtocolVersion() < 0) {
+            throw RegistryException.invalid(
+                    "protocol_version",
+                    Integer.toUnsignedString(hello.getProtocolVersion()),
+                    String.valueOf(PROTOCOL_VERSION));
+        }
+        if (hello.getClientKind() != ClientKind.CLIENT_KIND_CONNECTION
+                && hello.getClientKind() != ClientKind.CLIENT_KIND_IP_PORT) {
+            throw RegistryException.invalid(
+                    "client_kind", hello.getClientKindValue(), "CLIENT_KIND_CONNECTION (1) or CLIENT_KIND_IP_PORT (2)");
+        }
+        if (hello.getGracePeriodMs() < 0) {
+            throw RegistryException.invalid("grace_period_ms", hello.getGracePeriodMs(), ">= 0");
+        }
+        if (hello.getSessionNumber() < 0) {
+            throw RegistryException.invalid("session_number", hello.getSessionNumber(), ">= 0");
+        }
+        NativeDecoder.label("app", hello.getApp(), LABEL_LENGTH);
+        NativeDecoder.label("sdk_name", hello.getSdkName(), LABEL_LENGTH);
+        NativeDecoder.label("sdk_version", hello.getSdkVersion(), LABEL_LENGTH);
+        NativeDecoder.labels(hello.getLabelsMap());
+    }
+
+    /**
+     * Takes over the client of the session that Hello names.
+     *
+     * @param then runs once the client's earlier stream has ended
+     * @return null if Hello names no session, or one that has ended
+     */
+    @Nullable
+    ConnectionBasedClient resume(ClientStream stream, Runnable then) {
+        if (!mayTakeOver()) {
+            return null;
+        }
+        return context.shared().clients().takeOver(hash(hello.getSession()), stream, info(), gracePeriodMs, then);
+    }
+
+    /**
+     * Takes over the client of the session that Hello names from another server of the cluster.
+     *
+     * @return null if no other server has this session
+     */
+    @Nullable
+    ConnectionBasedClient adopt(ClientStream stream) {
+        if (!mayTakeOver()) {
+            return null;
+        }
+        ProtocolContext shared = context.shared();
+        return shared.clients().adopt(hash(hello.getSession()), stream, info(), shared.nowMs(), gracePeriodMs);
+    }
+
+    /**
+     * Gives a client that has returned what it has registered with other servers of the cluster.
+     *
+     * @param done runs on any thread when this has taken effect; at once if there is nothing
+     */
+    void adoptRegistrations(ConnectionBasedClient client, Runnable done) {
+        context.shared().clients().renumber(client, hello.getSessionNumber());
+        List<RemoteClient> elsewhere = context.shared().clients().elsewhere().of(hash(hello.getSession()));
+        AtomicInteger missing = new AtomicInteger(1 + elsewhere.size());
+        Runnable isAdopted = () -> {
+            if (missing.decrementAndGet() == 0) {
+                done.run();
+            }
+        };
+        elsewhere.forEach(former -> context.shared().registry().adopt(former, client, isAdopted));
+        isAdopted.run();
+    }
+
+    /**
+     * Completes when this server knows what the client may have seen on another server of the cluster; at once for a client that
+     * has not been connected before.
+     */
+    CompletableFuture<Boolean> catchUp() {
+        return hello.getWasConnected()
+                ? context.shared().operator().server().members().catchUp()
+                : CompletableFuture.completedFuture(true);
+    }
+
+    /** This server may not know everything that the client has seen on another one. */
+    void mayBeOlder() {
+        mayBeOlder = true;
+    }
+
+    /** Whether the client asks for a session that it had. */
+    boolean hasSession() {
+        return !hello.getSession().isEmpty();
+    }
+
+    /** A Hello that arrives after a later one, for example after a pause of this server, must not take the client away. */
+    private boolean mayTakeOver() {
+        int number = hello.getSessionNumber();
+        return hasSession()
+                && (number == 0 || number >= context.shared().clients().highestNumber(hash(hello.getSession())));
+    }
+
+    long requestId() {
+        return requestId;
+    }
+
+    /** A new client and the id of its session. The server sends the id once and keeps only its hash. */
+    record NewClient(ConnectionBasedClient client, ByteString session) {}
+
+    /**
+     * Creates a client.
+     *
+     * @throws RegistryException RESOURCE_EXHAUSTED if there are too many
+     */
+    NewClient create(ClientStream stream) {
+        ProtocolContext shared = context.shared();
+        ByteString session = ByteString.copyFrom(shared.clients().newSession());
+        ConnectionBasedClient client =
+                new ConnectionBasedClient(newId(), info(), shared.nowMs(), hash(session), stream, gracePeriodMs);
+        if (!shared.clients().open(client)) {
+            throw shared.clients().tooMany(client.info().principal());
+        }
+        return new NewClient(client, session);
+    }
+
+    /** An unused id. A client restored from a snapshot may have one that looks new. */
+    private String newId() {
+        String id;
+        do {
+            id = caller.from() + '/' + context.streams().nextSerial();
+        } while (context.shared().clients().find(id) != null);
+        return id;
+    }
+
+    /**
+     * The hash covers the principal and the kind of client: another principal that has learned the session's id cannot
+     * take it over, nor can a stream that would keep the registrations alive in another way.
+     */
+    private SessionHash hash(ByteString session) {
+        ByteString owner =
+                ByteString.copyFromUtf8(caller.principal().name() + '\0' + hello.getClientKindValue() + '\0');
+        return SessionHash.of(owner.concat(session).toByteArray());
+    }
+
+    private ClientInfo info() {
+        String sdk = (hello.getSdkName() + ' ' + hello.getSdkVersion()).trim();
+        return new ClientInfo(
+                "native",
+                caller.from(),
+                caller.authenticatedName(),
+                hello.getApp(),
+                sdk,
+                hello.getLabelsMap(),
+                System.currentTimeMillis());
+    }
+
+    /** Welcomes a new client. */
+    ConnectSession welcome(NewClient created, Fanout fanout, GrpcOutboundStream out, ReplyWriter replies) {
+        Welcome.Builder welcome = welcome(created.client()).setSession(created.session());
+        return open(created.client(), welcome, fanout, out, replies);
+    }
+
+    /**
+     * Welcomes a client that has returned. An IP_PORT client must register again to have this stream renew its leases.
+     */
+    ConnectSession welcomeBack(
+            ConnectionBasedClient client, Fanout fanout, GrpcOutboundStream out, ReplyWriter replies) {
+        Welcome.Builder welcome = welcome(client).setSession(hello.getSession()).setResumed(isConnectionBased());
+        return open(client, welcome, fanout, out, replies);
+    }
+
+    private ConnectSession open(
+            ConnectionBasedClient client,
+            Welcome.Builder welcome,
+            Fanout fanout,
+            GrpcOutboundStream out,
+            ReplyWriter replies) {
+        out.send(ServerMessage.newBuilder().setWelcome(welcome).build());
+        replies.ok(requestId, 0);
+        ProtocolContext shared = context.shared();
+        StreamRegistrations registrations = isConnectionBased()
+                ? new StreamRegistrations.OwnedByStream(client)
+                : new LeasedRegistrations(shared.registry(), shared.clients(), client, fanout.loop());
+        NativeEncoder encoder = NativeEncoder.of(hello.getAcceptsParts() || hello.getSendsReceipts());
+        Outbox outbox = fanout.open(client, encoder, out);
+        StreamReceipts receipts = new StreamReceipts(out);
+        if (hello.getSendsReceipts()) {
+            outbox.confirmBy(receipts);
+        }
+        return new ConnectSession(
+                context, caller, client, registrations, outbox, encoder, replies, receipts, namespace);
+    }
+
+    private Welcome.Builder welcome(ConnectionBasedClient client) {
+        ProtocolContext shared = context.shared();
+        HeartbeatLimits heartbeats = shared.registry().limits().heartbeats();
+        ServerIdentity identity = shared.operator().server().identity();
+        return Welcome.newBuilder()
+                .setMayBeOlder(mayBeOlder)
+                .setClientId(client.id())
+                .setSessionNumber(client.sessionNumber())
+                .setServerId(identity.serverId())
+                .setEpoch(shared.registry().epoch())
+                .setHeartbeatIntervalMs(heartbeats.intervalMs())
+                .setHeartbeatTimeoutMs(heartbeats.timeoutMs())
+                .setDeleteTimeoutMs(heartbeats.deleteMs())
+                .setStartupGraceMs(shared.startupGrace().remainingMs())
+                .setProtocolVersion(PROTOCOL_VERSION)
+                .setServerVersion(identity.version())
+                .setGracePeriodMs(gracePeriodMs)
+                .addAllServers(context.servers());
+    }
+}

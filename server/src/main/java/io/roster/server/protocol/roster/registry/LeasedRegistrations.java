@@ -1,0 +1,148 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.roster.registry;
+
+import io.roster.server.client.Client;
+import io.roster.server.client.ClientManager;
+import io.roster.server.core.command.EphemeralCommand.DeregisterInstances;
+import io.roster.server.core.command.EphemeralCommand.RecordHeartbeat;
+import io.roster.server.core.command.EphemeralCommand.RegisterInstances;
+import io.roster.server.core.command.RegistrationRequest;
+import io.roster.server.core.command.RegistryCommand;
+import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.Lease;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.AddressClients;
+import io.roster.server.core.state.Registry;
+import io.roster.server.loop.EventLoop;
+import io.roster.server.outcome.RegistryException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Registrations that belong to their addresses and share one lease, which the stream's heartbeats renew. Confined to
+ * the stream's loop.
+ */
+final class LeasedRegistrations implements StreamRegistrations {
+
+    private final Registry registry;
+    private final ClientManager clients;
+    private final Client stream;
+    private final EventLoop loop;
+    private final Lease lease;
+
+    /** The instances that this stream has registered and not deregistered. */
+    private final Map<ServiceName, SortedKeys> registered = new HashMap<>();
+
+    private int count;
+
+    /**
+     * @param stream the client of the stream
+     * @param loop the stream's loop
+     */
+    LeasedRegistrations(Registry registry, ClientManager clients, Client stream, EventLoop loop) {
+        this.registry = registry;
+        this.clients = clients;
+        this.stream = stream;
+        this.loop = loop;
+        this.lease = new Lease(stream.lastActiveMs());
+    }
+
+    @Override
+    public RegisterInstances register(ServiceName service, List<Instance> instances, boolean isRepeated) {
+        int most = registry.limits().instancesPerClient();
+        SortedKeys known = registered.get(service);
+        long more = instances.stream()
+                .filter(instance -> known == null || !known.contains(instance.key()))
+                .count();
+        if (count + more > most) {
+            throw RegistryException.exhausted("instances-per-client", most, "deregister some, or raise the limit");
+        }
+        List<RegistrationRequest> requests = new ArrayList<>(instances.size());
+        for (Instance instance : instances) {
+            Client address = AddressClients.of(clients, service, instance.key(), stream.info(), stream.lastActiveMs());
+            requests.add(new RegistrationRequest(address, instance, lease, isRepeated, 0));
+        }
+        lease.stamp(stream.lastActiveMs());
+        return new RegisterInstances(service, requests);
+    }
+
+    @Override
+    public void onRegistered(ServiceName service, List<Instance> instances) {
+        SortedKeys keys = registered.computeIfAbsent(service, name -> new SortedKeys(instances.size()));
+        instances.forEach(instance -> count += keys.add(instance.key()) ? 1 : 0);
+    }
+
+    @Override
+    public RegistryCommand<@Nullable Void> deregister(ServiceName service, List<InstanceKey> keys) {
+        List<InstanceKey> named = namedOrAll(service, keys);
+        if (named.isEmpty()) {
+            throw RegistryException.of(
+                    RegistryException.Code.NOT_FOUND, "this stream has registered nothing in " + service);
+        }
+        return new DeregisterInstances(
+                service,
+                named.stream().map(key -> AddressClients.claim(service, key)).toList());
+    }
+
+    private List<InstanceKey> namedOrAll(ServiceName service, List<InstanceKey> keys) {
+        return keys.isEmpty() ? all(service) : keys;
+    }
+
+    private List<InstanceKey> all(ServiceName service) {
+        SortedKeys keys = registered.get(service);
+        return keys == null ? List.of() : keys.all();
+    }
+
+    @Override
+    public void onDeregistered(ServiceName service, List<InstanceKey> keys) {
+        namedOrAll(service, keys).forEach(key -> forget(service, key));
+    }
+
+    private void forget(ServiceName service, InstanceKey key) {
+        SortedKeys keys = registered.get(service);
+        if (keys == null) {
+            // Registered by an earlier stream of the address, or deregistered while a heartbeat was under way.
+            return;
+        }
+        count -= keys.remove(key) ? 1 : 0;
+        if (keys.isEmpty()) {
+            registered.remove(service);
+        }
+    }
+
+    /**
+     * Usually writes only to the shared lease. If an instance was marked as unhealthy or removed since the last
+     * heartbeat, each instance gets a heartbeat of its own.
+     */
+    @Override
+    public void heartbeat(Consumer<List<Missing>> done) {
+        if (lease.renew(stream.lastActiveMs()) || count == 0) {
+            done.accept(List.of());
+            return;
+        }
+        MissingCollector missing = new MissingCollector(
+                count,
+                all -> loop.run(() -> {
+                    all.forEach(each -> forget(each.service(), each.key()));
+                    done.accept(all);
+                }));
+        List<Missing> sent = new ArrayList<>(count);
+        registered.forEach((service, keys) -> keys.all().forEach(key -> sent.add(new Missing(service, key))));
+        String principal = stream.info().principal();
+        for (Missing each : sent) {
+            if (AddressClients.mayRenew(clients, each.service(), each.key(), principal)) {
+                registry.apply(
+                        new RecordHeartbeat(each.service(), AddressClients.claim(each.service(), each.key()), null),
+                        outcome -> missing.add(outcome.isApplied() ? null : each));
+            } else {
+                missing.add(each);
+            }
+        }
+    }
+}

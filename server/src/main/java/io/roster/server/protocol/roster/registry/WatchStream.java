@@ -1,0 +1,135 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.roster.registry;
+
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.roster.proto.v1.GoAway;
+import io.roster.proto.v1.ServerMessage;
+import io.roster.proto.v1.WatchRequest;
+import io.roster.server.client.ClientInfo;
+import io.roster.server.client.CloseReason;
+import io.roster.server.client.ConnectionBasedClient;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.View;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.roster.call.NativeEncoder;
+import io.roster.server.protocol.roster.call.OpenStreams;
+import io.roster.server.protocol.roster.call.RosterContext;
+import io.roster.server.push.Outbox;
+import io.roster.server.security.Caller;
+import io.roster.server.security.Role;
+import io.roster.server.transport.grpc.CallerAttributes;
+import io.roster.server.transport.grpc.StreamCall;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** One Watch call: a client that registers nothing and subscribes to one service. */
+public final class WatchStream extends StreamCall<WatchRequest> implements OpenStreams.OpenStream {
+
+    private final RosterContext context;
+    private final Caller caller;
+    private @Nullable WatchRequest request;
+    private @Nullable ConnectionBasedClient client;
+    private @Nullable Outbox outbox;
+
+    public WatchStream(RosterContext context, ServerCall<?, Object> call) {
+        super(call, context.shared().fanouts().here(), context.limits());
+        this.context = context;
+        this.caller = CallerAttributes.of(context.shared().access(), call.getAttributes());
+    }
+
+    @Override
+    protected void handle(WatchRequest message) {
+        request = message;
+    }
+
+    @Override
+    protected void onHalfClosed() {
+        try {
+            watch();
+        } catch (RegistryException refusal) {
+            refuse(refusal);
+        }
+    }
+
+    private void watch() {
+        if (request == null) {
+            throw RegistryException.invalid("request", "none", "one WatchRequest");
+        }
+        ServiceName service = context.decoder().service(request.getService(), ServiceName.DEFAULT_NAMESPACE);
+        context.shared().access().authorize(caller, Role.READ, service, "Watch");
+        View view = context.decoder().view(request.getView());
+        long have = context.have(request.hasHave(), request.getHave());
+        ConnectionBasedClient watcher = openClient();
+        client = watcher;
+        outbox = fanout().open(watcher, NativeEncoder.of(request.getAcceptsParts()), out());
+        // The caller is authorized again below, because its permissions may have changed before this stream was added
+        // here.
+        context.streams().add(this);
+        outbox.subscribe(service, view, have, revision -> reauthorize());
+    }
+
+    private ConnectionBasedClient openClient() {
+        ClientInfo info = new ClientInfo(
+                "unary",
+                peer().address(),
+                caller.authenticatedName(),
+                "",
+                "Watch",
+                Map.of(),
+                System.currentTimeMillis());
+        String id = peer().address() + '/' + context.streams().nextSerial();
+        ConnectionBasedClient watcher =
+                new ConnectionBasedClient(id, info, context.shared().nowMs());
+        if (!context.shared().clients().open(watcher)) {
+            throw context.shared().clients().tooMany(info.principal());
+        }
+        return watcher;
+    }
+
+    @Override
+    protected void onWritable() {
+        if (outbox != null) {
+            outbox.onReady();
+        }
+    }
+
+    @Override
+    public void goAway(GoAway reason) {
+        onLoop(() -> {
+            out().send(ServerMessage.newBuilder().setGoAway(reason).build());
+            close(
+                    Status.UNAVAILABLE.withDescription("the server is stopping; watch again"),
+                    CloseReason.GRACEFUL,
+                    "the server asked it to leave");
+        });
+    }
+
+    @Override
+    public void reauthorize() {
+        onLoop(() -> {
+            if (outbox == null || out().isClosed()) {
+                return;
+            }
+            try {
+                outbox.services()
+                        .forEach(service -> context.shared().access().authorize(caller, Role.READ, service, "Watch"));
+            } catch (RegistryException refusal) {
+                refuse(refusal);
+            }
+        });
+    }
+
+    @Override
+    protected void onEnd(CloseReason reason, String message) {
+        context.streams().remove(this);
+        if (client != null) {
+            context.shared().clients().close(client, reason, message);
+        }
+        if (outbox != null) {
+            // Callers end a Watch by cancelling it, so a broken stream says nothing.
+            outbox.close(CloseReason.GRACEFUL);
+        }
+    }
+}
