@@ -22,6 +22,7 @@ import io.roster.server.cluster.ask.MemberChanges;
 import io.roster.server.cluster.ask.SharedChecks;
 import io.roster.server.cluster.ask.SharedDecisions;
 import io.roster.server.cluster.ask.SubscriberReports;
+import io.roster.server.cluster.copy.Majority;
 import io.roster.server.cluster.copy.Membership;
 import io.roster.server.cluster.copy.SavedCopies;
 import io.roster.server.cluster.member.ClusterConfig;
@@ -155,7 +156,7 @@ public final class Cluster implements Members, AutoCloseable {
                 membership, calls, registry, propagation, loops.all().get(0), progress);
         this.configClients = new ConfigClients(membership, calls, progress, configClients);
         this.changes = new MemberChanges(source, logMembers, calls, watcher);
-        warnIfEven(members);
+        Majority.warnIfEven(members.size());
     }
 
     private @Nullable KeyProofs proofs(Path data) throws IOException {
@@ -172,15 +173,6 @@ public final class Cluster implements Members, AutoCloseable {
         return port.connect(member);
     }
 
-    private static void warnIfEven(MemberList members) {
-        if (members.size() % 2 == 0) {
-            log.warn(
-                    "the cluster has {} members: it can lose no more of them than with {}",
-                    members.size(),
-                    members.size() - 1);
-        }
-    }
-
     /**
      * What the members know of the earlier run of this server: see {@link FormerClients}. Waits for them; called before
      * {@link #start}.
@@ -192,7 +184,7 @@ public final class Cluster implements Members, AutoCloseable {
     /** Other servers belong to the cluster from now on. */
     private void update(MemberList members) {
         log.info("the members are {} and this server, {}", members.others(), members.self());
-        warnIfEven(members);
+        Majority.warnIfEven(members.size());
         logMembers.update(members);
         membership.update(members);
     }

@@ -150,8 +150,9 @@ final class ReopeningLog implements AutoCloseable {
         if (log.isCompletedExceptionally()) {
             return log.thenRun(() -> {});
         }
-        return CompletableFuture.supplyAsync(() -> log.join().append(command), writing)
-                .thenCompose(written -> written);
+        // Not chained to the log's future: that would not keep the order of the commands.
+        return CompletableFuture.completedFuture(command)
+                .thenComposeAsync(bytes -> log.join().append(bytes), writing);
     }
 
     /** Closes the log for good. */

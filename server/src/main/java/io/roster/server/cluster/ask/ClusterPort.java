@@ -52,6 +52,8 @@ public final class ClusterPort {
     }
 
     /**
+     * Binds the port.
+     *
      * @param log null if this server keeps no durable data
      * @throws IOException if the port cannot be bound
      */

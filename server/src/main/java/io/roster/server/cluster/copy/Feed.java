@@ -268,4 +268,11 @@ final class Feed implements ClaimListener {
         changed.clear();
         changes = 0;
     }
+
+    /** How far behind a member is in all parts. Any thread. */
+    static Follower.Progress progress(List<Feed> feeds, String member) {
+        return feeds.stream()
+                .map(feed -> feed.progress(member))
+                .reduce(Follower.Progress.UNKNOWN, Follower.Progress::and);
+    }
 }

@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
  * Whether this server and the connected members are more than half of all members. Otherwise the others may still work, so no
  * member counts as lost. Confined to the loop of the {@link Membership}.
  */
-final class Majority {
+public final class Majority {
 
     private static final Logger log = LoggerFactory.getLogger(Majority.class);
 
@@ -46,5 +46,12 @@ final class Majority {
                 : "only " + connected + " of " + size
                         + " servers are connected: the instances of the others stay as they are,"
                         + " and durable data cannot be changed";
+    }
+
+    /** Any thread. */
+    public static void warnIfEven(int size) {
+        if (size % 2 == 0) {
+            log.warn("the cluster has {} members: it can lose no more of them than with {}", size, size - 1);
+        }
     }
 }

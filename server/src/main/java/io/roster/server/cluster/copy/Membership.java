@@ -385,14 +385,9 @@ public final class Membership {
                 registry.ownDigests().count(),
                 MemberView.Replication.NONE,
                 List.of()));
-        links.forEach(link -> all.add(link.view(progress(link.member().name()))));
+        links.forEach(
+                link -> all.add(link.view(Feed.progress(feeds, link.member().name()))));
         return List.copyOf(all);
-    }
-
-    private Follower.Progress progress(String member) {
-        return feeds.stream()
-                .map(feed -> feed.progress(member))
-                .reduce(Follower.Progress.UNKNOWN, Follower.Progress::and);
     }
 
     /** Ends all connections. Any thread. */

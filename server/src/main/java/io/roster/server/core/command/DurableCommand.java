@@ -77,7 +77,7 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
      * @param patch the values to set; null keeps the value of an earlier override
      * @param condition what must be true, or the command is refused with NOT_FOUND
      */
-    record SetOverride(ServiceName service, InstanceKey key, InstanceOverride patch, Condition condition)
+    record SetOverride(ServiceName service, InstanceKey key, InstanceOverride patch, SetOverride.Condition condition)
             implements DurableCommand<InstanceOverride> {
 
         /** When an override may be set. */
@@ -92,7 +92,7 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
 
         /** Checks the condition. */
         public void checkAmong(Set<InstanceKey> registered) {
-            if (condition == Condition.INSTANCE_REGISTERED && !registered.contains(key)) {
+            if (condition == SetOverride.Condition.INSTANCE_REGISTERED && !registered.contains(key)) {
                 throw RegistryException.of(
                         RegistryException.Code.NOT_FOUND, "instance " + key + " of " + service + " is not registered");
             }
@@ -280,7 +280,7 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
             Map<String, String> metadata,
             Map<String, String> selector,
             double protectionThreshold,
-            Condition condition,
+            DeclareService.Condition condition,
             @Nullable Long expectedRevision)
             implements DurableCommand<ServiceSettings> {
 
@@ -295,17 +295,20 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
 
         /** Declares a service without a selector, whatever its revision. */
         public DeclareService(
-                ServiceName service, Map<String, String> metadata, double protectionThreshold, Condition condition) {
+                ServiceName service,
+                Map<String, String> metadata,
+                double protectionThreshold,
+                DeclareService.Condition condition) {
             this(service, metadata, Map.of(), protectionThreshold, condition, null);
         }
 
         @Override
         public ServiceSettings applyTo(DurablePart target) {
-            if (condition == Condition.NEW && target.exists()) {
+            if (condition == DeclareService.Condition.NEW && target.exists()) {
                 throw RegistryException.of(
                         RegistryException.Code.FAILED_PRECONDITION, "service " + service + " exists already");
             }
-            if (condition == Condition.EXISTING && !target.exists()) {
+            if (condition == DeclareService.Condition.EXISTING && !target.exists()) {
                 throw RegistryException.of(RegistryException.Code.NOT_FOUND, "service " + service + " does not exist");
             }
             target.settings().checkRevision(expectedRevision);

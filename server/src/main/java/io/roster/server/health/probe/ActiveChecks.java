@@ -67,7 +67,8 @@ public final class ActiveChecks {
                 new AllowedAddressInterceptor(registry.limits().checked()),
                 new ResponsibleServerInterceptor(peers)));
         EventLoop first = registry.shards().get(0).loop();
-        LostInstances lost = new LostInstances(registry, first, new ProgramProbes(first, shared), enabled);
+        LostInstances lost =
+                new LostInstances(registry.limits().checked(), first, new ProgramProbes(first, shared), enabled);
         ProbeBudget rate = new ProbeBudget(FIRST_CONNECTIONS_PER_SECOND, Integer.MAX_VALUE);
         List<ShardChecks> all = new ArrayList<>();
         for (RegistryShard shard : registry.shards()) {

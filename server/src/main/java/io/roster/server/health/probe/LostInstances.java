@@ -10,7 +10,6 @@ import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.state.CheckedInstance;
 import io.roster.server.core.state.Finding;
 import io.roster.server.core.state.Registration;
-import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.RegistryShard;
 import io.roster.server.loop.EventLoop;
 import java.util.Map;
@@ -26,7 +25,6 @@ final class LostInstances {
     /** The system closes the sockets of an ended program one after the other. */
     private static final long SOCKETS_CLOSED_MS = 30;
 
-    private final Registry registry;
     private final CheckedNetworks networks;
     private final EventLoop loop;
     private final ProgramProbes programs;
@@ -36,9 +34,9 @@ final class LostInstances {
      * @param loop the loop of {@code programs}
      * @param enabled whether health checks are switched on
      */
-    LostInstances(Registry registry, EventLoop loop, ProgramProbes programs, BooleanSupplier enabled) {
-        this.registry = registry;
-        this.networks = registry.limits().checked();
+    LostInstances(CheckedNetworks networks, EventLoop loop, ProgramProbes programs, BooleanSupplier enabled) {
+
+        this.networks = networks;
         this.loop = loop;
         this.programs = programs;
         this.enabled = enabled;
