@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -26,6 +27,19 @@ class DocumentationTest {
 
     /** A type or call: at least two words in camel case, the whole of a quoted text. */
     private static final Pattern CODE_NAME = Pattern.compile("`([A-Z][a-z0-9]+[A-Z]\\w*)`");
+
+    private static final Pattern CLASS_NAME = Pattern.compile("`([A-Z]\\w*)`");
+
+    /** Names of files, headers and programs that look like those of threads. */
+    private static final Set<String> NO_THREADS = Set.of(
+            "roster-data",
+            "roster-health-check",
+            "roster-health-peer",
+            "roster-nonce",
+            "roster-proof",
+            "roster-run",
+            "roster-server",
+            "roster-token");
 
     private static final Pattern PROTO_NAME = Pattern.compile("\\b(?:rpc|message|enum) (\\w+)");
 
@@ -61,10 +75,36 @@ class DocumentationTest {
     @ParameterizedTest
     @MethodSource("documents")
     void namedClassesAndCallsExist(Document document) throws IOException {
-        // The changelog also names what no longer exists.
-        if (!document.path().endsWith("CHANGELOG.md")) {
-            assertThat(codeNames()).containsAll(matches(CODE_NAME, document));
+        String present = String.join("\n", document.lines()).split("## Former names", -1)[0];
+        assertThat(codeNames()).containsAll(matches(CODE_NAME, present));
+    }
+
+    @Test
+    void aNewcomerGetsEachAnswerWithAtMostSevenClasses() throws IOException {
+        List<String> answers = Stream.of(Files.readString(Document.ROOT.resolve("server/docs/where-to-begin.md"))
+                        .split("\n## ", -1))
+                .filter(section -> section.lines().findFirst().orElse("").endsWith("?"))
+                .toList();
+        Set<String> known = codeNames();
+        assertThat(answers)
+                .hasSize(6)
+                .allSatisfy(answer -> assertThat(matches(CLASS_NAME, answer))
+                        .hasSizeBetween(1, 7)
+                        .isSubsetOf(known));
+    }
+
+    @Test
+    void theArchitectureNamesEachThread() throws IOException {
+        Set<String> inCode = new HashSet<>();
+        try (Stream<Path> files = Files.walk(Document.ROOT.resolve("server/src/main/java"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                inCode.addAll(matches(Pattern.compile("\"(roster-[a-z-]*[a-z])"), Files.readString(file)));
+            }
         }
+        inCode.removeAll(NO_THREADS);
+        String table = Files.readString(Document.ROOT.resolve("server/ARCHITECTURE.md"))
+                .split("## Threads", -1)[1];
+        assertThat(matches(Pattern.compile("`(roster-[a-z-]+)`"), table)).containsExactlyInAnyOrderElementsOf(inCode);
     }
 
     private static Set<String> matches(Pattern pattern, Document document) {
@@ -84,6 +124,9 @@ class DocumentationTest {
                     String name = file.getFileName().toString();
                     if (name.endsWith(".java")) {
                         names.add(name.substring(0, name.length() - ".java".length()));
+                        if (name.endsWith("Command.java")) {
+                            names.addAll(matches(Pattern.compile("\\brecord (\\w+)\\("), Files.readString(file)));
+                        }
                     } else if (name.endsWith(".proto")) {
                         names.addAll(matches(PROTO_NAME, Files.readString(file)));
                     }
