@@ -5,6 +5,7 @@ package io.roster.server.protocol.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.RosterServer;
+import io.roster.server.security.ApiToken;
 import io.roster.server.security.UsersText;
 import io.roster.server.settings.Setting;
 import java.io.ByteArrayInputStream;
@@ -18,6 +19,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -122,6 +124,39 @@ class ConsoleTest {
             assertThat(post(secured, "/ui/logout", cookie, "").statusCode()).isEqualTo(200);
             assertThat(session(secured, cookie)).isEqualTo(403);
         }
+    }
+
+    @Test
+    void twoReadersCannotTakeAllLivePages(@TempDir Path folder) throws Exception {
+        List<ApiToken> tokens = List.of(ApiToken.random(), ApiToken.random(), ApiToken.random());
+        UsersText users = new UsersText();
+        tokens.forEach(token -> users.token(token, "reader-" + tokens.indexOf(token), "read *"));
+        List<InputStream> pages = new ArrayList<>();
+        List<Integer> totals = new ArrayList<>();
+        try (RosterServer secured = RosterServer.builder()
+                .port(0)
+                .set(Setting.SHUTDOWN_GRACE, 0)
+                .set(Setting.USERS, users.in(folder.resolve("users.json")))
+                .set(Setting.DATA_DIR, folder.resolve("data"))
+                .start()) {
+            URI events = URI.create("http://127.0.0.1:" + secured.port() + "/ui/events");
+            for (ApiToken token : tokens) {
+                HttpRequest open = HttpRequest.newBuilder(events)
+                        .header("Authorization", "Bearer " + token.secret())
+                        .build();
+                HttpResponse<InputStream> answer = client.send(open, BodyHandlers.ofInputStream());
+                while (answer.statusCode() == 200 && pages.size() < 200) {
+                    pages.add(answer.body());
+                    answer = client.send(open, BodyHandlers.ofInputStream());
+                }
+                answer.body().close();
+                totals.add(pages.size());
+            }
+            for (InputStream page : pages) {
+                page.close();
+            }
+        }
+        assertThat(totals).as("each gets half of what the others leave").containsExactly(50, 75, 87);
     }
 
     private HttpResponse<String> post(RosterServer to, String path, String cookie, String form) throws Exception {
