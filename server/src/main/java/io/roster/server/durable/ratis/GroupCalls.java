@@ -11,6 +11,7 @@ import io.roster.server.storage.VersionTable;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -33,6 +34,9 @@ final class GroupCalls implements LogPeers.Handler {
     private final OtherCopies copies;
     private final Writes writes;
     private final Executor threads;
+
+    /** Taken while a call of a leader is being written. */
+    private final Semaphore writing = new Semaphore(1);
 
     /**
      * @param threads for calls that may wait for the disk
@@ -110,17 +114,15 @@ final class GroupCalls implements LogPeers.Handler {
                     AppendEntriesRequestProto request = AppendEntriesRequestProto.parseFrom(bytes(call.getAppend()));
                     checkHeader(call, request.getServerRequest());
                     machine.check(request.getEntriesList());
-                    request = promotion.receivable(request);
-                    health.onLeader();
-                    return server.appendEntriesAsync(request);
+                    AppendEntriesRequestProto receivable = promotion.receivable(request);
+                    return write(() -> server.appendEntriesAsync(receivable));
                 });
             case SNAPSHOT ->
                 raft(() -> {
                     InstallSnapshotRequestProto request =
                             InstallSnapshotRequestProto.parseFrom(bytes(call.getSnapshot()));
                     checkHeader(call, request.getServerRequest());
-                    health.onLeader();
-                    return CompletableFuture.completedFuture(server.installSnapshot(request));
+                    return write(() -> CompletableFuture.completedFuture(server.installSnapshot(request)));
                 });
             case ELECT ->
                 raft(() -> {
@@ -151,6 +153,24 @@ final class GroupCalls implements LogPeers.Handler {
     private interface RaftCall<T extends MessageLite> {
 
         CompletableFuture<T> run() throws IOException;
+    }
+
+    /**
+     * Runs a call of a leader, or refuses it while another one runs. A leader makes one call at a time, but the network
+     * can deliver late ones together with it, and Ratis cannot write two at once.
+     */
+    private <T extends MessageLite> CompletableFuture<T> write(RaftCall<T> call) throws IOException {
+        health.onLeader();
+        if (!writing.tryAcquire()) {
+            throw new IOException("an earlier call is still being written");
+        }
+        CompletableFuture<T> answer;
+        try {
+            answer = call.run();
+        } catch (IOException | RuntimeException | Error refused) {
+            answer = CompletableFuture.failedFuture(refused);
+        }
+        return answer.whenComplete((unused, failure) -> writing.release());
     }
 
     private <T extends MessageLite> CompletableFuture<LogAnswer> raft(RaftCall<T> request) {

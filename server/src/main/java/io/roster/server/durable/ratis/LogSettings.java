@@ -60,6 +60,8 @@ final class LogSettings {
         // server can start while they are down. A server alone does not need the second forced write after each
         // command.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, hasPeers);
+        // With this, a server that has failed to append once would fail each time until it restarts.
+        RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         RaftServerConfigKeys.Log.setCorruptionPolicy(properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, COMMANDS_PER_SNAPSHOT);
