@@ -48,6 +48,10 @@ final class ModelProgram {
     private @Nullable CompletableFuture<Boolean> handshake;
 
     private int sessionNumber = 1;
+
+    /** The number that the server has given to its last stream. */
+    private int countedNumber;
+
     private boolean hasLostSession;
     private long answeredMs;
     private long heartbeatMs;
@@ -76,7 +80,10 @@ final class ModelProgram {
         return hasLostSession;
     }
 
-    /** Whether a deregistration may have reached its server before the registration that another one had received. */
+    /**
+     * Whether a deregistration may count as earlier than a registration that another server had received: it has arrived
+     * first, or its server has missed several moves of a client that does not number its streams.
+     */
     boolean mayHaveOvertaken() {
         return mayHaveOvertaken;
     }
@@ -186,6 +193,10 @@ final class ModelProgram {
         StreamClient next = stream != null && stream.isKnownTo(present)
                 ? stream.movesTo(present, kind == Kind.SDK ? sessionNumber : 0)
                 : present.provider(address + '-' + sessionNumber, GRACE_MS);
+        mayHaveOvertaken |= kind == Kind.RELEASED_SDK
+                && next.client().sessionNumber() > 1
+                && next.client().sessionNumber() < countedNumber;
+        countedNumber = next.client().sessionNumber();
         stream = next;
         present.settle();
         for (String service : ModelCluster.SERVICES) {
