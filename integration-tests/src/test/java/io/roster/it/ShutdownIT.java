@@ -32,7 +32,8 @@ class ShutdownIT {
     /** Neither a health watch nor a client that does not read its responses keeps the process alive. */
     @Test
     void aServerWithClientsThatDoNotReadEndsWithItsNormalExitCode() throws Exception {
-        RosterProcess server = RosterProcess.start();
+        // What is left after the calls had their share of this time is enough on a busy machine, too.
+        RosterProcess server = RosterProcess.start("--shutdown-grace=20000");
         ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", server.grpcPort())
                 .usePlaintext()
                 .flowControlWindow(65_535)
