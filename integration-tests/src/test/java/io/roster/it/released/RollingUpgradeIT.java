@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.roster.it.ExternalProgram;
 import io.roster.it.Timeouts;
 import java.io.IOException;
@@ -27,6 +28,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 @Isolated("no call may fail, and a durable change fails if the machine is too busy to write it within 5 s")
 class RollingUpgradeIT {
+
+    private static final int ATTEMPTS = 3;
 
     private final List<ExternalProgram> programs = new ArrayList<>();
     private UpgradedServers servers;
@@ -75,9 +78,13 @@ class RollingUpgradeIT {
 
     @ParameterizedTest
     @MethodSource("withClusters")
-    void threeServersAreReplacedAfterAFourthWasRemoved(ReleasedState state) throws Exception {
-        start(state, 4);
-        createLog();
+    void threeServersAreReplacedAfterAFourthWasRemoved(ReleasedState state, @TempDir Path folder) throws Exception {
+        // A server of 83492b7 that gets a vote may hang or refuse a change, so that one is replaced first.
+        for (int attempt = 1; !startFourWithoutVoteOfFirst(state); attempt++) {
+            assumeTrue(attempt < ATTEMPTS, "on a busy machine, the order of joining decides who has no vote");
+            servers.close();
+            servers = new UpgradedServers(folder.resolve("attempt-" + attempt));
+        }
         assertThatItWorks(0, "roster.v1.Operator/RemoveMember {\"member\":\"" + servers.name(3) + "\"}");
         servers.stopLast();
         await().atMost(Timeouts.EVENT)
@@ -91,6 +98,19 @@ class RollingUpgradeIT {
     private void start(ReleasedState state, int count) throws IOException {
         assumeTrue(Files.exists(state.server()), "-Pfull builds the released servers from the Git history");
         servers.start(state, count);
+    }
+
+    private boolean startFourWithoutVoteOfFirst(ReleasedState state) throws IOException {
+        start(state, 4);
+        createLog();
+        JsonNode log = await().atMost(Timeouts.PROCESS)
+                .until(
+                        () -> servers.call(3, "roster.v1.Operator/ListMembers {}")
+                                .body()
+                                .path("durableLog"),
+                        view -> view.path("servers").size() == 4
+                                && view.path("voters").size() == 3);
+        return !log.path("voters").toString().contains('"' + servers.name(0) + '"');
     }
 
     /** A new cluster of 83492b7 refuses changes until its log exists. */

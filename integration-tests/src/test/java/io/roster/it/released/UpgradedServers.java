@@ -38,9 +38,7 @@ final class UpgradedServers implements AutoCloseable {
             ports.add(RosterProcess.freePorts());
             clusterPorts.add(RosterProcess.freePorts());
         }
-        // The last server creates the log, and in a cluster of four the first one has no vote. With 83492b7 it may hang
-        // when it
-        // gets one, until it is replaced.
+        // By their names, the last server creates the log, and in a cluster of four the first one has no vote.
         clusterPorts.sort(Comparator.reverseOrder());
         for (int i = 0; i < count; i++) {
             Files.writeString(Files.createDirectories(data(i)).resolve("token.key"), "A".repeat(43) + '=');
