@@ -128,7 +128,9 @@ final class Servers {
         if (target != null) {
             return target("target", wire, loops);
         }
-        return nodes == 1 ? started("roster", wire, loops, launcher(wire)) : cluster(wire, loops);
+        return nodes == 1
+                ? started("roster", wire, loops, launcher(wire))
+                : cluster("roster", jar(), profilerArguments(), wire, loops);
     }
 
     /** The server of {@code --target}, which is already running. */
@@ -143,7 +145,7 @@ final class Servers {
     }
 
     /** Starts a cluster whose first server is measured. Subscribers connect to the second one. */
-    private MeasuredServer cluster(WireProtocol wire, ClientLoops loops) {
+    private MeasuredServer cluster(String name, Path jar, List<String> profiler, WireProtocol wire, ClientLoops loops) {
         List<Integer> clusterPorts = new ArrayList<>();
         for (int i = 0; i < nodes; i++) {
             clusterPorts.add(FreePort.withNeighbour(0));
@@ -151,17 +153,16 @@ final class Servers {
         String members = clusterPorts.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
         List<ServerProcess> processes = new ArrayList<>();
         for (int port : clusterPorts) {
-            List<String> profiler = processes.isEmpty() ? profilerArguments() : List.of();
-            processes.add(launchServer(wire, jar(), profiler, member(members, port)));
+            processes.add(launchServer(wire, jar, processes.isEmpty() ? profiler : List.of(), member(members, port)));
         }
         started.addAll(processes);
         ServerProcess first = processes.get(0);
         Launcher replaceLast = () -> {
             processes.get(nodes - 1).close();
-            return launchServer(wire, jar(), List.of(), member(members, clusterPorts.get(nodes - 1)));
+            return launchServer(wire, jar, List.of(), member(members, clusterPorts.get(nodes - 1)));
         };
         return new MeasuredServer(
-                "roster", wire, first.address(), processes.get(1).address(), loops, first.pid(), replaceLast);
+                name, wire, first.address(), processes.get(1).address(), loops, first.pid(), replaceLast);
     }
 
     private List<String> member(String members, int port) {
@@ -176,9 +177,11 @@ final class Servers {
         return started("plain", wire, loops, () -> launchServer(wire, jar(), List.of(), List.of()));
     }
 
-    /** Starts the server of another jar with the same options. */
+    /** Starts the server of another jar with the same options, or as many of them as this build has. */
     MeasuredServer otherJar(Path jar, WireProtocol wire, ClientLoops loops) {
-        return started("other jar", wire, loops, () -> launchServer(wire, jar, List.of(), serverArguments));
+        return areCluster()
+                ? cluster("other jar", jar, List.of(), wire, loops)
+                : started("other jar", wire, loops, () -> launchServer(wire, jar, List.of(), serverArguments));
     }
 
     /**
