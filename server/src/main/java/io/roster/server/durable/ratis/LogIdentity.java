@@ -175,7 +175,7 @@ final class LogIdentity implements LogPeers {
         if (!id.isEmpty() && !other.getLogId().isEmpty()) {
             return !id.equals(other.getLogId());
         }
-        // The ids of copies are random, too. A server that knows no ids of logs does not tell its copies.
+        // The ids of copies are random, too. A server without log ids does not report its copies.
         return !copies.isEmpty() && other.getCopiesCount() > 0 && Collections.disjoint(copies, other.getCopiesList());
     }
 

@@ -19,7 +19,7 @@ import org.apache.ratis.server.RaftServer;
  *   <li>A server that was started as a listener changes its role when it receives the second entry. It then waits for its election
  *       timer while it holds the lock that the timer may be waiting for ({@code ServerState.updateConfiguration}). So it must not
  *       receive that entry before it was started again: then it is no listener any more.
- *   <li>The leader tells a listener that has joined under it for ever that it is still initializing ({@code
+ *   <li>The leader never stops marking a listener that has joined under it as initializing ({@code
  *       LeaderStateImpl.checkStaging} only looks at voters). Such a server never votes, and the others cannot elect a leader if they
  *       need it.
  * </ul>

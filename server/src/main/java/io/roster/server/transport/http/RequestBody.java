@@ -26,7 +26,7 @@ final class RequestBody {
 
     private int length;
 
-    /** Null until it turns out that the body is not small: small ones are read whoever sends them. */
+    /** Null while the body is small: a small body is read before its sender is known. */
     private @Nullable Sender sender;
 
     /** The reserved memory. Guarded by this, like the next field. */
