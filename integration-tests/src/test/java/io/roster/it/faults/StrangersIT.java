@@ -107,8 +107,11 @@ class StrangersIT {
                 thread.join();
             }
             System.out.println("strangers: " + answers + programs.describe());
+            List<String> output = server.output();
             assertThat(failures)
-                    .as("-Droster.fault.seed=%s, server: %s", SEED, server.output())
+                    .as(
+                            "-Droster.fault.seed=%s, last lines: %s",
+                            SEED, output.subList(output.size() - 5, output.size()))
                     .isEmpty();
             assertThat(ProcessHandle.of(server.pid())).as("the server").isPresent();
         }

@@ -9,6 +9,7 @@ import com.google.protobuf.Parser;
 import com.google.protobuf.WireFormat;
 import io.roster.proto.storage.v1.StoredCommand;
 import io.roster.server.storage.NewerVersionException;
+import io.roster.server.storage.StoredMapper;
 import io.roster.server.storage.VersionTable;
 import java.io.IOException;
 
@@ -43,7 +44,7 @@ final class CommandBytes {
     static StoredCommand parse(byte[] command) throws IOException {
         StoredCommand stored;
         try {
-            stored = KNOWN.parseFrom(command);
+            stored = KNOWN.parseFrom(StoredMapper.withoutCopies(command));
             int newest = VersionTable.KNOWN.newest();
             if (stored.getVersion() > newest
                     || (stored.getSerializedSize() != command.length

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.storage;
 
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.UnsafeByteOperations;
 import io.roster.proto.storage.v1.StoredClaim;
 import io.roster.proto.storage.v1.StoredCluster;
 import io.roster.proto.storage.v1.StoredKey;
@@ -145,5 +147,12 @@ public final class StoredMapper {
 
     public static InstanceKey key(StoredKey stored) {
         return new InstanceKey(stored.getIp(), stored.getPort(), stored.getCluster());
+    }
+
+    /** An input whose messages share the array instead of copying their contents, which may have 10 MiB. */
+    public static CodedInputStream withoutCopies(byte[] unchanging) {
+        CodedInputStream input = UnsafeByteOperations.unsafeWrap(unchanging).newCodedInput();
+        input.enableAliasing(true);
+        return input;
     }
 }

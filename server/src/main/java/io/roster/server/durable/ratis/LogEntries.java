@@ -8,6 +8,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.roster.proto.storage.v1.StoredEntry;
 import io.roster.server.durable.CommandLog;
 import io.roster.server.storage.NewerVersionException;
+import io.roster.server.storage.StoredMapper;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +33,7 @@ final class LogEntries {
     private static List<ByteString> commands(String name, byte[] entry) throws IOException {
         List<ByteString> commands;
         try {
-            commands = StoredEntry.parseFrom(entry).getCommandsList();
+            commands = StoredEntry.parseFrom(StoredMapper.withoutCopies(entry)).getCommandsList();
         } catch (InvalidProtocolBufferException unreadable) {
             throw new IOException(name + " cannot be read", unreadable);
         }

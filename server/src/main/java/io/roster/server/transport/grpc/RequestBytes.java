@@ -20,8 +20,11 @@ public final class RequestBytes {
      */
     public static byte[] read(InputStream message, int limit) throws IOException {
         // Only an uncompressed message knows its length.
-        return message instanceof KnownLength
-                ? message.readNBytes(Math.min(message.available(), limit + 1))
-                : message.readNBytes(limit + 1);
+        if (!(message instanceof KnownLength)) {
+            return message.readNBytes(limit + 1);
+        }
+        byte[] bytes = new byte[Math.min(message.available(), limit + 1)];
+        message.readNBytes(bytes, 0, bytes.length);
+        return bytes;
     }
 }

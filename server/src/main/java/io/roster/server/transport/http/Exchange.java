@@ -143,6 +143,13 @@ public final class Exchange {
         return body;
     }
 
+    /** The {@link #body} for a call that reads it once: it is not kept while the call waits. */
+    public byte[] takeBody() {
+        byte[] whole = body;
+        body = NOTHING;
+        return whole;
+    }
+
     /** The API that the request's route belongs to. */
     public HttpApi api() {
         return api;
@@ -278,10 +285,7 @@ public final class Exchange {
      */
     public <T extends @Nullable Object> Ack<T> whenApplied(Consumer<Outcome<T>> answer) {
         return whenDone(outcome -> {
-            RegistryException refusal = outcome.refusal();
-            if (refusal != null) {
-                throw refusal;
-            }
+            outcome.result();
             answer.accept(outcome);
         });
     }

@@ -4,7 +4,9 @@ package io.roster.server.transport.http;
 
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.roster.server.transport.PartialMessageBudget;
-import java.util.Arrays;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,14 +18,23 @@ final class RequestBody {
 
     private static final byte[] EMPTY = new byte[0];
 
+    /**
+     * A long body arrives in parts of this size. The JVM's collector does not move long arrays: if many stayed while their clients
+     * send, they would divide the heap, and the next long array would not fit although half of the heap is free.
+     */
+    private static final int PART_BYTES = 64 << 10;
+
     private final Exchange exchange;
     private final RequestHandler handler;
     private final long announced;
     private final int maxBytes;
     private final PartialMessageBudget budget;
 
-    private byte[] buffer = EMPTY;
+    /** The parts before {@link #buffer}; all are full. */
+    private final List<byte[]> parts = new ArrayList<>();
 
+    private byte[] buffer = EMPTY;
+    private int inBuffer;
     private int length;
 
     /** Null while the body is small: a small body is read before its sender is known. */
@@ -77,11 +88,15 @@ final class RequestBody {
         if (more > maxBytes - length) {
             throw tooLong(maxBytes);
         }
-        if (length + more > buffer.length) {
-            grow(length + more);
+        while (part.isReadable()) {
+            if (inBuffer == buffer.length) {
+                beginPart(part.readableBytes());
+            }
+            int bytes = Math.min(part.readableBytes(), buffer.length - inBuffer);
+            part.readBytes(buffer, inBuffer, bytes);
+            inBuffer += bytes;
+            length += bytes;
         }
-        part.readBytes(buffer, length, more);
-        length += more;
     }
 
     /** The refusal of a body that is longer than the maximum. */
@@ -90,14 +105,18 @@ final class RequestBody {
                 413, HttpError.Kind.OTHER, "the body is too long (expected: at most " + maxBytes + " bytes)", 0);
     }
 
-    /** Makes the buffer at least as long as needed. */
-    private void grow(int needed) {
-        checkSender(needed);
-        int step = Math.max(PartialMessageBudget.SMALL_BYTES, 2 * buffer.length);
-        int longest = announced < 0 ? maxBytes : (int) Math.min(announced, maxBytes);
-        int size = Math.max(needed, Math.min(step, longest));
-        reserve(size - buffer.length);
-        buffer = Arrays.copyOf(buffer, size);
+    /** Begins the next part, which is not longer than what has arrived. */
+    private void beginPart(int arrived) {
+        checkSender(length + arrived);
+        long left = (announced < 0 ? maxBytes : announced) - length;
+        long step = Math.min(left, Math.max(PartialMessageBudget.SMALL_BYTES, length));
+        int size = (int) Math.min(PART_BYTES, Math.max(arrived, step));
+        reserve(size);
+        if (length > 0) {
+            parts.add(buffer);
+        }
+        buffer = new byte[size];
+        inBuffer = 0;
     }
 
     private synchronized void reserve(int bytes) {
@@ -110,7 +129,13 @@ final class RequestBody {
 
     /** What has arrived. Called once; the memory stays reserved. */
     byte[] end() {
-        byte[] whole = length == buffer.length ? buffer : Arrays.copyOf(buffer, length);
+        byte[] whole = buffer;
+        if (!parts.isEmpty() || length < buffer.length) {
+            ByteBuffer joined = ByteBuffer.allocate(length);
+            parts.forEach(joined::put);
+            whole = joined.put(buffer, 0, inBuffer).array();
+        }
+        parts.clear();
         buffer = EMPTY;
         return whole;
     }

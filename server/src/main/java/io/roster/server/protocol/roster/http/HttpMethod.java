@@ -87,7 +87,7 @@ final class HttpMethod<Q, R> {
             throw new MessageError(
                     415, "invalid_argument", "Content-Type: " + type + " (expected: " + JSON + " or " + PROTO + ")");
         }
-        call(exchange, exchange.body(), type.equals(JSON));
+        call(exchange, exchange.takeBody(), type.equals(JSON));
     }
 
     /** The message is in the parameter {@code message}; without one it is empty. */
