@@ -3,6 +3,7 @@
 package io.roster.server.cli;
 
 import ch.qos.logback.classic.Level;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.server.RosterServer;
 import io.roster.server.cli.client.ClientCommands;
 import io.roster.server.cli.client.ServerCommand;
@@ -11,6 +12,7 @@ import io.roster.server.cli.jvm.NettyProperties;
 import io.roster.server.cli.jvm.OutOfMemoryExit;
 import io.roster.server.cli.jvm.StartupHeap;
 import io.roster.server.cli.logging.Logging;
+import io.roster.server.loop.Threads;
 import io.roster.server.operator.ServerVersion;
 import io.roster.server.settings.ConfigException;
 import io.roster.server.settings.ServerConfig;
@@ -134,18 +136,10 @@ public final class Main {
 
     /** Ends the process after a time even if a part of the server does not stop, because a thread hangs. */
     private static void endWithin(long ms) {
-        Thread watchdog = new Thread(
-                () -> {
-                    try {
-                        TimeUnit.MILLISECONDS.sleep(ms);
-                    } catch (InterruptedException ended) {
-                        return;
-                    }
-                    Runtime.getRuntime().halt(EXIT_STOPPED);
-                },
-                "roster-watchdog");
-        watchdog.setDaemon(true);
-        watchdog.start();
+        Threads.oneEach("roster-watchdog").execute(() -> {
+            Uninterruptibles.sleepUninterruptibly(ms, TimeUnit.MILLISECONDS);
+            Runtime.getRuntime().halt(EXIT_STOPPED);
+        });
     }
 
     /** The start time of the process is less exact: the system counts it from a whole second. */

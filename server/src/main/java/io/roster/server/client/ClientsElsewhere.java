@@ -49,13 +49,12 @@ public final class ClientsElsewhere {
      * ids, so that self-preservation holds back the same removals on all servers.
      */
     public void end(RemoteClients home, EventLoop loop) {
-        loop.run(() -> loop.inSlices(
+        loop.run(() -> loop.forEachInSlices(
                 home.all().iterator(),
                 ENDED_AT_ONCE,
                 client -> {
                     clients.close(
                             client, CloseReason.LOST, "it did not come back after " + home.member() + " was lost");
-                    return 1;
                 },
                 () -> homes.remove(home)));
     }

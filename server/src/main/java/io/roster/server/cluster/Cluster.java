@@ -193,8 +193,7 @@ public final class Cluster implements Members, AutoCloseable {
     public CompletableFuture<Void> forget(String member) {
         return membership.forget(member).thenAccept(isForgotten -> {
             if (!isForgotten) {
-                throw RegistryException.of(
-                        RegistryException.Code.FAILED_PRECONDITION,
+                throw RegistryException.precondition(
                         "member " + member + " is connected or unknown (expected: a lost member)");
             }
             log.warn("member {} will not return: its clients' instances are removed", member);
@@ -210,9 +209,8 @@ public final class Cluster implements Members, AutoCloseable {
     public CompletableFuture<Void> lead(String member) {
         DurableStore store = durable;
         if (store == null) {
-            return CompletableFuture.failedFuture(RegistryException.of(
-                    RegistryException.Code.FAILED_PRECONDITION,
-                    "this server keeps no durable data (expected: durable=true)"));
+            return CompletableFuture.failedFuture(
+                    RegistryException.precondition("this server keeps no durable data (expected: durable=true)"));
         }
         return store.transferLead(member);
     }

@@ -75,8 +75,7 @@ final class ConfigEdit {
         Long expected = condition.revision();
         long actual = present == null ? 0 : present.revision();
         if (expected != null && expected != actual) {
-            throw RegistryException.of(
-                    RegistryException.Code.ABORTED,
+            throw RegistryException.aborted(
                     actual == 0
                             ? "configuration " + key + " does not exist (expected: revision " + expected + ")"
                             : "configuration " + key + " has revision " + actual + " (expected: "
@@ -84,8 +83,7 @@ final class ConfigEdit {
         }
         String md5 = condition.md5();
         if (md5 != null && present != null && !md5.equals(present.digest().md5Text())) {
-            throw RegistryException.of(
-                    RegistryException.Code.ABORTED,
+            throw RegistryException.aborted(
                     "configuration " + key + " has the MD5 " + present.digest().md5Text() + " (expected: " + md5 + ")");
         }
     }
@@ -147,8 +145,7 @@ final class ConfigEdit {
         ConfigEntry entry = present(rollback.key());
         ConfigVersion former = entry == null ? null : entry.version(rollback.toRevision());
         if (entry == null || former == null || former.isRemoval()) {
-            throw RegistryException.of(
-                    RegistryException.Code.NOT_FOUND,
+            throw RegistryException.notFound(
                     "configuration " + rollback.key() + " has no content with revision " + rollback.toRevision());
         }
         check(rollback.key(), entry.current(), rollback.condition());

@@ -95,10 +95,8 @@ final class ConfigQuotas {
             ConfigQuota quota = quotas.get(scope);
             int count = counts.getOrDefault(scope, 0);
             if (quota != null && quota.configs() > 0 && number > 0 && count + number > quota.configs()) {
-                throw RegistryException.of(
-                                RegistryException.Code.RESOURCE_EXHAUSTED,
-                                quota.owner() + " has " + count + " configurations (expected: at most "
-                                        + quota.configs() + ", its quota)")
+                throw RegistryException.exhausted(quota.owner() + " has " + count
+                                + " configurations (expected: at most " + quota.configs() + ", its quota)")
                         .within(quota.group().isEmpty() ? "namespace" : "group");
             }
         });
@@ -115,12 +113,10 @@ final class ConfigQuotas {
                 break;
             }
             if (!version.isRemoval() && version.digest().length() > quota.contentBytes()) {
-                throw RegistryException.of(
-                                RegistryException.Code.RESOURCE_EXHAUSTED,
-                                "the content of " + entry.key() + " has "
-                                        + version.digest().length()
-                                        + " bytes (expected: at most " + quota.contentBytes() + ", the quota of "
-                                        + quota.owner() + ")")
+                throw RegistryException.exhausted("the content of " + entry.key() + " has "
+                                + version.digest().length()
+                                + " bytes (expected: at most " + quota.contentBytes() + ", the quota of "
+                                + quota.owner() + ")")
                         .within("content");
             }
         }

@@ -23,8 +23,7 @@ public interface ConfigStore {
 
         @Override
         public void execute(ConfigCommand command, Ack<@Nullable Void> ack) {
-            ack.done(Outcome.refused(RegistryException.of(
-                    RegistryException.Code.FAILED_PRECONDITION,
+            ack.done(Outcome.refused(RegistryException.precondition(
                     "this server keeps no durable data, so it has no configurations (expected: durable=true)")));
         }
 

@@ -3,6 +3,7 @@
 package io.roster.server.config;
 
 import io.roster.server.files.PrivateFiles;
+import io.roster.server.loop.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -115,18 +116,13 @@ public final class ContentStore implements AutoCloseable {
             if (unwrittenBytes.addAndGet(content.length) > MAX_UNWRITTEN_BYTES) {
                 write(digest, content);
             } else if (isWritingPlanned.compareAndSet(false, true)) {
-                CompletableFuture.delayedExecutor(WRITE_AFTER_MS, TimeUnit.MILLISECONDS, ContentStore::startThread)
+                CompletableFuture.delayedExecutor(
+                                WRITE_AFTER_MS, TimeUnit.MILLISECONDS, Threads.oneEach("roster-config-files"))
                         .execute(this::writeLater);
             }
         }
         cache(digest, content);
         return digest;
-    }
-
-    private static void startThread(Runnable task) {
-        Thread thread = new Thread(task, "roster-config-files");
-        thread.setDaemon(true);
-        thread.start();
     }
 
     private void writeLater() {

@@ -105,8 +105,7 @@ public final class DurableCommands {
 
     private void checkRoom(RegisterPersistentInstances command) {
         if (!store.isOnDisk()) {
-            throw RegistryException.of(
-                    RegistryException.Code.FAILED_PRECONDITION,
+            throw RegistryException.precondition(
                     "this server keeps no durable data, so it has no persistent instances (expected: durable=true)");
         }
         int added = 0;
@@ -132,8 +131,7 @@ public final class DurableCommands {
         if (!registry.exists(command.service())) {
             store.submit(command, ack);
         } else if (command.condition() == DeclareService.Condition.NEW) {
-            throw RegistryException.of(
-                    RegistryException.Code.FAILED_PRECONDITION, "service " + command.service() + " exists already");
+            throw RegistryException.precondition("service " + command.service() + " exists already");
         } else {
             store.submit(
                     new DeclareService(

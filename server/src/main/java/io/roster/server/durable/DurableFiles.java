@@ -5,14 +5,13 @@ package io.roster.server.durable;
 import io.roster.proto.storage.v1.Record;
 import io.roster.proto.storage.v1.StoredCommand;
 import io.roster.server.config.ContentStore;
+import io.roster.server.loop.Threads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,19 +76,10 @@ public final class DurableFiles {
                 return read(directory, contents, false);
             } catch (IOException changed) {
                 log.debug("attempt {} to read {}: {}", attempt, directory, changed.getMessage());
-                pause();
+                Threads.sleep(RETRY_MS, "reading the durable data");
             }
         }
         return read(directory, contents, false);
-    }
-
-    private static void pause() throws IOException {
-        try {
-            TimeUnit.MILLISECONDS.sleep(RETRY_MS);
-        } catch (InterruptedException interruption) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", interruption);
-        }
     }
 
     /**
@@ -159,14 +149,13 @@ public final class DurableFiles {
         Path next = directory.resolveSibling(directory.getFileName() + ".new-" + System.currentTimeMillis());
         try (CommandLog log = opener.open(next, new StateApplier(new DurableState(contents)))) {
             for (Iterator<Record> records = state.records(); records.hasNext(); ) {
-                log.append(CommandBytes.entry(StoredCommand.newBuilder().setRestore(renumbered(records.next()))))
-                        .get();
+                Threads.await(
+                        log.append(
+                                CommandBytes.entry(StoredCommand.newBuilder().setRestore(renumbered(records.next())))),
+                        "writing " + next);
             }
-        } catch (InterruptedException interruption) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", interruption);
-        } catch (ExecutionException failure) {
-            throw new IOException(next + " cannot be written", failure.getCause());
+        } catch (IOException failure) {
+            throw new IOException(next + " cannot be written: " + failure.getMessage(), failure);
         }
         return next;
     }

@@ -83,7 +83,7 @@ final class DurableState {
             return failure;
         }
         log.error("a durable command has failed, and counts as refused", failure);
-        return RegistryException.of(RegistryException.Code.INTERNAL, "the server failed; see its log");
+        return RegistryException.serverFailed();
     }
 
     /** A digest of everything that readers see. The same commands lead to the same one on all servers. */
@@ -102,8 +102,7 @@ final class DurableState {
         boolean exists = namespaces.containsKey(command.id());
         if (command instanceof NamespaceCommand.Put put) {
             if (put.condition() == DeclareService.Condition.NEW && exists) {
-                throw RegistryException.of(
-                        RegistryException.Code.FAILED_PRECONDITION, "namespace " + command.id() + " exists already");
+                throw RegistryException.precondition("namespace " + command.id() + " exists already");
             }
             if (put.condition() == DeclareService.Condition.EXISTING && !exists) {
                 throw noNamespace(command.id());
@@ -167,7 +166,7 @@ final class DurableState {
     }
 
     private static RegistryException noNamespace(String id) {
-        return RegistryException.of(RegistryException.Code.NOT_FOUND, "namespace " + id + " does not exist");
+        return RegistryException.notFound("namespace " + id + " does not exist");
     }
 
     /** Applies an entry of the log. It has no effect if it was refused when it was submitted. */

@@ -19,6 +19,7 @@ import io.roster.server.core.state.Registry;
 import io.roster.server.operator.DurableLogView;
 import io.roster.server.operator.Namespaces;
 import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccountCommand;
@@ -169,8 +170,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     public void checkPresent() {
         String reason = String.valueOf(missing.get());
         if (!reason.isEmpty()) {
-            throw RegistryException.of(RegistryException.Code.UNAVAILABLE, reason)
-                    .retryAfter(WaitingCommands.RETRY_MS);
+            throw RegistryException.unavailable(reason).retryAfter(WaitingCommands.RETRY_MS);
         }
     }
 
@@ -233,15 +233,13 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
      */
     public CompletableFuture<Void> transferLead(String server) {
         if (!isOpen()) {
-            return CompletableFuture.failedFuture(RegistryException.of(
-                    RegistryException.Code.FAILED_PRECONDITION,
+            return CompletableFuture.failedFuture(RegistryException.precondition(
                     "this server has no durable data yet (expected: a log that a server leads)"));
         }
         return commands.open().thenCompose(open -> open.transferLead(server)).exceptionallyCompose(failure -> {
-            Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-            return CompletableFuture.failedFuture(
-                    RegistryException.of(RegistryException.Code.UNAVAILABLE, String.valueOf(cause.getMessage()))
-                            .retryAfter(WaitingCommands.RETRY_MS));
+            Throwable cause = Futures.cause(failure);
+            return CompletableFuture.failedFuture(RegistryException.unavailable(String.valueOf(cause.getMessage()))
+                    .retryAfter(WaitingCommands.RETRY_MS));
         });
     }
 
@@ -322,8 +320,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         }
         byte[] command = CommandBytes.entry(stored.setOrigin(waiting.origin()).setNumber(number));
         if (command.length > maxBytes) {
-            submitted.refuse(RegistryException.of(
-                    RegistryException.Code.RESOURCE_EXHAUSTED,
+            submitted.refuse(RegistryException.exhausted(
                     "command: " + command.length + " bytes (expected: at most " + maxBytes + "; change less at once)"));
         } else {
             waiting.write(number, command, submitted);

@@ -114,8 +114,7 @@ final class LogApplier implements CommandLog.Applier {
             return apply(CommandMapper.command(stored), index, stored.getRequestKey(), Ack.ignored());
         }
         if (submitted != null) {
-            submitted.refuse(RegistryException.of(
-                    RegistryException.Code.UNAVAILABLE, "the log was opened again; the change has taken effect"));
+            submitted.refuse(RegistryException.unavailable("the log was opened again; the change has taken effect"));
         }
         return CompletableFuture.completedFuture(null);
     }

@@ -2,17 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import io.roster.server.loop.Threads;
 import io.roster.server.operator.DurableLogView;
 import io.roster.server.storage.NewerVersionException;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -53,14 +50,7 @@ final class ReopeningLog implements AutoCloseable {
 
     /** A thread that starts with its first task. Tasks that come after its end are dropped. */
     static ExecutorService thread(String name) {
-        return new ThreadPoolExecutor(
-                1,
-                1,
-                0,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                new ThreadFactoryBuilder().setNameFormat(name).setDaemon(true).build(),
-                new ThreadPoolExecutor.DiscardPolicy());
+        return Threads.pool(name, 1, Integer.MAX_VALUE, new ThreadPoolExecutor.DiscardPolicy());
     }
 
     /** The log, which is opened if it is not open. */
@@ -123,16 +113,8 @@ final class ReopeningLog implements AutoCloseable {
      */
     void awaitOpen() throws IOException {
         CompletableFuture<CommandLog> log = present();
-        if (log == null) {
-            return;
-        }
-        try {
-            log.get();
-        } catch (InterruptedException interruption) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while restoring durable data", interruption);
-        } catch (ExecutionException failure) {
-            throw failure.getCause() instanceof IOException unusable ? unusable : new IOException(failure.getCause());
+        if (log != null) {
+            Threads.await(log, "restoring durable data");
         }
     }
 

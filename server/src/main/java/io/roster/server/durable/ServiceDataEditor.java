@@ -113,8 +113,7 @@ final class ServiceDataEditor implements DurablePart {
     }
 
     private RegistryException notRegistered(InstanceKey key) {
-        return RegistryException.of(
-                RegistryException.Code.NOT_FOUND, "persistent instance " + key + " of " + name + " is not registered");
+        return RegistryException.notFound("persistent instance " + key + " of " + name + " is not registered");
     }
 
     @Override
@@ -160,10 +159,10 @@ final class ServiceDataEditor implements DurablePart {
     public void removeOverride(InstanceKey key, @Nullable Long expectedRevision) {
         KeptOverride override = data.overrides.get(key);
         if (override == null) {
-            throw RegistryException.of(RegistryException.Code.NOT_FOUND, "no override of " + key + " in " + name);
+            throw RegistryException.notFound("no override of " + key + " in " + name);
         }
         if (expectedRevision != null && expectedRevision != override.revision()) {
-            throw RegistryException.of(RegistryException.Code.ABORTED, "the override of " + key + " was set again");
+            throw RegistryException.aborted("the override of " + key + " was set again");
         }
         dropOverride(key);
     }
@@ -183,11 +182,10 @@ final class ServiceDataEditor implements DurablePart {
     @Override
     public void removeService() {
         if (!data.instances.isEmpty()) {
-            throw RegistryException.of(
-                    RegistryException.Code.FAILED_PRECONDITION, "service " + name + " still has instances");
+            throw RegistryException.precondition("service " + name + " still has instances");
         }
         if (data.isEmpty()) {
-            throw RegistryException.of(RegistryException.Code.NOT_FOUND, "service " + name + " does not exist");
+            throw RegistryException.notFound("service " + name + " does not exist");
         }
         List.copyOf(data.overrides.keySet()).forEach(this::dropOverride);
         data.settings = ServiceSettings.DEFAULT;

@@ -3,11 +3,11 @@
 package io.roster.server.durable;
 
 import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ThreadLocalRandom;
@@ -84,24 +84,23 @@ final class WaitingCommands {
      */
     void write(long number, byte[] command, Waiting submitted) {
         if (pending.get() >= MAX_WAITING || pendingBytes.get() + command.length > MAX_WAITING_BYTES) {
-            submitted.refuse(RegistryException.of(
-                            RegistryException.Code.RESOURCE_EXHAUSTED,
-                            "too many changes wait for the disk; try again in " + RETRY_MS + " ms")
-                    .retryAfter(RETRY_MS));
+            submitted.refuse(
+                    RegistryException.exhausted("too many changes wait for the disk; try again in " + RETRY_MS + " ms")
+                            .retryAfter(RETRY_MS));
             return;
         }
         all.put(number, submitted);
         pending.incrementAndGet();
         pendingBytes.addAndGet(command.length);
         CompletableFuture<?> unused = commands.append(command)
-                .exceptionallyCompose(failure -> cause(failure) instanceof CommandLog.NotUpdatedException
+                .exceptionallyCompose(failure -> Futures.cause(failure) instanceof CommandLog.NotUpdatedException
                         ? commands.append(CommandBytes.withoutRequestKey(command))
                         : CompletableFuture.failedFuture(failure))
                 .whenComplete((applied, failure) -> {
                     pending.decrementAndGet();
                     pendingBytes.addAndGet(-command.length);
                     if (failure != null) {
-                        onFailure(number, cause(failure));
+                        onFailure(number, Futures.cause(failure));
                         return;
                     }
                     if (!problem.isEmpty()) {
@@ -120,16 +119,12 @@ final class WaitingCommands {
                 });
     }
 
-    private static @Nullable Throwable cause(Throwable failure) {
-        return failure instanceof CompletionException ? failure.getCause() : failure;
-    }
-
-    private void onFailure(long number, @Nullable Throwable failure) {
+    private void onFailure(long number, Throwable failure) {
         if (failure instanceof CommandLog.NotUpdatedException) {
             refuse(number, RegistryException.Code.FAILED_PRECONDITION, String.valueOf(failure.getMessage()));
             return;
         }
-        String reason = failure == null || failure.getMessage() == null ? "unknown" : failure.getMessage();
+        String reason = failure.getMessage() == null ? "unknown" : failure.getMessage();
         if (problem.isEmpty()) {
             log.error("durable data cannot be written: {}", reason);
         }
@@ -138,10 +133,8 @@ final class WaitingCommands {
         Waiting failed = all.remove(number);
         if (failed != null) {
             boolean isUnknown = failure instanceof CommandLog.UnknownOutcomeException;
-            failed.refuse(RegistryException.of(
-                            RegistryException.Code.UNAVAILABLE,
-                            "durable data cannot be written: " + reason
-                                    + (isUnknown ? "; the change may still take effect" : ""))
+            failed.refuse(RegistryException.unavailable("durable data cannot be written: " + reason
+                            + (isUnknown ? "; the change may still take effect" : ""))
                     .retryAfter(RETRY_MS));
         }
     }

@@ -2,11 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.loop;
 
+import io.roster.server.outcome.Futures;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
@@ -87,6 +89,18 @@ public interface EventLoop {
         done.run();
     }
 
+    /** As {@link #inSlices}, for items that all cost the same. */
+    default <T> void forEachInSlices(Iterator<T> items, int sliceSize, Consumer<T> visitor, Runnable done) {
+        inSlices(
+                items,
+                sliceSize,
+                item -> {
+                    visitor.accept(item);
+                    return 1;
+                },
+                done);
+    }
+
     /**
      * Queries several objects, each on the loop that owns it, and collects the results.
      *
@@ -105,8 +119,7 @@ public interface EventLoop {
 
     /** Completes with the elements of all lists when the last list is available. */
     static <R> CompletableFuture<List<R>> concatenate(List<CompletableFuture<List<R>>> lists) {
-        return CompletableFuture.allOf(lists.toArray(new CompletableFuture<?>[0]))
-                .thenApply(done ->
-                        lists.stream().flatMap(list -> list.join().stream()).toList());
+        return Futures.all(lists)
+                .thenApply(all -> all.stream().flatMap(List::stream).toList());
     }
 }

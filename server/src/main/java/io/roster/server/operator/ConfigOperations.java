@@ -15,11 +15,14 @@ import io.roster.server.config.ConfigSyntax;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
+import io.roster.server.loop.Threads;
 import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import io.roster.server.text.Text;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -29,12 +32,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,22 +95,9 @@ public final class ConfigOperations {
      * @param waiting describes the tasks that wait
      */
     static Executor threads(String name, int count, int mostWaiting, String waiting) {
-        ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                count,
-                count,
-                10,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(mostWaiting),
-                task -> {
-                    Thread daemon = new Thread(task, name);
-                    daemon.setDaemon(true);
-                    return daemon;
-                },
-                (task, full) -> {
-                    throw RegistryException.exhausted(waiting, mostWaiting, "try again later");
-                });
-        threads.allowCoreThreadTimeOut(true);
-        return threads;
+        return Threads.pool(name, count, mostWaiting, (task, full) -> {
+            throw RegistryException.exhausted(waiting, mostWaiting, "try again later");
+        });
     }
 
     /** For calls that look through many configurations: an event loop would not do its other work meanwhile. */
@@ -138,6 +126,13 @@ public final class ConfigOperations {
     public Predicate<ConfigKey> readable(Caller caller) {
         store.checkPresent();
         return key -> access.mayConfig(caller, Role.READ, key.namespace(), name(key));
+    }
+
+    /** The configurations of a namespace that exist and that the caller may read, in order. Not for an event loop. */
+    public Stream<ConfigEntry> readable(Caller caller, String namespace) {
+        Predicate<ConfigKey> readable = readable(caller);
+        return store.configs().ofNamespace(namespace).stream()
+                .filter(entry -> entry.current() != null && readable.test(entry.key()));
     }
 
     /** A configuration, or null if there is none. */
@@ -199,11 +194,7 @@ public final class ConfigOperations {
 
     /** Describes a change that a caller makes now. Its time decides which versions of all configurations are too old. */
     public ConfigChange change(Caller caller, String message) {
-        return new ConfigChange(caller.authenticatedName(), host(caller.from()), message, members.wallClockMs());
-    }
-
-    private static String host(String from) {
-        return from.substring(0, Math.max(0, from.lastIndexOf(':')));
+        return new ConfigChange(caller.authenticatedName(), Text.host(caller.from()), message, members.wallClockMs());
     }
 
     /** Changes one configuration. The change is recorded in the audit log. */
@@ -225,17 +216,16 @@ public final class ConfigOperations {
     }
 
     /** Sets a quota, or removes it if it limits nothing. The change is recorded in the audit log. */
-    public void setQuota(Caller caller, String action, ConfigQuota quota, Ack<@Nullable Void> ack) {
+    public CompletableFuture<?> setQuota(Caller caller, String action, ConfigQuota quota) {
         access.authorizeAll(caller, Role.OPERATE, action);
-        executeAudited(caller, action, quota.toString(), new ConfigCommand.SetQuota(ConfigRules.quota(quota)), ack);
+        ConfigCommand command = new ConfigCommand.SetQuota(ConfigRules.quota(quota));
+        return Futures.<@Nullable Void>applied(ack -> executeAudited(caller, action, quota.toString(), command, ack));
     }
 
     private void executeAudited(
             Caller caller, String action, String subject, ConfigCommand command, Ack<@Nullable Void> ack) {
         store.execute(command, Ack.keyed(ack.requestKey(), outcome -> {
-            RegistryException refusal = outcome.refusal();
-            access.auditOperation(
-                    caller, action, subject, refusal == null ? "OK" : String.valueOf(refusal.getMessage()));
+            access.auditOperation(caller, action, subject, outcome.text());
             ack.done(outcome);
         }));
     }
@@ -247,18 +237,14 @@ public final class ConfigOperations {
      * @param namespace the one of all these configurations, for the audit log
      */
     CompletableFuture<Long> executeAll(Caller caller, String namespace, String action, List<ConfigCommand> commands) {
-        CompletableFuture<Long> result = new CompletableFuture<>();
+
         String subject = commands.size() + " configurations in " + namespace;
-        executeAudited(caller, action, subject, new ConfigCommand.Batch(commands), outcome -> {
-            RegistryException refusal = outcome.refusal();
-            if (refusal == null) {
-                changes.add(commands.size());
-                result.complete(outcome.revision());
-            } else {
-                result.completeExceptionally(refusal);
-            }
-        });
-        return result;
+        return Futures.<@Nullable Void>applied(
+                        ack -> executeAudited(caller, action, subject, new ConfigCommand.Batch(commands), ack))
+                .thenApply(outcome -> {
+                    changes.add(commands.size());
+                    return outcome.revision();
+                });
     }
 
     /** The configurations in numbers. Needs no permission. */

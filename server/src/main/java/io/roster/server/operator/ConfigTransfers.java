@@ -12,6 +12,7 @@ import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigSyntax;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ContentDigest;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
@@ -139,8 +140,7 @@ public final class ConfigTransfers {
                 items.add(configs.content(current).thenApply(content -> item(entry, current, content)));
             }
         }
-        return CompletableFuture.allOf(items.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> items.stream().map(CompletableFuture::join).toList());
+        return Futures.all(items);
     }
 
     private static ConfigAttributes.Patch patch(ConfigAttributes attributes) {

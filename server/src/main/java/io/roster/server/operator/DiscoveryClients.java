@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.operator;
 
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.Caller;
@@ -43,7 +44,6 @@ public final class DiscoveryClients {
         access.authorizeAll(caller, Role.OPERATE, "ListDiscoveryClients");
         List<CompletableFuture<DiscoveryClientView>> views =
                 clients.stream().limit(MAX_LISTED).map(Supplier::get).toList();
-        return CompletableFuture.allOf(views.toArray(new CompletableFuture<?>[0]))
-                .thenApply(done -> views.stream().map(CompletableFuture::join).toList());
+        return Futures.all(views);
     }
 }

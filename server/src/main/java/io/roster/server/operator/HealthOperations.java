@@ -12,7 +12,7 @@ import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registry;
 import io.roster.server.health.probe.ActiveChecks;
 import io.roster.server.health.probe.CheckView;
-import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
@@ -88,21 +88,16 @@ public final class HealthOperations {
      * Sets the health of a persistent instance. Refused (FAILED_PRECONDITION) while a health check decides about it, as in
      * Nacos.
      */
-    public void setHealth(Caller caller, SetHealth command, Ack<@Nullable Void> ack) {
+    public CompletableFuture<Long> setHealth(Caller caller, SetHealth command) {
         access.authorize(caller, Role.OPERATE, command.service(), "SetHealth");
         InstanceKey key = command.key();
-        var unused = registry.claimsAt(command.service(), key.ip(), key.port()).whenComplete((claims, failure) -> {
-            if (failure instanceof RegistryException refusal) {
-                ack.done(Outcome.refused(refusal));
-            } else if (claims != null && claims.stream().anyMatch(claim -> isChecked(command, claim))) {
-                ack.done(Outcome.refused(RegistryException.of(
-                        RegistryException.Code.FAILED_PRECONDITION,
-                        "the health check of " + key
-                                + " is still working (expected: roster.check=none, or the checker NONE of"
-                                + " its cluster)")));
-            } else {
-                commands.execute(caller, command, ack);
+        return registry.claimsAt(command.service(), key.ip(), key.port()).thenCompose(claims -> {
+            if (claims.stream().anyMatch(claim -> isChecked(command, claim))) {
+                throw RegistryException.precondition("the health check of " + key
+                        + " is still working (expected: roster.check=none, or the checker NONE of its cluster)");
             }
+            return Futures.<@Nullable Void>applied(ack -> commands.execute(caller, command, ack))
+                    .thenApply(Outcome::revision);
         });
     }
 

@@ -50,11 +50,9 @@ public final class HistoryOperations {
         List<Instance> now = List.copyOf(registry.snapshot(service).all().instances());
         return registry.histories().of(service).thenApply(history -> {
             if (atMs < history.knownSinceMs()) {
-                throw RegistryException.of(
-                        RegistryException.Code.FAILED_PRECONDITION,
-                        "at_ms: " + Instant.ofEpochMilli(atMs) + " (expected: not before "
-                                + Instant.ofEpochMilli(history.knownSinceMs())
-                                + "; earlier changes are not known any more)");
+                throw RegistryException.precondition("at_ms: " + Instant.ofEpochMilli(atMs) + " (expected: not before "
+                        + Instant.ofEpochMilli(history.knownSinceMs())
+                        + "; earlier changes are not known any more)");
             }
             return undo(now, history.changes(), atMs);
         });

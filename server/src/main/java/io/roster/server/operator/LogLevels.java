@@ -31,9 +31,7 @@ final class LogLevels {
             throw RegistryException.invalid("level", level, "TRACE, DEBUG, INFO, WARN, ERROR or OFF");
         }
         if (!(LoggerFactory.getLogger(logger) instanceof Logger known)) {
-            throw RegistryException.of(
-                    RegistryException.Code.FAILED_PRECONDITION,
-                    "the program that embeds this server does not log with Logback");
+            throw RegistryException.precondition("the program that embeds this server does not log with Logback");
         }
         String previous = known.getEffectiveLevel().toString();
         known.setLevel(Level.valueOf(level));

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.operator;
 
+import io.roster.server.text.Text;
 import java.util.List;
 
 /**
@@ -80,7 +81,6 @@ public record MemberView(
 
     /** The address of its gRPC port, {@code host:port}. */
     public String grpcAddress() {
-        String host = info.host();
-        return (host.indexOf(':') < 0 ? host : '[' + host + ']') + ':' + info.grpcPort();
+        return Text.address(info.host(), info.grpcPort());
     }
 }

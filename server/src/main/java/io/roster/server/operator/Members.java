@@ -63,8 +63,7 @@ public interface Members {
         }
 
         private <T> CompletableFuture<T> noCluster() {
-            return CompletableFuture.failedFuture(RegistryException.of(
-                    RegistryException.Code.FAILED_PRECONDITION,
+            return CompletableFuture.failedFuture(RegistryException.precondition(
                     "this server belongs to no cluster (expected: cluster-members is set)"));
         }
     };

@@ -22,8 +22,7 @@ public interface Namespaces {
 
         @Override
         public void execute(NamespaceCommand command, Ack<@Nullable Void> ack) {
-            ack.done(Outcome.refused(RegistryException.of(
-                    RegistryException.Code.FAILED_PRECONDITION,
+            ack.done(Outcome.refused(RegistryException.precondition(
                     "this server keeps no durable data, so namespaces cannot be changed (expected: durable=true)")));
         }
     };

@@ -20,6 +20,8 @@ import io.roster.server.core.state.OverrideView;
 import io.roster.server.core.state.Registry;
 import io.roster.server.health.probe.ActiveChecks;
 import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Futures;
+import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.Fanouts;
 import io.roster.server.push.Propagation;
@@ -150,12 +152,6 @@ public final class OperatorService {
         return server.members().all();
     }
 
-    /** The log of the durable data. */
-    public DurableLogView durableLog(Caller caller) {
-        access.authorizeAll(caller, Role.OPERATE, "ListMembers");
-        return server.durableLog().get();
-    }
-
     /** The clients whose ids come after {@code id}, sorted by id. */
     public Collection<Client> clientsAfter(Caller caller, String id) {
         access.authorizeAll(caller, Role.OPERATE, "ListClients");
@@ -177,7 +173,7 @@ public final class OperatorService {
                     .orElse(null);
         }
         if (client == null) {
-            throw RegistryException.of(RegistryException.Code.NOT_FOUND, "client " + id + " does not exist");
+            throw RegistryException.notFound("client " + id + " does not exist");
         }
         return client;
     }
@@ -261,8 +257,9 @@ public final class OperatorService {
     }
 
     /** Executes a command; the outcome is recorded in the audit log. */
-    public <T extends @Nullable Object> void execute(Caller caller, RegistryCommand<T> command, Ack<T> ack) {
-        commands.execute(caller, command, ack);
+    public <T extends @Nullable Object> CompletableFuture<Outcome<T>> execute(
+            Caller caller, RegistryCommand<T> command) {
+        return Futures.applied(ack -> commands.execute(caller, command, ack));
     }
 
     /**
@@ -294,21 +291,17 @@ public final class OperatorService {
         String action = command instanceof NamespaceCommand.Put ? "PutNamespace" : "RemoveNamespace";
         access.authorizeAll(caller, Role.OPERATE, action);
         if (command.id().equals(ServiceName.DEFAULT_NAMESPACE)) {
-            throw RegistryException.of(
-                    RegistryException.Code.FAILED_PRECONDITION, "the default namespace cannot be changed");
+            throw RegistryException.precondition("the default namespace cannot be changed");
         }
         if (command instanceof NamespaceCommand.Remove) {
             checkEmpty(command.id());
         } else if (namespaces.all().size() >= MAX_NAMESPACES
                 && namespaces.all().stream().noneMatch(present -> present.id().equals(command.id()))) {
-            throw RegistryException.of(
-                    RegistryException.Code.RESOURCE_EXHAUSTED,
+            throw RegistryException.exhausted(
                     "namespaces: there are " + MAX_NAMESPACES + " already (expected: at most " + MAX_NAMESPACES + ")");
         }
         namespaces.execute(command, outcome -> {
-            RegistryException refusal = outcome.refusal();
-            access.auditOperation(
-                    caller, action, command.id(), refusal == null ? "OK" : String.valueOf(refusal.getMessage()));
+            access.auditOperation(caller, action, command.id(), outcome.text());
             ack.done(outcome);
         });
     }
@@ -316,20 +309,16 @@ public final class OperatorService {
     private void checkEmpty(String namespace) {
         Iterator<ServiceName> services = registry.names(namespace, null, null);
         if (services.hasNext()) {
-            throw RegistryException.of(
-                    RegistryException.Code.FAILED_PRECONDITION,
-                    "namespace " + namespace + " still has services, for example " + services.next()
-                            + " (expected: an empty namespace)");
+            throw RegistryException.precondition("namespace " + namespace + " still has services, for example "
+                    + services.next() + " (expected: an empty namespace)");
         }
         for (ConfigEntry entry : configs.all().after(new ConfigKey(namespace, "", ""))) {
             if (!entry.key().namespace().equals(namespace)) {
                 return;
             }
             if (entry.current() != null || !entry.grays().isEmpty()) {
-                throw RegistryException.of(
-                        RegistryException.Code.FAILED_PRECONDITION,
-                        "namespace " + namespace + " still has configurations, for example " + entry.key()
-                                + " (expected: an empty namespace)");
+                throw RegistryException.precondition("namespace " + namespace
+                        + " still has configurations, for example " + entry.key() + " (expected: an empty namespace)");
             }
         }
     }

@@ -7,6 +7,7 @@ import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.Propagation;
 import io.roster.server.push.SubscriberReport;
@@ -92,33 +93,12 @@ public final class PropagationOperations {
      */
     public CompletableFuture<Drained> drain(
             Caller caller, ServiceName service, InstanceKey instance, boolean isListed, long timeoutMs) {
-        CompletableFuture<Drained> drained = new CompletableFuture<>();
+
         InstanceOverride patch =
                 isListed ? new InstanceOverride(null, 0.0, null) : new InstanceOverride(false, null, null);
-        commands.execute(
-                caller,
-                new SetOverride(service, instance, patch, SetOverride.Condition.INSTANCE_REGISTERED),
-                outcome -> {
-                    RegistryException refusal = outcome.refusal();
-                    if (refusal != null) {
-                        drained.completeExceptionally(refusal);
-                        return;
-                    }
-                    CompletableFuture<PropagationReport> known;
-                    try {
-                        known = await(service, outcome.revision(), timeoutMs);
-                    } catch (RegistryException tooMany) {
-                        drained.completeExceptionally(tooMany);
-                        return;
-                    }
-                    var unused = known.whenComplete((report, failure) -> {
-                        if (failure == null) {
-                            drained.complete(new Drained(outcome.result(), report));
-                        } else {
-                            drained.completeExceptionally(failure);
-                        }
-                    });
-                });
-        return drained;
+        SetOverride command = new SetOverride(service, instance, patch, SetOverride.Condition.INSTANCE_REGISTERED);
+        return Futures.<InstanceOverride>applied(ack -> commands.execute(caller, command, ack))
+                .thenCompose(outcome -> await(service, outcome.revision(), timeoutMs)
+                        .thenApply(report -> new Drained(outcome.result(), report)));
     }
 }

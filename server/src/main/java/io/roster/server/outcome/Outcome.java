@@ -29,6 +29,11 @@ public record Outcome<T extends @Nullable Object>(
         return refusal == null;
     }
 
+    /** For the audit log: {@code OK}, or the reason of the refusal. */
+    public String text() {
+        return refusal == null ? "OK" : refusal.text();
+    }
+
     /** Whether the command was refused for this reason. */
     public boolean isRefusedWith(RegistryException.Code code) {
         return refusal != null && refusal.code() == code;

@@ -61,6 +61,41 @@ public final class RegistryException extends RuntimeException {
         return of(Code.RESOURCE_EXHAUSTED, limit + ": " + value + " reached (" + remedy + ")");
     }
 
+    /** A refusal with {@link Code#NOT_FOUND}. */
+    public static RegistryException notFound(String message) {
+        return of(Code.NOT_FOUND, message);
+    }
+
+    /** A refusal with {@link Code#FAILED_PRECONDITION}. */
+    public static RegistryException precondition(String message) {
+        return of(Code.FAILED_PRECONDITION, message);
+    }
+
+    /** A refusal with {@link Code#UNAVAILABLE}. */
+    public static RegistryException unavailable(String message) {
+        return of(Code.UNAVAILABLE, message);
+    }
+
+    /** A refusal with {@link Code#RESOURCE_EXHAUSTED}. */
+    public static RegistryException exhausted(String message) {
+        return of(Code.RESOURCE_EXHAUSTED, message);
+    }
+
+    /** A refusal with {@link Code#ABORTED}. */
+    public static RegistryException aborted(String message) {
+        return of(Code.ABORTED, message);
+    }
+
+    /** What a caller is told about a failure that was logged. */
+    public static RegistryException serverFailed() {
+        return of(Code.INTERNAL, "the server failed; see its log");
+    }
+
+    /** The message, which is never null. */
+    public String text() {
+        return String.valueOf(getMessage());
+    }
+
     /**
      * The same refusal with a longer path of its field: within {@code instance}, {@code port} becomes
      * {@code instance.port}.
@@ -72,7 +107,7 @@ public final class RegistryException extends RuntimeException {
 
     /** The same refusal with the time after which trying again may succeed. */
     public RegistryException retryAfter(long ms) {
-        return new RegistryException(code, field, problem, String.valueOf(getMessage()), ms);
+        return new RegistryException(code, field, problem, text(), ms);
     }
 
     public Code code() {

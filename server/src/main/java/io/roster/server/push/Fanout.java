@@ -109,13 +109,12 @@ public final class Fanout implements SnapshotListener {
                     .forEach(feed -> feed.subscriptions().stream()
                             .filter(SubscriptionState::keepsEarlierList)
                             .forEach(waiting::add));
-            loop.inSlices(
+            loop.forEachInSlices(
                     waiting.iterator(),
                     SLICE,
                     subscription -> {
                         subscription.endStartupGrace();
                         subscription.outbox().push(subscription);
-                        return 1;
                     },
                     () -> {});
         });

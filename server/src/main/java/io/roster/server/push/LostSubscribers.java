@@ -5,6 +5,7 @@ package io.roster.server.push;
 import io.roster.server.client.Client;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.push.SubscriberProgress.State;
+import io.roster.server.text.Text;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -43,10 +44,7 @@ final class LostSubscribers {
 
         static Key of(ServiceName service, Client client) {
             String address = client.info().address();
-            return new Key(
-                    service,
-                    address.substring(0, Math.max(0, address.lastIndexOf(':'))),
-                    client.info().app());
+            return new Key(service, Text.host(address), client.info().app());
         }
     }
 

@@ -5,6 +5,7 @@ package io.roster.server.push;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -83,11 +84,8 @@ public final class Propagation {
             List<CompletableFuture<SubscriberReport>> parts = fanouts.all().stream()
                     .map(fanout -> new PropagationCheck(fanout, service, reached, leftMs).start())
                     .toList();
-            CompletableFuture<?> unused = CompletableFuture.allOf(parts.toArray(new CompletableFuture<?>[0]))
-                    .thenRun(() -> loop.execute(() -> whenReturned(
-                            SubscriberReport.sum(
-                                    parts.stream().map(CompletableFuture::join).toList()),
-                            returned)));
+            CompletableFuture<?> unused = Futures.all(parts)
+                    .thenAccept(all -> loop.execute(() -> whenReturned(SubscriberReport.sum(all), returned)));
         }
 
         private void whenReturned(SubscriberReport connected, long returnedBefore) {

@@ -63,14 +63,13 @@ final class PropagationCheck {
 
     private void check(List<SubscriptionState> subscriptions) {
         List<Behind> behind = new ArrayList<>();
-        loop.inSlices(
+        loop.forEachInSlices(
                 subscriptions.iterator(),
                 SLICE,
                 subscription -> {
                     if (!subscription.isClosed()) {
                         add(subscription, state(subscription), behind);
                     }
-                    return 1;
                 },
                 () -> finishOrRepeat(behind));
     }

@@ -8,6 +8,7 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.Text;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -130,7 +131,7 @@ final class ServiceFeed {
     private static String owner(Client client) {
         String principal = client.info().principal();
         String address = client.info().address();
-        return principal.isEmpty() ? address.substring(0, Math.max(0, address.lastIndexOf(':'))) : principal;
+        return principal.isEmpty() ? Text.host(address) : principal;
     }
 
     private void count(SubscriptionState subscription, int more) {

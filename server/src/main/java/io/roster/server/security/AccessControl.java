@@ -308,7 +308,7 @@ public final class AccessControl implements AutoCloseable {
     public boolean may(Caller caller, String name, Role role, ServiceName service) {
         Principal known = directory.find(name);
         if (known == null && current(caller).mayEverywhere(Role.OPERATE)) {
-            throw RegistryException.of(RegistryException.Code.NOT_FOUND, "there is no user " + name);
+            throw RegistryException.notFound("there is no user " + name);
         }
         return known != null && known.may(role, service);
     }
@@ -320,8 +320,7 @@ public final class AccessControl implements AutoCloseable {
      */
     public AccountEditor editor() {
         if (editor == null) {
-            throw RegistryException.of(
-                    RegistryException.Code.FAILED_PRECONDITION,
+            throw RegistryException.precondition(
                     "the server requires no authentication, so it has no users (expected: the setting users)");
         }
         return editor;

@@ -2,11 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security;
 
-import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -172,19 +171,15 @@ public final class AccountEditor {
         }
         boolean isInFile = account == null && directory.get().find(name) != null;
         throw isInFile
-                ? RegistryException.of(
-                        RegistryException.Code.FAILED_PRECONDITION,
-                        name + " is in the users file (expected: a change of this file)")
-                : RegistryException.of(
-                        RegistryException.Code.NOT_FOUND,
+                ? RegistryException.precondition(name + " is in the users file (expected: a change of this file)")
+                : RegistryException.notFound(
                         (kind == PrincipalView.Kind.USER ? "user " : "token ") + name + " does not exist");
     }
 
     private void checkNew(String name) {
         checkName(name);
         if (directory.get().find(name) != null) {
-            throw RegistryException.of(
-                    RegistryException.Code.FAILED_PRECONDITION,
+            throw RegistryException.precondition(
                     name + (find(name) == null ? " is in the users file already" : " exists already"));
         }
     }
@@ -222,12 +217,10 @@ public final class AccountEditor {
 
     private CompletableFuture<Void> retried(Supplier<AccountCommand> command, int attempts) {
         return guarded(() -> execute(command.get())).exceptionallyCompose(failure -> {
-            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            Throwable cause = Futures.cause(failure);
             boolean isOutdated =
                     cause instanceof RegistryException refusal && refusal.code() == RegistryException.Code.ABORTED;
-            return isOutdated && attempts > 1
-                    ? retried(command, attempts - 1)
-                    : CompletableFuture.failedFuture(cause == null ? failure : cause);
+            return isOutdated && attempts > 1 ? retried(command, attempts - 1) : CompletableFuture.failedFuture(cause);
         });
     }
 
@@ -241,16 +234,7 @@ public final class AccountEditor {
     }
 
     private CompletableFuture<Void> execute(AccountCommand command) {
-        CompletableFuture<Void> result = new CompletableFuture<>();
-        Ack<@Nullable Void> ack = outcome -> {
-            RegistryException refusal = outcome.refusal();
-            if (refusal == null) {
-                result.complete(null);
-            } else {
-                result.completeExceptionally(refusal);
-            }
-        };
-        store.get().execute(command, ack);
-        return result;
+        return Futures.<@Nullable Void>applied(ack -> store.get().execute(command, ack))
+                .thenRun(() -> {});
     }
 }

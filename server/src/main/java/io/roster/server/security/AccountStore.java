@@ -19,8 +19,7 @@ public interface AccountStore {
 
         @Override
         public void execute(AccountCommand command, Ack<@Nullable Void> ack) {
-            ack.done(Outcome.refused(RegistryException.of(
-                    RegistryException.Code.FAILED_PRECONDITION,
+            ack.done(Outcome.refused(RegistryException.precondition(
                     "this server keeps no durable data, so it has only the accounts of the users file (expected:"
                             + " durable=true)")));
         }

@@ -78,8 +78,7 @@ public final class Accounts {
             UserRole role = put.role();
             UserRole present = role(role.name());
             if (role.name().equals(UserRole.ADMIN.name())) {
-                throw RegistryException.of(
-                        RegistryException.Code.FAILED_PRECONDITION, "role " + role.name() + " cannot be changed");
+                throw RegistryException.precondition("role " + role.name() + " cannot be changed");
             }
             checkRevision("role", role.name(), present == null ? 0 : present.revision(), role.revision());
             checkRoom(present == null, roles.size(), MAX_ROLES, "roles");
@@ -98,8 +97,7 @@ public final class Accounts {
         if (present == expected) {
             return;
         }
-        throw RegistryException.of(
-                RegistryException.Code.ABORTED,
+        throw RegistryException.aborted(
                 expected == 0
                         ? what + ' ' + name + " exists already"
                         : what + ' ' + name + " has revision " + present + " (expected: " + expected + ")");
@@ -118,7 +116,7 @@ public final class Accounts {
     }
 
     private static RegistryException notFound(String what, String name) {
-        return RegistryException.of(RegistryException.Code.NOT_FOUND, what + ' ' + name + " does not exist");
+        return RegistryException.notFound(what + ' ' + name + " does not exist");
     }
 
     private Accounts withoutRole(String name, long revision) {

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security;
 
+import com.google.common.hash.Hashing;
+import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Base64;
 
@@ -29,11 +31,16 @@ public record ApiToken(String secret) {
 
     /** The SHA-256 digest in lower-case hex, for the users file. */
     public String sha256() {
-        return Sha256.of(secret);
+        return sha256Of(secret);
     }
 
     @Override
     public String toString() {
         return "a token";
+    }
+
+    /** The SHA-256 digest of a text, in hex digits. */
+    static String sha256Of(String text) {
+        return Hashing.sha256().hashString(text, StandardCharsets.UTF_8).toString();
     }
 }

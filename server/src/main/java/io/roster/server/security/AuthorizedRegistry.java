@@ -71,12 +71,7 @@ public final class AuthorizedRegistry {
 
     private <T extends @Nullable Object> Ack<T> audited(Caller caller, RegistryCommand<T> command, Ack<T> ack) {
         return outcome -> {
-            RegistryException refusal = outcome.refusal();
-            access.auditOperation(
-                    caller,
-                    nameOf(command),
-                    command.service().toString(),
-                    refusal == null ? "OK" : String.valueOf(refusal.getMessage()));
+            access.auditOperation(caller, nameOf(command), command.service().toString(), outcome.text());
             ack.done(outcome);
         };
     }

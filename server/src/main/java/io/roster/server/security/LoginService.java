@@ -3,14 +3,14 @@
 package io.roster.server.security;
 
 import io.roster.server.client.ClientNetwork;
+import io.roster.server.loop.Threads;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -62,11 +62,7 @@ public final class LoginService implements AutoCloseable {
 
     /** Runs {@link #checkNext} once for each check in {@link #waiting}, so its own queue is bounded, too. */
     private final ThreadPoolExecutor thread =
-            new ThreadPoolExecutor(0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                Thread daemon = new Thread(task, "roster-login");
-                daemon.setDaemon(true);
-                return daemon;
-            });
+            Threads.pool("roster-login", 1, Integer.MAX_VALUE, new ThreadPoolExecutor.AbortPolicy());
 
     /**
      * A password that waits for its check.
@@ -173,9 +169,13 @@ public final class LoginService implements AutoCloseable {
         return admit(name, password, ClientNetwork.of(host)).whenComplete((user, failure) -> {
             (failure == null ? accepted : refused).increment();
             if (failure != null) {
-                Throwable cause = failure.getCause();
-                Throwable reason = failure instanceof CompletionException && cause != null ? cause : failure;
-                audit.refused(name, host, "login", "server", String.valueOf(reason.getMessage()));
+
+                audit.refused(
+                        name,
+                        host,
+                        "login",
+                        "server",
+                        String.valueOf(Futures.cause(failure).getMessage()));
             }
         });
     }
@@ -233,7 +233,7 @@ public final class LoginService implements AutoCloseable {
     /** The salted digest of a name together with another text. */
     private String digest(String name, String text) {
         // The length makes the text unambiguous.
-        return Sha256.of(salt + name.length() + ' ' + name + text);
+        return ApiToken.sha256Of(salt + name.length() + ' ' + name + text);
     }
 
     /** The hash of a user's password; empty for an unknown user. */
@@ -328,8 +328,7 @@ public final class LoginService implements AutoCloseable {
 
     private static RegistryException tooMany(String what, long waitMs) {
         long seconds = TimeUnit.MILLISECONDS.toSeconds(waitMs + 999);
-        return RegistryException.of(
-                RegistryException.Code.RESOURCE_EXHAUSTED, what + "; try again in " + seconds + " s");
+        return RegistryException.exhausted(what + "; try again in " + seconds + " s");
     }
 
     @Override

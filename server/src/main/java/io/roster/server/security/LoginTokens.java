@@ -158,7 +158,7 @@ final class LoginTokens {
      *     expired, if its login was ended, or if its user was removed or has a new password
      */
     Principal verify(String token, UserDirectory directory) {
-        String sha256 = Sha256.of(token);
+        String sha256 = ApiToken.sha256Of(token);
         // A key that is refused meanwhile must not leave its tokens in the next cache.
         VerifiedTokenCache cache = verified;
         Claims known = cache.find(sha256);
@@ -193,7 +193,7 @@ final class LoginTokens {
                     || !isSigned(signed)) {
                 throw invalid();
             }
-            return claims(signed.getJWTClaimsSet(), Sha256.of(token));
+            return claims(signed.getJWTClaimsSet(), ApiToken.sha256Of(token));
         } catch (ParseException | JOSEException | IllegalArgumentException | IllegalStateException malformed) {
             throw invalid();
         }

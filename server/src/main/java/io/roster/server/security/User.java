@@ -13,7 +13,7 @@ record User(Principal principal, String hash, String fingerprint) {
     private static final int FINGERPRINT_LENGTH = 16;
 
     User(Principal principal, String hash) {
-        this(principal, hash, Sha256.of(hash).substring(0, FINGERPRINT_LENGTH));
+        this(principal, hash, ApiToken.sha256Of(hash).substring(0, FINGERPRINT_LENGTH));
     }
 
     @Override

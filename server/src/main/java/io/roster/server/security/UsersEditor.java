@@ -111,7 +111,7 @@ final class UsersEditor {
                 }
             }
             if (!isFound) {
-                throw RegistryException.of(RegistryException.Code.NOT_FOUND, "token " + name + " does not exist");
+                throw RegistryException.notFound("token " + name + " does not exist");
             }
         });
     }
@@ -123,14 +123,11 @@ final class UsersEditor {
                         replace(change);
                     } catch (JsonProcessingException malformed) {
                         // Its message may quote the file, and so a password that stands in the place of its hash.
-                        throw RegistryException.of(
-                                RegistryException.Code.FAILED_PRECONDITION,
-                                "the users file is not valid JSON at the moment");
+                        throw RegistryException.precondition("the users file is not valid JSON at the moment");
                     } catch (UnusableFileException unusable) {
                         throw RegistryException.invalid("entry", "unusable", String.valueOf(unusable.getMessage()));
                     } catch (IOException failure) {
-                        throw RegistryException.of(
-                                RegistryException.Code.FAILED_PRECONDITION,
+                        throw RegistryException.precondition(
                                 "the users file cannot be changed: " + failure.getMessage());
                     }
                 },

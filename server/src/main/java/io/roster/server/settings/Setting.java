@@ -7,27 +7,24 @@ import java.util.Locale;
 
 /**
  * A setting of the server. It can be set by an option {@code --name}, an environment variable {@code ROSTER_NAME} or a
- * key {@code name} of the configuration file, in this order of precedence. The texts are those of {@code --help} and of
+ * key {@code name} of the configuration file, in this order of precedence. The name is that of the constant, in lower case and with dashes. The texts are those of {@code --help} and of
  * {@code docs/configuration.md}.
  */
 public enum Setting {
     BIND(
             Group.SERVER,
-            "bind",
             "127.0.0.1",
             ValueType.text("ADDRESS", "an address of this machine"),
             "Address that both ports listen on. If other machines can reach it, users or insecure is required."),
-    PORT(Group.SERVER, "port", "8848", ValueType.PORT, "Main port (HTTP). 0: any free port."),
+    PORT(Group.SERVER, "8848", ValueType.PORT, "Main port (HTTP). 0: any free port."),
     GRPC_PORT(
             Group.SERVER,
-            "grpc-port",
             "",
             "main port + 1000, or any free port if the main port is 0",
             ValueType.PORT,
             "gRPC port. 0: any free port."),
     CLUSTER_MEMBERS(
             Group.CLUSTER,
-            "cluster-members",
             "",
             ValueType.text(
                     "HOST:PORT,...",
@@ -37,27 +34,23 @@ public enum Setting {
                     + " are read again every 3 s. Empty: no cluster."),
     CLUSTER_SIZE(
             Group.CLUSTER,
-            "cluster-size",
             "3",
             ValueType.number("COUNT", 1, 9),
             "With dns: in cluster-members: how many servers belong to the cluster, even while DNS does not name all."),
     CLUSTER_PORT(
             Group.CLUSTER,
-            "cluster-port",
             "",
             "main port - 1000",
             ValueType.number("PORT", 1, 65_535),
             "Port for the other servers of the cluster."),
     CLUSTER_BIND(
             Group.CLUSTER,
-            "cluster-bind",
             "",
             "the value of bind",
             ValueType.text("ADDRESS", "an IP address or a host name"),
             "Address to which the cluster port is bound."),
     NODE_NAME(
             Group.CLUSTER,
-            "node-name",
             "",
             "the address in cluster-members",
             ValueType.text("NAME", "a text"),
@@ -65,14 +58,12 @@ public enum Setting {
                     + " then recognize it. Each server needs another name."),
     LEAVE_GRACE(
             Group.CLUSTER,
-            "leave-grace",
             "3000",
             ValueType.millis(0, 600_000),
             "Time over which a stopping server sends its clients to the other ones, so that they do not all connect at"
                     + " once. Comes before shutdown-grace."),
     CLUSTER_CA(
             Group.CLUSTER,
-            "cluster-ca",
             "",
             ValueType.FILE,
             "Certificate authorities of the other servers (PEM). If it is set, all servers must present a certificate,"
@@ -80,21 +71,18 @@ public enum Setting {
                     + " insecure is set."),
     CLUSTER_ADVERTISE(
             Group.CLUSTER,
-            "cluster-advertise",
             "",
             "the host in cluster-members",
             ValueType.text("HOST", "a host name or an IP address"),
             "Address at which clients reach this server. The other servers tell it to their clients."),
     ACK_LEVEL(
             Group.CLUSTER,
-            "ack-level",
             "local",
             ValueType.text("LEVEL", "local or all"),
             "When the registration of an ephemeral instance is acknowledged. local: when this server lists it. all:"
                     + " when all connected servers do. Requests of the Roster API can choose for themselves."),
     NODE_LOSS_GRACE(
             Group.CLUSTER,
-            "node-loss-grace",
             "15000",
             ValueType.millis(0, 3_600_000),
             "Time for which the instances of an ended server's clients stay listed, so that the clients can connect to"
@@ -102,27 +90,23 @@ public enum Setting {
                     + " others."),
     PARTITION_GRACE(
             Group.CLUSTER,
-            "partition-grace",
             "60000",
             ValueType.millis(0, 3_600_000),
             "The same for a server that does not answer: it may still work, and its clients with it. At least"
                     + " node-loss-grace."),
     EVENT_LOOPS(
             Group.SERVER,
-            "event-loops",
             "0",
             ValueType.number("COUNT", 0, 1_024),
             "Number of event loops. 0: one for every two processors.",
             "loops"),
     SHUTDOWN_GRACE(
             Group.SERVER,
-            "shutdown-grace",
             "5000",
             ValueType.millis(0, 600_000),
             "Time within which a stopping server ends, but at least 5 s. Running calls get three fifths of it."),
     STARTUP_GRACE(
             Group.LIVENESS,
-            "startup-grace",
             "10000",
             ValueType.millis(0, 3_600_000),
             "After a start, missing instances are not removed until hardly any client has connected for this time."
@@ -130,14 +114,12 @@ public enum Setting {
             "settling"),
     MAX_STARTUP_GRACE(
             Group.LIVENESS,
-            "max-startup-grace",
             "600000",
             ValueType.millis(0, 86_400_000),
             "Maximum length of the startup grace, however many clients still connect.",
             "settling"),
     MAX_GRACE_PERIOD(
             Group.LIVENESS,
-            "max-grace-period",
             "60000",
             ValueType.millis(0, 3_600_000),
             "Maximum grace period: the time that a client may be disconnected before its instances are removed."
@@ -146,7 +128,6 @@ public enum Setting {
             "max-grace"),
     DATA_DIR(
             Group.SERVER,
-            "data-dir",
             "",
             "roster-data; in a cluster roster-data/member-PORT",
             ValueType.DIRECTORY,
@@ -155,14 +136,12 @@ public enum Setting {
                     + " start."),
     WARM_START(
             Group.SERVER,
-            "warm-start",
             "true",
             ValueType.BOOLEAN,
             "Save the state of the registry in data-dir and restore it at the next start. Restored clients have the"
                     + " startup-grace to reconnect; restored leases start anew."),
     DURABLE(
             Group.SERVER,
-            "durable",
             "true",
             ValueType.BOOLEAN,
             "Keep persistent instances, settings of services and namespaces in data-dir. Each change is on the disk"
@@ -170,46 +149,35 @@ public enum Setting {
                     + " and namespaces are refused."),
     CONFIG_HISTORY_VERSIONS(
             Group.SERVER,
-            "config-history-versions",
             "100",
             ValueType.number("COUNT", 1, 10_000),
             "How many versions of each configuration are kept. The one in force is always kept."),
     CONFIG_HISTORY_DAYS(
             Group.SERVER,
-            "config-history-days",
             "30",
             ValueType.number("DAYS", 1, 3_650),
             "For how many days earlier versions of configurations are kept."),
     NACOS_SINGLE_KIND(
             Group.SERVER,
-            "nacos-single-kind",
             "true",
             ValueType.BOOLEAN,
             "Refuse a persistent instance of a Nacos client in a service with ephemeral instances, and the other way"
                     + " round, as Nacos does."),
     HEALTH_CHECK(
             Group.LIVENESS,
-            "health-check",
             "true",
             ValueType.BOOLEAN,
             "Check heartbeats: mark instances without heartbeats as unhealthy, then remove them."),
     HEALTH_CHECK_PERIOD(
-            Group.LIVENESS,
-            "health-check-period",
-            "5000",
-            ValueType.millis(10, 3_600_000),
-            "Time between two health checks.",
-            "sweep-period"),
+            Group.LIVENESS, "5000", ValueType.millis(10, 3_600_000), "Time between two health checks.", "sweep-period"),
     HEARTBEAT_INTERVAL(
             Group.LIVENESS,
-            "heartbeat-interval",
             "5000",
             ValueType.millis(1, Integer.MAX_VALUE),
             "Interval at which clients should send heartbeats; a third of the shorter timeout if that is not longer. An"
                     + " instance can override it with the metadata preserved.heart.beat.interval."),
     HEARTBEAT_TIMEOUT(
             Group.LIVENESS,
-            "heartbeat-timeout",
             "15000",
             ValueType.millis(1, Integer.MAX_VALUE),
             "Time without a heartbeat after which an instance is unhealthy. An instance can override it with"
@@ -217,14 +185,12 @@ public enum Setting {
                     + " preserved.heart.beat.timeout."),
     DELETE_TIMEOUT(
             Group.LIVENESS,
-            "delete-timeout",
             "30000",
             ValueType.millis(1, Integer.MAX_VALUE),
             "Time without a heartbeat after which an instance is removed. An instance can override it with the metadata"
                     + " preserved.ip.delete.timeout."),
     SELF_PRESERVATION_SHARE(
             Group.LIVENESS,
-            "self-preservation-share",
             "0.5",
             ValueType.SHARE,
             "Share of a service's instances (0 to 1) that may be lost at once; self-preservation holds back"
@@ -233,21 +199,18 @@ public enum Setting {
             "mass-loss-share"),
     SELF_PRESERVATION_MIN_INSTANCES(
             Group.LIVENESS,
-            "self-preservation-min-instances",
             "10",
             ValueType.COUNT,
             "Minimum size of a service for self-preservation; smaller services are not protected.",
             "mass-loss-min-instances"),
     SELF_PRESERVATION_WINDOW(
             Group.LIVENESS,
-            "self-preservation-window",
             "60000",
             ValueType.millis(1, 86_400_000),
             "Maximum time for which self-preservation holds back a removal.",
             "mass-loss-window"),
     CHECKED_NETWORKS(
             Group.LIVENESS,
-            "checked-networks",
             "",
             "loopback addresses if bind and cluster-bind are such; otherwise all except loopback, link-local,"
                     + " multicast and cloud platform ones",
@@ -255,46 +218,34 @@ public enum Setting {
             "Networks to which the server may connect for health checks. Instances elsewhere are not checked."),
     PROBES_PER_SECOND(
             Group.LIVENESS,
-            "probes-per-second",
             "5000",
             ValueType.number("COUNT", 1, 1_000_000),
             "Maximum number of connections for health checks per second; further checks begin later."),
     CHECK_LOST_CLIENTS(
             Group.LIVENESS,
-            "check-lost-clients",
             "true",
             ValueType.BOOLEAN,
             "Connect to the instances of a lost client: if they refuse the connection, the client has crashed, and"
                     + " they are removed at once. Therefore, the server also connects to the instances of each new"
                     + " client."),
-    MAX_NAMESPACE_LENGTH(
-            Group.REGISTRY_LIMITS, "max-namespace-length", "64", ValueType.LENGTH, "Maximum length of a namespace."),
-    MAX_GROUP_LENGTH(Group.REGISTRY_LIMITS, "max-group-length", "128", ValueType.LENGTH, "Maximum length of a group."),
-    MAX_NAME_LENGTH(
-            Group.REGISTRY_LIMITS, "max-name-length", "512", ValueType.LENGTH, "Maximum length of a service name."),
-    MAX_CLUSTER_LENGTH(
-            Group.REGISTRY_LIMITS, "max-cluster-length", "64", ValueType.LENGTH, "Maximum length of a cluster name."),
+    MAX_NAMESPACE_LENGTH(Group.REGISTRY_LIMITS, "64", ValueType.LENGTH, "Maximum length of a namespace."),
+    MAX_GROUP_LENGTH(Group.REGISTRY_LIMITS, "128", ValueType.LENGTH, "Maximum length of a group."),
+    MAX_NAME_LENGTH(Group.REGISTRY_LIMITS, "512", ValueType.LENGTH, "Maximum length of a service name."),
+    MAX_CLUSTER_LENGTH(Group.REGISTRY_LIMITS, "64", ValueType.LENGTH, "Maximum length of a cluster name."),
     MAX_METADATA_LENGTH(
             Group.REGISTRY_LIMITS,
-            "max-metadata-length",
             "1024",
             ValueType.LENGTH,
             "Maximum length of an instance's metadata, all keys and values together."),
     INSTANCES_PER_CLIENT(
             Group.REGISTRY_LIMITS,
-            "instances-per-client",
             "10000",
             ValueType.COUNT,
             "Maximum number of instances that one client can register."),
     SUBSCRIPTIONS_PER_CLIENT(
-            Group.REGISTRY_LIMITS,
-            "subscriptions-per-client",
-            "10000",
-            ValueType.COUNT,
-            "Maximum number of subscriptions of one stream."),
+            Group.REGISTRY_LIMITS, "10000", ValueType.COUNT, "Maximum number of subscriptions of one stream."),
     MAX_CONNECTIONS(
             Group.CONNECTION_LIMITS,
-            "max-connections",
             "0",
             ValueType.COUNT_OR_0,
             "Maximum number of connections to the gRPC port. If it is reached, the oldest connection without an"
@@ -302,60 +253,51 @@ public enum Setting {
                     + " open."),
     CONNECTIONS_PER_ADDRESS(
             Group.CONNECTION_LIMITS,
-            "connections-per-address",
             "0",
             ValueType.COUNT_OR_0,
             "Maximum number of connections from one IP address (IPv6: one /64 network) to one port; further ones are"
                     + " closed. 0: half of the maximum of the port."),
     STREAMS_PER_ADDRESS(
             Group.CONNECTION_LIMITS,
-            "streams-per-address",
             "10000",
             ValueType.COUNT,
             "Maximum number of gRPC streams from one IP address (IPv6: one /64 network)."),
-    MAX_STREAMS(Group.CONNECTION_LIMITS, "max-streams", "1000000", ValueType.COUNT, "Maximum number of gRPC streams."),
+    MAX_STREAMS(Group.CONNECTION_LIMITS, "1000000", ValueType.COUNT, "Maximum number of gRPC streams."),
     MAX_CONNECTS_PER_SECOND(
             Group.CONNECTION_LIMITS,
-            "max-connects-per-second",
             "2000",
             ValueType.COUNT,
             "Rate limit: new gRPC streams per second. A burst can have five times as many."),
-    MAX_CLIENTS(Group.REGISTRY_LIMITS, "max-clients", "2000000", ValueType.COUNT, "Maximum number of clients."),
+    MAX_CLIENTS(Group.REGISTRY_LIMITS, "2000000", ValueType.COUNT, "Maximum number of clients."),
     MAX_SERVICES(
             Group.REGISTRY_LIMITS,
-            "max-services",
             "1000000",
             ValueType.COUNT,
             "Maximum number of services, including those that only have subscribers."),
-    MAX_INSTANCES(Group.REGISTRY_LIMITS, "max-instances", "5000000", ValueType.COUNT, "Maximum number of instances."),
+    MAX_INSTANCES(Group.REGISTRY_LIMITS, "5000000", ValueType.COUNT, "Maximum number of instances."),
     MAX_OVERRIDES(
             Group.REGISTRY_LIMITS,
-            "max-overrides",
             "10000",
             ValueType.COUNT,
             "Maximum number of operator overrides for each event loop."),
     OVERRIDE_EXPIRY(
             Group.REGISTRY_LIMITS,
-            "override-expiry",
             "60000",
             ValueType.millis(0, 30L * 24 * 3_600_000),
             "Time for which an override of Drain or of Nacos's API waits for an instance that is no longer registered."),
     MAX_REGISTRY_BYTES(
             Group.REGISTRY_LIMITS,
-            "max-registry-bytes",
             "0",
             ValueType.bytes(0, Long.MAX_VALUE),
             "Maximum memory of all services and registrations, by estimate; further ones are refused. 0: four tenths of"
                     + " the heap."),
     REGISTRY_BYTES_PER_CLIENT(
             Group.REGISTRY_LIMITS,
-            "registry-bytes-per-client",
             "0",
             ValueType.bytes(0, Long.MAX_VALUE),
             "Maximum memory of one client's registrations, by estimate. 0: a quarter of max-registry-bytes."),
     MAX_HELD_BYTES(
             Group.REGISTRY_LIMITS,
-            "max-held-bytes",
             "0",
             ValueType.bytes(0, Long.MAX_VALUE),
             "Maximum memory of all configurations without their contents, by estimate: attributes, rules and history."
@@ -363,7 +305,6 @@ public enum Setting {
                     + " the heap."),
     PRINCIPAL_SHARE(
             Group.REGISTRY_LIMITS,
-            "principal-share",
             "0.5",
             ValueType.SHARE,
             "Share of max-clients, max-instances, max-registry-bytes and what others leave of max-held-bytes that one user,"
@@ -371,21 +312,18 @@ public enum Setting {
                     + " persistent instances count like those of one more user. No effect without users."),
     REQUESTS_PER_SECOND(
             Group.CONNECTION_LIMITS,
-            "requests-per-second",
             "50000",
             ValueType.COUNT,
             "Maximum number of gRPC requests per second of one stream or connection. One user can send ten times as"
                     + " many in all, HTTP requests included."),
     SLOW_CONSUMER_TIMEOUT(
             Group.CONNECTION_LIMITS,
-            "slow-consumer-timeout",
             "300000",
             ValueType.millis(0, 86_400_000),
             "Time after which a slow consumer (a client that does not read its messages) is disconnected. 0: never.",
             "stalled-reader-limit"),
     MAX_MESSAGE_BYTES(
             Group.CONNECTION_LIMITS,
-            "max-message-bytes",
             "11534336",
             ValueType.bytes(1_024, 64 << 20),
             "Maximum size of a gRPC message from a client; a longer one is refused. A message of more than four"
@@ -393,7 +331,6 @@ public enum Setting {
                     + " size also ends its stream."),
     MAX_PARTIAL_MESSAGE_BYTES(
             Group.CONNECTION_LIMITS,
-            "max-partial-message-bytes",
             "0",
             ValueType.bytes(0, Long.MAX_VALUE),
             "Maximum memory of each port for requests, from their first bytes until they are answered; a call that"
@@ -402,98 +339,79 @@ public enum Setting {
             "max-unfinished-bytes"),
     MAX_UNREAD_BYTES(
             Group.CONNECTION_LIMITS,
-            "max-unread-bytes",
             "0",
             ValueType.bytes(0, Long.MAX_VALUE),
             "Maximum memory of long responses that clients have not read; one connection gets a quarter of it."
                     + " 0: a quarter of the heap."),
     MAX_QUEUED_COMMANDS(
             Group.CONNECTION_LIMITS,
-            "max-queued-commands",
             "100000",
             ValueType.COUNT,
             "Maximum number of client commands that wait for each event loop; further ones are refused.",
             "max-waiting-commands"),
     CONTEXT_PATH(
             Group.HTTP,
-            "context-path",
             "/nacos",
             ValueType.text("PATH", "/ or a path such as /nacos"),
             "Path prefix of the Nacos HTTP APIs on the main port. /: no prefix."),
     CORS_ORIGINS(
             Group.HTTP,
-            "cors-origins",
             "",
             ValueType.text("ORIGINS", "* or comma-separated origins such as https://console.example.com"),
             "Origins whose web pages may call the HTTP APIs from a browser, changes included. *: all. Changes from"
                     + " pages of other origins are refused."),
     HTTP_IDLE_TIMEOUT(
             Group.HTTP,
-            "http-idle-timeout",
             "60000",
             ValueType.millis(1, 3_600_000),
             "Time after which an idle HTTP connection is closed. When the port is full: 2 s."),
     MAX_HTTP_CONNECTIONS(
             Group.HTTP,
-            "max-http-connections",
             "10000",
             ValueType.COUNT,
             "Maximum number of HTTP connections; further ones wait. At most two tenths of the files that the process"
                     + " may open; more only if max-connections is lowered."),
     MAX_HTTP_HEADER_BYTES(
             Group.HTTP,
-            "max-http-header-bytes",
             "16384",
             ValueType.bytes(1_024, 1 << 20),
             "Maximum size of the request line of an HTTP request, and of all its headers together."),
     MAX_HTTP_BODY_BYTES(
-            Group.HTTP,
-            "max-http-body-bytes",
-            "33554432",
-            ValueType.bytes(1, 64 << 20),
-            "Maximum size of the body of an HTTP request."),
+            Group.HTTP, "33554432", ValueType.bytes(1, 64 << 20), "Maximum size of the body of an HTTP request."),
     MAX_UDP_SUBSCRIBERS(
             Group.HTTP,
-            "max-udp-subscribers",
             "10000",
             ValueType.COUNT,
             "Maximum number of UDP subscriptions (Nacos 1.x clients); further clients only poll."),
     DNS_PORT(
             Group.DNS,
-            "dns-port",
             "",
             ValueType.PORT,
             "Port on which DNS queries are answered, over UDP and TCP. 53 is DNS's own; 8053 needs no privileges. 0:"
                     + " any free port. Empty: no DNS."),
     DNS_ZONE(
             Group.DNS,
-            "dns-zone",
             "roster",
             ValueType.text("DOMAIN", "a domain of at most 100 letters, digits, hyphens and dots"),
             "Domain of the services: orders.svc.roster is the service orders."),
     DNS_TTL(
             Group.DNS,
-            "dns-ttl",
             "5000",
             ValueType.millis(0, 86_400_000),
             "Time for which resolvers may use an answer, rounded up to seconds."),
     DNS_CLIENTS(
             Group.DNS,
-            "dns-clients",
             "127.0.0.0/8,::1,10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,169.254.0.0/16,fc00::/7,fe80::/10",
             ValueType.text("NETWORKS", "comma-separated networks such as 10.0.0.0/8,192.168.1.7"),
             "Networks whose DNS queries are answered; others are refused. DNS has no users and passwords."),
     DNS_HIDDEN_NAMESPACES(
             Group.DNS,
-            "dns-hidden-namespaces",
             "",
             ValueType.text("NAMESPACES", "comma-separated namespaces"),
             "Namespaces whose services DNS does not show."),
-    DNS_METADATA(
-            Group.DNS, "dns-metadata", "false", ValueType.BOOLEAN, "Show the metadata of instances in TXT records."),
+    DNS_METADATA(Group.DNS, "false", ValueType.BOOLEAN, "Show the metadata of instances in TXT records."),
     DNS_ANSWERS_PER_SECOND(
             Group.DNS,
-            "dns-answers-per-second",
             "10000",
             ValueType.number("COUNT", 0, 1_000_000_000),
             "Maximum number of answers over UDP to one network (/24 for IPv4, /64 for IPv6) per second, because"
@@ -501,51 +419,35 @@ public enum Setting {
                     + " others not at all. 0: no limit."),
     TLS_CERT(
             Group.SECURITY,
-            "tls-cert",
             "",
             ValueType.FILE,
             "Certificate chain of the server (PEM). If it is set, both ports accept TLS only."),
-    TLS_KEY(
-            Group.SECURITY,
-            "tls-key",
-            "",
-            ValueType.FILE,
-            "Private key of the server's certificate (PEM, PKCS #8, unencrypted)."),
-    TLS_CLIENT_CA(
-            Group.SECURITY,
-            "tls-client-ca",
-            "",
-            ValueType.FILE,
-            "Certificate authorities for client certificates (PEM)."),
+    TLS_KEY(Group.SECURITY, "", ValueType.FILE, "Private key of the server's certificate (PEM, PKCS #8, unencrypted)."),
+    TLS_CLIENT_CA(Group.SECURITY, "", ValueType.FILE, "Certificate authorities for client certificates (PEM)."),
     TLS_CLIENT_AUTH(
             Group.SECURITY,
-            "tls-client-auth",
             "",
             "required if tls-client-ca is set, otherwise none",
             ValueType.text("MODE", "none, optional or required"),
             "Whether clients must present a certificate: none, optional or required."),
     USERS(
             Group.SECURITY,
-            "users",
             "",
             ValueType.FILE,
             "Users, tokens, certificates and their permissions (JSON). If it is set, clients must authenticate."),
     INSECURE(
             Group.SECURITY,
-            "insecure",
             "false",
             ValueType.BOOLEAN,
             "Start without authentication although other machines can reach the server: every client may do"
                     + " everything."),
     TOKEN_LIFETIME(
             Group.SECURITY,
-            "token-lifetime",
             "1800000",
             ValueType.millis(1_000, 30L * 24 * 3_600_000),
             "Time for which the token of a login is valid."),
     LOG_LEVEL(
             Group.SERVER,
-            "log-level",
             "INFO",
             ValueType.text("LEVEL", "TRACE, DEBUG, INFO, WARN, ERROR or OFF"),
             "Least severe level that is logged: TRACE, DEBUG, INFO, WARN, ERROR or OFF.");
@@ -585,20 +487,19 @@ public enum Setting {
     @SuppressWarnings("ImmutableEnumChecker") // List.of makes an immutable copy.
     private final List<String> formerKeys;
 
-    Setting(Group group, String key, String defaultValue, ValueType type, String description, String... formerKeys) {
-        this(group, key, defaultValue, defaultValue.isEmpty() ? "none" : defaultValue, type, description, formerKeys);
+    Setting(Group group, String defaultValue, ValueType type, String description, String... formerKeys) {
+        this(group, defaultValue, defaultValue.isEmpty() ? "none" : defaultValue, type, description, formerKeys);
     }
 
     Setting(
             Group group,
-            String key,
             String defaultValue,
             String defaultText,
             ValueType type,
             String description,
             String... formerKeys) {
         this.group = group;
-        this.key = key;
+        this.key = name().toLowerCase(Locale.ROOT).replace('_', '-');
         this.defaultValue = defaultValue;
         this.defaultText = defaultText;
         this.type = type;

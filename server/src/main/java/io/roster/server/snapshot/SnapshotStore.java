@@ -12,6 +12,7 @@ import io.roster.server.core.state.ServiceRecord;
 import io.roster.server.durable.DurableCommands;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.loop.Threads;
 import io.roster.server.storage.StoredMapper;
 import io.roster.server.storage.UnusableRecordsException;
 import java.io.IOException;
@@ -99,13 +100,7 @@ public final class SnapshotStore implements AutoCloseable {
         this.isOutdated = file.isOutdated();
         this.failures = new WriteFailureLog(file.path(), SnapshotStore::nowMs);
         this.thread = new ScheduledThreadPoolExecutor(
-                1,
-                task -> {
-                    Thread daemon = new Thread(task, "roster-state");
-                    daemon.setDaemon(true);
-                    return daemon;
-                },
-                new ThreadPoolExecutor.DiscardPolicy());
+                1, Threads.named("roster-state"), new ThreadPoolExecutor.DiscardPolicy());
     }
 
     private static @Nullable RemovalFile openRemovals(Path directory) {

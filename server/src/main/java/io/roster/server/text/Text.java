@@ -113,4 +113,14 @@ public final class Text {
         }
         return false;
     }
+
+    /** {@code host:port}; an IPv6 address stands in brackets. */
+    public static String address(String host, int port) {
+        return (host.indexOf(':') < 0 ? host : '[' + host + ']') + ':' + port;
+    }
+
+    /** What stands before the port of an address; empty if it has none. */
+    public static String host(String address) {
+        return address.substring(0, Math.max(0, address.lastIndexOf(':')));
+    }
 }

@@ -92,8 +92,7 @@ public final class PartialMessageBudget {
 
     /** The error if {@link #reserve} returns false. */
     public RegistryException refusal(boolean isKnown) {
-        return RegistryException.of(
-                        RegistryException.Code.RESOURCE_EXHAUSTED,
+        return RegistryException.exhausted(
                         isKnown
                                 ? "max-partial-message-bytes: " + maxBytes + " reached; try again later"
                                 : "too many long requests without known credentials; send them in a header, or try"

@@ -7,6 +7,7 @@ import io.roster.proto.v1.Instance;
 import io.roster.proto.v1.InstanceOverride;
 import io.roster.proto.v1.ListClaimsRequest;
 import io.roster.proto.v1.ListClaimsResponse;
+import io.roster.server.text.Text;
 import java.io.PrintWriter;
 import java.util.Map;
 import java.util.TreeMap;
@@ -37,7 +38,7 @@ final class InstancesCommand extends ServerCommand {
             Instance instance = claim.getInstance();
             InstanceOverride override = claim.getOverride();
             table.row(
-                    ServiceArgument.address(instance.getIp(), instance.getPort())
+                    Text.address(instance.getIp(), instance.getPort())
                             + (claim.getNewest() ? "" : " (hidden by a newer registration)"),
                     instance.getCluster(),
                     instance.getHealthy() && !claim.getHeartbeatTimedOut() ? "yes" : "no",

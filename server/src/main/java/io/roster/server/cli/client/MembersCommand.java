@@ -4,6 +4,7 @@ package io.roster.server.cli.client;
 
 import io.roster.proto.v1.ListMembersRequest;
 import io.roster.proto.v1.ListMembersResponse;
+import io.roster.server.text.Text;
 import java.io.PrintWriter;
 import java.util.Locale;
 import picocli.CommandLine.Command;
@@ -29,7 +30,7 @@ final class MembersCommand extends ServerCommand {
                         each.getName(),
                         each.getState().name().replace("STATE_", "").toLowerCase(Locale.ROOT),
                         Table.duration(each.getStateMs()),
-                        ServiceArgument.address(each.getHost(), each.getGrpcPort()),
+                        Text.address(each.getHost(), each.getGrpcPort()),
                         each.getVersion(),
                         each.getLagMs() + " ms",
                         each.getRepairs(),

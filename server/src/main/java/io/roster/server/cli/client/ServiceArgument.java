@@ -19,11 +19,6 @@ final class ServiceArgument {
         return group.service(name);
     }
 
-    /** The address of an instance. */
-    static String address(String ip, int port) {
-        return (ip.indexOf(':') < 0 ? ip : '[' + ip + ']') + ':' + port;
-    }
-
     /** The name of a service; the group and the namespace only if they are not the default ones. */
     static String text(ServiceRef service) {
         String text = service.getName();

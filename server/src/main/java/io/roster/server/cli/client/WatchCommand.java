@@ -5,6 +5,7 @@ package io.roster.server.cli.client;
 import io.roster.proto.v1.Instance;
 import io.roster.proto.v1.ServerMessage;
 import io.roster.proto.v1.WatchRequest;
+import io.roster.server.text.Text;
 import java.io.PrintWriter;
 import java.time.LocalTime;
 import java.time.ZoneId;
@@ -44,8 +45,8 @@ final class WatchCommand extends ServerCommand {
                 message.getDiff().getUpsertedList().forEach(each -> out.println("  + " + text(each)));
                 message.getDiff()
                         .getRemovedList()
-                        .forEach(each -> out.println(
-                                "  - " + Table.printable(ServiceArgument.address(each.getIp(), each.getPort()))));
+                        .forEach(each ->
+                                out.println("  - " + Table.printable(Text.address(each.getIp(), each.getPort()))));
             } else {
                 out.println(now() + " " + Table.printable(message.getGoAway().getMessage()));
             }
@@ -63,7 +64,7 @@ final class WatchCommand extends ServerCommand {
     }
 
     private static String text(Instance instance) {
-        return Table.printable(ServiceArgument.address(instance.getIp(), instance.getPort())
+        return Table.printable(Text.address(instance.getIp(), instance.getPort())
                 + (instance.getHealthy() ? "" : " unhealthy")
                 + (instance.getWeight() == 1 ? "" : " weight " + instance.getWeight())
                 + (instance.getMetadataCount() == 0 ? "" : " " + new TreeMap<>(instance.getMetadataMap())));

@@ -5,6 +5,7 @@ package io.roster.server.cli.logging;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import io.roster.server.loop.Threads;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayDeque;
@@ -29,7 +30,7 @@ final class LogQueue extends UnsynchronizedAppenderBase<ILoggingEvent> {
 
     private final OutputStream output;
     private final FloodFilter floods;
-    private final Thread writer = new Thread(this::run, "roster-log");
+    private final Thread writer = Threads.named("roster-log").newThread(this::run);
 
     /** Guarded by its lock, like the next three fields. */
     private final Queue<byte[]> lines = new ArrayDeque<>();
@@ -44,7 +45,6 @@ final class LogQueue extends UnsynchronizedAppenderBase<ILoggingEvent> {
     LogQueue(OutputStream output, FloodFilter floods) {
         this.output = output;
         this.floods = floods;
-        writer.setDaemon(true);
     }
 
     @Override

@@ -3,8 +3,8 @@
 package io.roster.server.cluster.ask;
 
 import io.roster.server.cluster.copy.Membership;
+import io.roster.server.loop.Threads;
 import java.io.IOException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /** The wait of a starting server with {@code ack-level=all}. Stateless; it blocks. */
@@ -14,6 +14,7 @@ public final class AcknowledgedChanges {
     private static final long KNOWN_TIMEOUT_MS = 10_000;
 
     private static final long KNOWN_CHECK_MS = 20;
+    private static final String JOINING = "joining the cluster";
 
     private AcknowledgedChanges() {}
 
@@ -25,22 +26,17 @@ public final class AcknowledgedChanges {
      */
     public static boolean await(Membership membership, LogMembers logMembers, LogProgress progress) throws IOException {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(KNOWN_TIMEOUT_MS);
-        try {
-            while (!membership.isKnownToOthers().get()) {
-                if (System.nanoTime() - deadline > 0) {
-                    return false;
-                }
-                TimeUnit.MILLISECONDS.sleep(KNOWN_CHECK_MS);
+        while (!Threads.await(membership.isKnownToOthers(), JOINING)) {
+            if (System.nanoTime() - deadline > 0) {
+                return false;
             }
-            return logMembers
-                    .committed()
-                    .thenCompose(index -> progress.whenApplied(Math.max(index, progress.committed()), KNOWN_TIMEOUT_MS))
-                    .get();
-        } catch (InterruptedException interruption) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while joining the cluster", interruption);
-        } catch (ExecutionException failure) {
-            throw new IOException(failure.getCause());
+            Threads.sleep(KNOWN_CHECK_MS, JOINING);
         }
+        return Threads.await(
+                logMembers
+                        .committed()
+                        .thenCompose(
+                                index -> progress.whenApplied(Math.max(index, progress.committed()), KNOWN_TIMEOUT_MS)),
+                JOINING);
     }
 }

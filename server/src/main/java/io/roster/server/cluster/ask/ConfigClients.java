@@ -66,8 +66,7 @@ public final class ConfigClients {
                         TIMEOUT_MS + CALL_MS)
                 .thenApply(answers -> {
                     if (!answers.missing().isEmpty()) {
-                        throw RegistryException.of(
-                                RegistryException.Code.UNAVAILABLE,
+                        throw RegistryException.unavailable(
                                 "server " + answers.missing().get(0) + " has not applied the latest changes within "
                                         + TIMEOUT_MS + " ms");
                     }

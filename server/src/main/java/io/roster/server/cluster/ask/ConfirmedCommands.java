@@ -57,8 +57,7 @@ public final class ConfirmedCommands {
     }
 
     private static RegistryException refusal(String problem) {
-        return RegistryException.of(
-                RegistryException.Code.UNAVAILABLE,
+        return RegistryException.unavailable(
                 "the change is in force on this server, but " + problem + "; repeat the request to wait again");
     }
 }

@@ -7,9 +7,9 @@ import io.roster.server.config.ConfigListener;
 import io.roster.server.config.ConfigState;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,14 +32,11 @@ public record ConfirmedConfigs(ConfigStore next, ConfigClients members) implemen
                 return;
             }
             var unused = members.whenAppliedByAll().whenComplete((done, failure) -> {
-                Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-                if (cause == null) {
-                    ack.done(outcome);
-                } else {
-                    ack.done(Outcome.refused(RegistryException.of(
-                            RegistryException.Code.UNAVAILABLE,
-                            "the change has taken effect, but " + cause.getMessage())));
-                }
+                ack.done(
+                        failure == null
+                                ? outcome
+                                : Outcome.refused(RegistryException.unavailable("the change has taken effect, but "
+                                        + Futures.cause(failure).getMessage())));
             });
         }));
     }

@@ -41,8 +41,7 @@ public final class MemberChanges {
                         source.change(change.getMember(), change.getAdded());
                         watcher.read();
                     } catch (IOException unwritable) {
-                        throw new CompletionException(RegistryException.of(
-                                RegistryException.Code.FAILED_PRECONDITION,
+                        throw new CompletionException(RegistryException.precondition(
                                 "the file with the members cannot be changed: " + unwritable.getMessage()));
                     }
                 },

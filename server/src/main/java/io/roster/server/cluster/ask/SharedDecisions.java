@@ -63,8 +63,7 @@ public final class SharedDecisions {
             ResolveHeldRemovals decision, Outcome<T> here, MemberCalls.Answers<HeldRemovalsResult> elsewhere) {
         String missing = String.join(", ", elsewhere.missing());
         if (!missing.isEmpty()) {
-            return Outcome.refused(RegistryException.of(
-                    RegistryException.Code.UNAVAILABLE,
+            return Outcome.refused(RegistryException.unavailable(
                     "server " + missing + " did not answer; the others have the decision (expected: repeat it)"));
         }
         return !here.isApplied() && elsewhere.given().values().stream().anyMatch(HeldRemovalsResult::getApplied)

@@ -14,6 +14,7 @@ import io.roster.server.core.model.View;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.operator.MemberView;
+import io.roster.server.outcome.Futures;
 import io.roster.server.push.Propagation;
 import io.roster.server.push.SubscriberProgress;
 import io.roster.server.push.SubscriberReport;
@@ -110,9 +111,7 @@ public final class SubscriberReports {
                     })
                     .exceptionally(failure -> SubscriberReport.unknown("server " + name + " did not answer in time")));
         }
-        return CompletableFuture.allOf(reports.toArray(new CompletableFuture<?>[0]))
-                .thenApply(done -> SubscriberReport.sum(
-                        reports.stream().map(CompletableFuture::join).toList()));
+        return Futures.all(reports).thenApply(SubscriberReport::sum);
     }
 
     /** The first reason why not all members list all changes; empty if they do. */

@@ -5,6 +5,7 @@ package io.roster.server.cluster.copy;
 import com.google.common.collect.Iterators;
 import io.roster.proto.cluster.v1.FormerClaims;
 import io.roster.proto.storage.v1.Record;
+import io.roster.server.loop.Threads;
 import io.roster.server.storage.RecordFile;
 import io.roster.server.storage.UnusableRecordsException;
 import java.io.IOException;
@@ -39,11 +40,8 @@ public final class SavedCopies implements AutoCloseable {
 
     private final RecordFile file;
     private final Supplier<List<MemberCopy>> copies;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread created = new Thread(task, "roster-others");
-        created.setDaemon(true);
-        return created;
-    });
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(Threads.named("roster-others"));
 
     /** What the file has. Guarded by this, like the fields below. */
     private List<Long> written = List.of();

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.member;
 
+import io.roster.server.text.Text;
+
 /**
  * A server of the cluster.
  *
@@ -12,7 +14,7 @@ public record Member(String host, int port) {
 
     /** Its name: all members know it under the same one. */
     public String name() {
-        return (host.indexOf(':') < 0 ? host : '[' + host + ']') + ':' + port;
+        return Text.address(host, port);
     }
 
     @Override

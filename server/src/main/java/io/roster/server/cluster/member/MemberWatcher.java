@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.member;
 
+import io.roster.server.loop.Threads;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -35,11 +36,7 @@ public final class MemberWatcher implements AutoCloseable {
         this.source = source;
         this.present = present;
         this.cluster = cluster;
-        this.thread = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread created = new Thread(task, "roster-members");
-            created.setDaemon(true);
-            return created;
-        });
+        this.thread = Executors.newSingleThreadScheduledExecutor(Threads.named("roster-members"));
     }
 
     /** Reads the members from now on. */
@@ -74,12 +71,7 @@ public final class MemberWatcher implements AutoCloseable {
             if (reads % FIRST_READS_PER_WARNING == 0) {
                 log.warn("waiting for the addresses of the members: {}", problem);
             }
-            try {
-                TimeUnit.MILLISECONDS.sleep(FIRST_READ_MS);
-            } catch (InterruptedException interruption) {
-                Thread.currentThread().interrupt();
-                throw new IOException("interrupted while waiting for the addresses of the members", interruption);
-            }
+            Threads.sleep(FIRST_READ_MS, "waiting for the addresses of the members");
         }
     }
 

@@ -93,8 +93,7 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
         /** Checks the condition. */
         public void checkAmong(Set<InstanceKey> registered) {
             if (condition == SetOverride.Condition.INSTANCE_REGISTERED && !registered.contains(key)) {
-                throw RegistryException.of(
-                        RegistryException.Code.NOT_FOUND, "instance " + key + " of " + service + " is not registered");
+                throw RegistryException.notFound("instance " + key + " of " + service + " is not registered");
             }
         }
 
@@ -160,8 +159,7 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
         /** The instances to change, sorted; NOT_FOUND if one of them is not among the registered ones. */
         public List<InstanceKey> among(Set<InstanceKey> registered) {
             if (only != null && !isChecked && !registered.containsAll(only)) {
-                throw RegistryException.of(
-                        RegistryException.Code.NOT_FOUND, "an instance of " + service + " is not registered");
+                throw RegistryException.notFound("an instance of " + service + " is not registered");
             }
             return (only == null ? registered : only).stream().sorted().toList();
         }
@@ -305,11 +303,10 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
         @Override
         public ServiceSettings applyTo(DurablePart target) {
             if (condition == DeclareService.Condition.NEW && target.exists()) {
-                throw RegistryException.of(
-                        RegistryException.Code.FAILED_PRECONDITION, "service " + service + " exists already");
+                throw RegistryException.precondition("service " + service + " exists already");
             }
             if (condition == DeclareService.Condition.EXISTING && !target.exists()) {
-                throw RegistryException.of(RegistryException.Code.NOT_FOUND, "service " + service + " does not exist");
+                throw RegistryException.notFound("service " + service + " does not exist");
             }
             target.settings().checkRevision(expectedRevision);
             return target.configure(

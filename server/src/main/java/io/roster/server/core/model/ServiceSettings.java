@@ -92,10 +92,8 @@ public record ServiceSettings(
      */
     public void checkRevision(@Nullable Long expected) {
         if (expected != null && expected != revision) {
-            throw RegistryException.of(
-                    RegistryException.Code.ABORTED,
-                    "the settings have revision " + revision + " (expected: " + expected
-                            + "): another change came first");
+            throw RegistryException.aborted("the settings have revision " + revision + " (expected: " + expected
+                    + "): another change came first");
         }
     }
 }

@@ -262,9 +262,7 @@ public final class Registry {
 
     private RegistryException overloaded() {
         rejected.incrementAndGet();
-        return RegistryException.of(
-                        RegistryException.Code.RESOURCE_EXHAUSTED,
-                        "the server is overloaded; try again in " + OVERLOADED_MS + " ms")
+        return RegistryException.exhausted("the server is overloaded; try again in " + OVERLOADED_MS + " ms")
                 .retryAfter(OVERLOADED_MS);
     }
 

@@ -108,10 +108,7 @@ public final class RegistryShard {
             return;
         } catch (RuntimeException failure) {
             log.error("a change of {} failed", name, failure);
-            refuse(
-                    target,
-                    RegistryException.of(RegistryException.Code.INTERNAL, "the server failed; see its log"),
-                    ack);
+            refuse(target, RegistryException.serverFailed(), ack);
             return;
         }
         ServiceState changed = target.state();

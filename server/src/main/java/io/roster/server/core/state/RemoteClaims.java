@@ -139,8 +139,7 @@ final class RemoteClaims {
     private static void refuseIfLate(ConnectionBasedClient client, @Nullable ClientAction known) {
         if (known != null && known.sessionNumber() > client.sessionNumber()) {
             client.onSeenElsewhere(known.sessionNumber());
-            throw RegistryException.of(
-                    RegistryException.Code.UNAVAILABLE,
+            throw RegistryException.unavailable(
                     "client " + client.id() + " has moved to another server; connect again");
         }
     }

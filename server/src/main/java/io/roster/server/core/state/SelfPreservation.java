@@ -219,7 +219,7 @@ final class SelfPreservation {
     void resolve(@Nullable ServiceState service, ServiceName name, HeldRemovalsDecision decision) {
         RecentRemovals removals = service == null ? null : service.recentRemovals();
         if (service == null || removals == null || !removals.isHolding()) {
-            throw RegistryException.of(RegistryException.Code.NOT_FOUND, "no removals of " + name + " are held back");
+            throw RegistryException.notFound("no removals of " + name + " are held back");
         }
         log.info("operator decides on {} held removals of {}: {}", removals.heldCount(), name, decision);
         removals.decide(decision);

@@ -80,9 +80,7 @@ final class ServiceEditor implements EditableService {
         shard.remoteClaims().refuseIfLate(service, requests);
         for (RegistrationRequest request : requests) {
             if (!shard.claims().register(service, request)) {
-                throw RegistryException.of(
-                        RegistryException.Code.UNAVAILABLE,
-                        "client " + request.client().id() + " has just ended; try again");
+                throw RegistryException.unavailable("client " + request.client().id() + " has just ended; try again");
             }
             shard.remoteClaims().removeReplaced(service, request);
         }
@@ -140,8 +138,7 @@ final class ServiceEditor implements EditableService {
             claims.addAll(shard.remoteClaims().of(state, client.id()));
         }
         if (claims.isEmpty()) {
-            throw RegistryException.of(
-                    RegistryException.Code.NOT_FOUND, "client " + client.id() + " has registered nothing in " + name);
+            throw RegistryException.notFound("client " + client.id() + " has registered nothing in " + name);
         }
         claims.forEach(this::deregister);
     }
@@ -188,8 +185,7 @@ final class ServiceEditor implements EditableService {
     }
 
     private RegistryException notRegistered(ClaimKey key) {
-        return RegistryException.of(
-                RegistryException.Code.NOT_FOUND,
+        return RegistryException.notFound(
                 key.key() + " of " + name + " by client " + key.clientId() + ": not registered, register again");
     }
 
@@ -270,11 +266,10 @@ final class ServiceEditor implements EditableService {
     /** The part of {@code RemoveService} that durable data does not decide. */
     void forget() {
         if (state != null && state.claimCount() > 0) {
-            throw RegistryException.of(
-                    RegistryException.Code.FAILED_PRECONDITION, "service " + name + " still has instances");
+            throw RegistryException.precondition("service " + name + " still has instances");
         }
         if (!shard.forgetEnded(name)) {
-            throw RegistryException.of(RegistryException.Code.NOT_FOUND, "service " + name + " does not exist");
+            throw RegistryException.notFound("service " + name + " does not exist");
         }
     }
 

@@ -3,6 +3,7 @@
 package io.roster.server.durable.ratis;
 
 import io.roster.server.durable.CommandLog;
+import io.roster.server.loop.Threads;
 import java.io.File;
 import java.io.IOException;
 import java.util.List;
@@ -217,16 +218,11 @@ final class LogMachine extends BaseStateMachine {
         } else if (isSnapshotDue && writing.isDone()) {
             isSnapshotDue = false;
             CommandLog.Snapshot snapshot = applier.snapshot();
-            writing = CompletableFuture.runAsync(() -> writeLater(snapshot, last), LogMachine::startThread);
+            writing = CompletableFuture.runAsync(
+                    () -> writeLater(snapshot, last), Threads.oneEach("roster-durable-snapshot"));
         }
         SingleFileSnapshotInfo newest = storage.getLatestSnapshot();
         return newest == null ? RaftLog.INVALID_LOG_INDEX : newest.getIndex();
-    }
-
-    private static void startThread(Runnable task) {
-        Thread thread = new Thread(task, "roster-durable-snapshot");
-        thread.setDaemon(true);
-        thread.start();
     }
 
     private void writeLater(CommandLog.Snapshot snapshot, TermIndex last) {

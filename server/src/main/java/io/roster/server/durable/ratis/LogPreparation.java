@@ -5,6 +5,7 @@ package io.roster.server.durable.ratis;
 import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.server.durable.CommandLog;
 import io.roster.server.durable.LogPeers;
+import io.roster.server.loop.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,7 +66,7 @@ final class LogPreparation {
                             && (logId.isEmpty() || status.getLogId().isEmpty() || logId.equals(status.getLogId())))) {
                 return true;
             }
-            pause(JOIN_RETRY_MS);
+            Threads.sleep(JOIN_RETRY_MS, "opening the durable log");
         }
         return false;
     }
@@ -103,16 +104,7 @@ final class LogPreparation {
                         + (isComplete ? "the first one" : missing.isEmpty() ? "one" : String.join(", ", missing))
                         + " does not answer");
             }
-            pause(JOIN_RETRY_MS);
-        }
-    }
-
-    static void pause(long ms) throws IOException {
-        try {
-            TimeUnit.MILLISECONDS.sleep(ms);
-        } catch (InterruptedException interruption) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while opening the durable log", interruption);
+            Threads.sleep(JOIN_RETRY_MS, "opening the durable log");
         }
     }
 }

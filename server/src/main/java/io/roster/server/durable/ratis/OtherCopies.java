@@ -7,6 +7,7 @@ import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.proto.cluster.v1.LogStatusRequest;
 import io.roster.server.durable.LogPeers;
 import io.roster.server.files.PrivateFiles;
+import io.roster.server.loop.Threads;
 import io.roster.server.storage.VersionTable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -96,7 +97,7 @@ final class OtherCopies {
                         && !statuses.keySet().containsAll(peers.others());
                 i++) {
             ask();
-            LogPreparation.pause(ATTEMPT_MS);
+            Threads.sleep(ATTEMPT_MS, "opening the durable log");
         }
     }
 

@@ -8,6 +8,7 @@ import io.roster.server.durable.CommandLog;
 import io.roster.server.durable.DurableFiles;
 import io.roster.server.durable.LogPeers;
 import io.roster.server.files.PrivateFiles;
+import io.roster.server.loop.Threads;
 import io.roster.server.operator.DurableLogView;
 import java.io.Closeable;
 import java.io.File;
@@ -121,11 +122,7 @@ public final class RatisLog implements CommandLog {
     }
 
     private static ScheduledExecutorService newThreads() {
-        return Executors.newScheduledThreadPool(4, task -> {
-            Thread thread = new Thread(task, "roster-durable-group");
-            thread.setDaemon(true);
-            return thread;
-        });
+        return Executors.newScheduledThreadPool(4, Threads.named("roster-durable-group"));
     }
 
     /** Opens the log of a server without others; see {@link CommandLog.Opener#open}. */
@@ -226,7 +223,7 @@ public final class RatisLog implements CommandLog {
             if (!info.isAlive() || System.nanoTime() > deadline) {
                 throw new IOException("the durable log in " + directory + " could not be opened; see the log");
             }
-            LogPreparation.pause(POLL_MS);
+            Threads.sleep(POLL_MS, "opening the durable log");
         }
     }
 
@@ -250,7 +247,7 @@ public final class RatisLog implements CommandLog {
                 }
                 throw new UnreachableException("this server could not join the durable log of the others");
             }
-            LogPreparation.pause(LogPreparation.JOIN_RETRY_MS);
+            Threads.sleep(LogPreparation.JOIN_RETRY_MS, "opening the durable log");
         }
         use.join();
         // A server that was alone leads its log at once. The others may have another one.
@@ -260,7 +257,7 @@ public final class RatisLog implements CommandLog {
             if (isComplete || System.nanoTime() - deadline > 0) {
                 return;
             }
-            LogPreparation.pause(LogPreparation.JOIN_RETRY_MS);
+            Threads.sleep(LogPreparation.JOIN_RETRY_MS, "opening the durable log");
         }
     }
 

@@ -116,14 +116,7 @@ final class ShardChecks implements CheckListener {
             shard.keys(service).forEach(key -> plans.add(() -> plan(service, key)));
         }
         configured.clear();
-        loop.inSlices(
-                plans.iterator(),
-                SLICE,
-                plan -> {
-                    plan.run();
-                    return 1;
-                },
-                () -> {});
+        loop.forEachInSlices(plans.iterator(), SLICE, Runnable::run, () -> {});
     }
 
     /** Plans the next check of an instance if it has one and none is planned, or if it has another check now. */

@@ -2,14 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.console;
 
+import com.google.common.hash.Hashing;
 import io.roster.server.transport.http.Exchange;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -63,21 +61,8 @@ final class StaticFiles {
      */
     private record Source(String path, String type) {}
 
-    /** A file as it is sent. */
-    private static final class Encoded {
-
-        private final byte[] plain;
-        private final byte[] compressed;
-
-        /** Changes with the content. */
-        private final String tag;
-
-        Encoded(byte[] plain, byte[] compressed, String tag) {
-            this.plain = plain;
-            this.compressed = compressed;
-            this.tag = tag;
-        }
-    }
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Encoded(byte[] plain, byte[] compressed, String tag) {}
 
     private static Map.Entry<String, Source> own(String name, String type) {
         return Map.entry(name, new Source("/ui/" + name, type));
@@ -120,13 +105,10 @@ final class StaticFiles {
             try (GZIPOutputStream gzip = new GZIPOutputStream(compressed)) {
                 gzip.write(plain);
             }
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(plain);
-            return new Encoded(
-                    plain, compressed.toByteArray(), '"' + HexFormat.of().formatHex(digest, 0, 8) + '"');
+            String digest = Hashing.sha256().hashBytes(plain).toString();
+            return new Encoded(plain, compressed.toByteArray(), '"' + digest.substring(0, 16) + '"');
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every JDK has SHA-256", impossible);
         }
     }
 }

@@ -4,8 +4,6 @@ package io.roster.server.protocol.xds;
 
 import io.grpc.ServerServiceDefinition;
 import io.roster.proto.xds.AggregatedDiscoveryServiceGrpc;
-import io.roster.proto.xds.DeltaDiscoveryResponse;
-import io.roster.proto.xds.DiscoveryResponse;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.security.Permission;
 import io.roster.server.transport.grpc.GrpcServiceBuilder;
@@ -32,18 +30,10 @@ public final class XdsServices {
     public List<ProtectedService> definitions() {
         ServerServiceDefinition service = new GrpcServiceBuilder(AggregatedDiscoveryServiceGrpc.getServiceDescriptor())
                 .add(
-                        AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod().toBuilder(
-                                        AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod()
-                                                .getRequestMarshaller(),
-                                        new OutboundMarshaller(DiscoveryResponse.getDefaultInstance()))
-                                .build(),
+                        OutboundMarshaller.of(AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod()),
                         (call, headers) -> new FullDiscoveryStream(context, call).open())
                 .add(
-                        AggregatedDiscoveryServiceGrpc.getDeltaAggregatedResourcesMethod().toBuilder(
-                                        AggregatedDiscoveryServiceGrpc.getDeltaAggregatedResourcesMethod()
-                                                .getRequestMarshaller(),
-                                        new OutboundMarshaller(DeltaDiscoveryResponse.getDefaultInstance()))
-                                .build(),
+                        OutboundMarshaller.of(AggregatedDiscoveryServiceGrpc.getDeltaAggregatedResourcesMethod()),
                         (call, headers) -> new DeltaDiscoveryStream(context, call).open())
                 .build();
         return List.of(new ProtectedService(service, Permission.READ_ANY));

@@ -22,12 +22,12 @@ public final class GrpcErrors {
     public static StatusRuntimeException status(RegistryException refusal) {
         com.google.rpc.Status.Builder status = com.google.rpc.Status.newBuilder()
                 .setCode(Status.Code.valueOf(refusal.code().name()).value())
-                .setMessage(text(refusal));
+                .setMessage(refusal.text());
         if (!refusal.field().isEmpty()) {
             status.addDetails(Any.pack(BadRequest.newBuilder()
                     .addFieldViolations(BadRequest.FieldViolation.newBuilder()
                             .setField(refusal.field())
-                            .setDescription(text(refusal)))
+                            .setDescription(refusal.text()))
                     .build()));
         }
         StatusRuntimeException failure = StatusProto.toStatusRuntimeException(status.build());
@@ -38,11 +38,5 @@ public final class GrpcErrors {
         Metadata trailers = failure.getTrailers() == null ? new Metadata() : failure.getTrailers();
         trailers.merge(RetryPushback.of(retryAfterMs));
         return new StatusRuntimeException(failure.getStatus(), trailers);
-    }
-
-    /** The message of a refusal. */
-    public static String text(RegistryException refusal) {
-        String message = refusal.getMessage();
-        return message == null ? refusal.code().name() : message;
     }
 }

@@ -114,7 +114,7 @@ public abstract class StreamCall<Q> extends ServerCall.Listener<Q> {
     /** Ends the stream with a refusal. */
     protected final void refuse(RegistryException refusal) {
         out.close(GrpcErrors.status(refusal));
-        end(CloseReason.LOST, GrpcErrors.text(refusal));
+        end(CloseReason.LOST, refusal.text());
     }
 
     /** Closes the stream with a status. */

@@ -8,6 +8,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
@@ -18,7 +19,6 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -298,13 +298,7 @@ public final class Exchange {
     /** Continues on the port's threads when a future has a value. */
     public <T> void answerWhen(CompletableFuture<T> future, Consumer<T> answer) {
         var unused = future.whenComplete((value, failure) -> continueLater(() -> {
-            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-            if (cause instanceof RegistryException refusal) {
-                throw refusal;
-            }
-            if (failure != null) {
-                throw new CompletionException(failure);
-            }
+            Futures.rethrow(failure);
             answer.accept(value);
         }));
     }

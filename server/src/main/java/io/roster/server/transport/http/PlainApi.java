@@ -66,7 +66,6 @@ public final class PlainApi implements HttpApi {
             case INTERNAL -> 500;
             case UNAUTHENTICATED, PERMISSION_DENIED -> 403;
         };
-        return new HttpError(
-                status, HttpError.Kind.OTHER, String.valueOf(refusal.getMessage()), refusal.retryAfterMs());
+        return new HttpError(status, HttpError.Kind.OTHER, refusal.text(), refusal.retryAfterMs());
     }
 }

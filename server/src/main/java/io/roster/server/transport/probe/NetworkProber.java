@@ -22,6 +22,7 @@ import io.roster.server.core.model.IpNetwork;
 import io.roster.server.health.probe.ProbeResult;
 import io.roster.server.health.probe.ProbeResult.Outcome;
 import io.roster.server.health.probe.Prober;
+import io.roster.server.loop.Threads;
 import io.roster.server.transport.netty.NettyEventLoops;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -76,11 +77,12 @@ public final class NetworkProber implements Prober, AutoCloseable {
         this.networks = networks;
         this.connections = new Bootstrap().option(ChannelOption.SO_LINGER, 0);
         ThreadPoolExecutor resolver = new ThreadPoolExecutor(
-                RESOLVERS, RESOLVERS, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_NAMES), task -> {
-                    Thread thread = new Thread(task, "roster-resolver");
-                    thread.setDaemon(true);
-                    return thread;
-                });
+                RESOLVERS,
+                RESOLVERS,
+                10,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(MAX_NAMES),
+                Threads.named("roster-resolver"));
         resolver.allowCoreThreadTimeOut(true);
         this.names = resolver;
     }

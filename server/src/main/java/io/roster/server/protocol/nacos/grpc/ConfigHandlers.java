@@ -14,6 +14,7 @@ import io.roster.server.config.GrayRule;
 import io.roster.server.config.GrayVersion;
 import io.roster.server.operator.ConfigOperations;
 import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.grpc.RequestHandlers.Handler;
 import io.roster.server.protocol.nacos.grpc.RequestHandlers.Request;
@@ -21,7 +22,6 @@ import io.roster.server.protocol.nacos.model.ConfigNames;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,9 +71,7 @@ final class ConfigHandlers {
         }
         var unused = configs.content(version)
                 .whenComplete((content, failure) -> request.response().guard(() -> {
-                    if (failure != null) {
-                        throw new CompletionException(failure);
-                    }
+                    Futures.rethrow(failure);
                     if (isTooLong(content)) {
                         String md5 = version.digest().md5Text();
                         ConfigListening listening = request.session().configs();
@@ -150,16 +148,7 @@ final class ConfigHandlers {
         if (isTooLong(content)) {
             throw tooLong(content);
         }
-        String encryptedDataKey = body.addition("encryptedDataKey");
-        ConfigAttributes.Patch attributes = ConfigRules.attributes(new ConfigAttributes.Patch(
-                ConfigNames.type(body.addition("type")),
-                body.addition("appName"),
-                body.addition("config_tags"),
-                body.addition("desc"),
-                body.addition("use"),
-                body.addition("effect"),
-                body.addition("schema"),
-                encryptedDataKey == null ? "" : encryptedDataKey));
+        ConfigAttributes.Patch attributes = ConfigNames.attributes(body::addition, body.addition("config_tags"));
         ConfigNames.Gray gray = ConfigNames.gray(body.addition("betaIps"), body.addition("tag"));
         ConfigCommand command = new ConfigCommand.Publish(
                 key,
@@ -198,7 +187,7 @@ final class ConfigHandlers {
                                 GrpcErrorCode.SERVER_ERROR,
                                 outcome.isRefusedWith(RegistryException.Code.ABORTED)
                                         ? "Cas publish fail, server md5 may have changed."
-                                        : String.valueOf(refusal.getMessage()));
+                                        : refusal.text());
             }
         };
     }

@@ -49,12 +49,11 @@ final class ConfigListeners implements ConfigListener, ListeningClients.Source {
         }
         // If each client had a task of its own, the first ones would read the content before the last ones are
         // notified.
-        byLoop.forEach((loop, clients) -> loop.execute(() -> loop.inSlices(
+        byLoop.forEach((loop, clients) -> loop.execute(() -> loop.forEachInSlices(
                 clients.iterator(),
                 CLIENTS_AT_ONCE,
                 client -> {
                     client.onChange(key);
-                    return 1;
                 },
                 () -> {})));
     }

@@ -144,7 +144,7 @@ final class ConfigListening {
         Predicate<ConfigKey> readable = configs.readable(caller);
         List<ConfigBody.Listened> changed = new ArrayList<>();
         AtomicReference<@Nullable RegistryException> refusal = new AtomicReference<>();
-        loop.inSlices(
+        loop.forEachInSlices(
                 named.iterator(),
                 SLICE,
                 each -> {
@@ -162,7 +162,6 @@ final class ConfigListening {
                             refusal.set(full);
                         }
                     }
-                    return 1;
                 },
                 () -> done.accept(refusal.get(), changed));
     }

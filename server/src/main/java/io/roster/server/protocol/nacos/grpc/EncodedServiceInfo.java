@@ -57,8 +57,7 @@ final class EncodedServiceInfo implements LargeValue {
      */
     void checkLength() {
         if (isTooLong()) {
-            throw RegistryException.of(
-                    RegistryException.Code.RESOURCE_EXHAUSTED,
+            throw RegistryException.exhausted(
                     "the list of " + service + " has " + rest.length + " bytes; Nacos clients accept at most "
                             + MAX_BYTES + " (select clusters, or shorten the metadata)");
         }

@@ -174,7 +174,7 @@ final class FuzzyWatch {
         isInitializing |= initially;
         changed.clear();
         List<ServiceName> matching = new ArrayList<>();
-        loop.inSlices(
+        loop.forEachInSlices(
                 names.candidates(pattern),
                 NAMES_SLICE,
                 name -> {
@@ -184,7 +184,6 @@ final class FuzzyWatch {
                             && names.exists(name)) {
                         matching.add(name);
                     }
-                    return 1;
                 },
                 () -> {
                     done.accept(matching.size() <= MAX_MATCHES);

@@ -2,12 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.grpc;
 
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
 import io.grpc.stub.ServerCalls;
 import io.roster.proto.nacos.BiRequestStreamGrpc;
-import io.roster.proto.nacos.Payload;
 import io.roster.proto.nacos.RequestGrpc;
 import io.roster.server.core.model.Limits;
 import io.roster.server.protocol.ProtocolContext;
@@ -72,13 +70,11 @@ public final class NacosServices {
 
     /** The services to add to a server. */
     public List<ProtectedService> definitions() {
-        OutboundMarshaller responses = new OutboundMarshaller(Payload.getDefaultInstance());
-        MethodDescriptor<InboundPayload, Object> request = RequestGrpc.getRequestMethod().toBuilder(
-                        new PayloadMarshaller(maxMessageBytes), responses)
-                .build();
-        MethodDescriptor<InboundPayload, Object> stream = BiRequestStreamGrpc.getRequestBiStreamMethod().toBuilder(
-                        new PayloadMarshaller(PartialMessageBudget.PUBLIC_BYTES), responses)
-                .build();
+
+        var request = OutboundMarshaller.of(RequestGrpc.getRequestMethod(), new PayloadMarshaller(maxMessageBytes));
+        var stream = OutboundMarshaller.of(
+                BiRequestStreamGrpc.getRequestBiStreamMethod(),
+                new PayloadMarshaller(PartialMessageBudget.PUBLIC_BYTES));
         ServerServiceDefinition requests = new GrpcServiceBuilder(RequestGrpc.getServiceDescriptor())
                 .add(
                         request,

@@ -46,7 +46,7 @@ final class RequestDispatcher {
     void dispatch(Attributes call, InboundPayload payload, StreamObserver<Object> response) {
         RegistryException refusal = payload.refusal();
         if (refusal != null) {
-            refuse(response, GrpcErrorCode.OVER_THRESHOLD, String.valueOf(refusal.getMessage()));
+            refuse(response, GrpcErrorCode.OVER_THRESHOLD, refusal.text());
             return;
         }
         NacosConnection connection = NacosConnection.of(call);

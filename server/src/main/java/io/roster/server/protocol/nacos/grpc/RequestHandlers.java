@@ -218,8 +218,7 @@ final class RequestHandlers {
     /** A client has one registration in each service: a new one replaces all that it had registered there. */
     private void replace(Request request, ServiceName service, List<Instance> instances, EncodedMessage success) {
         if (instances.stream().anyMatch(Instance::isPersistent)) {
-            throw RegistryException.of(
-                    RegistryException.Code.FAILED_PRECONDITION,
+            throw RegistryException.precondition(
                     "ephemeral: false (expected: true; persistent instances need a PersistentInstanceRequest)");
         }
         if (!instances.isEmpty()) {
@@ -296,14 +295,13 @@ final class RequestHandlers {
         Predicate<ServiceName> readable = access.readable(request.caller());
         request.session()
                 .loop()
-                .inSlices(
+                .forEachInSlices(
                         context.shared().registry().names(namespace, group, null),
                         NAMES_SLICE,
                         name -> {
                             if (readable.test(name)) {
                                 page.add(name);
                             }
-                            return 1;
                         },
                         () -> request.response().guard(() -> request.response().ok(page::write)));
     }

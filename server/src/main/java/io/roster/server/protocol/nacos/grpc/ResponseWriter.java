@@ -60,7 +60,7 @@ final class ResponseWriter {
     }
 
     private void refuse(RegistryException refusal) {
-        String message = String.valueOf(refusal.getMessage());
+        String message = refusal.text();
         if (refusal.code() == RegistryException.Code.UNAVAILABLE) {
             send(error(GrpcErrorCode.of(refusal), message));
         } else if (refusal.code() == RegistryException.Code.INVALID_ARGUMENT) {
@@ -91,7 +91,7 @@ final class ResponseWriter {
         return outcome -> {
             RegistryException refusal = outcome.refusal();
             if (refusal != null && refusal.code() == RegistryException.Code.UNAVAILABLE) {
-                refuse(GrpcErrorCode.SERVER_ERROR, String.valueOf(refusal.getMessage()));
+                refuse(GrpcErrorCode.SERVER_ERROR, refusal.text());
             } else {
                 answer.done(outcome);
             }

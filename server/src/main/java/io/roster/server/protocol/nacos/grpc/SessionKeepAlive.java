@@ -55,14 +55,8 @@ final class SessionKeepAlive {
 
     /** Startup grace has ended. Any thread. */
     void endStartupGrace() {
-        loop.execute(() -> loop.inSlices(
-                new ArrayList<>(sessions).iterator(),
-                SLICE,
-                session -> {
-                    session.endStartupGrace();
-                    return 1;
-                },
-                () -> {}));
+        loop.execute(() -> loop.forEachInSlices(
+                new ArrayList<>(sessions).iterator(), SLICE, NacosSession::endStartupGrace, () -> {}));
     }
 
     /** Permissions have changed. Any thread. */

@@ -45,12 +45,7 @@ public final class NacosHttpApi implements AutoCloseable {
                 shared.operator().server().listening());
         shared.access().onChange(udp::endAll);
         this.context = new HttpContext(
-                shared,
-                new FormReader(new NacosDecoder(shared.registry().limits())),
-                kinds,
-                switches,
-                udp,
-                shared.operator().server().state());
+                shared, new FormReader(new NacosDecoder(shared.registry().limits())), kinds, switches, udp);
     }
 
     /** Creates the routes for the time while the server starts. */
@@ -71,7 +66,7 @@ public final class NacosHttpApi implements AutoCloseable {
             }
         });
         new ServerRoutes(context).addTo(router, contextPath);
-        new ConfigRoutes(context).addTo(router, contextPath);
+        ConfigRoutes.addTo(router, contextPath, context);
         new NamingRoutes(context).addTo(router, contextPath);
         // Nacos answers unknown paths of these two APIs in this way.
         for (String base : new String[] {"/v1/ns", "/v2/ns"}) {

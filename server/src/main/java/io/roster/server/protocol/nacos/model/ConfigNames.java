@@ -5,9 +5,12 @@ package io.roster.server.protocol.nacos.model;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
+import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
 import io.roster.server.core.model.ServiceName;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** How Nacos names configurations and their gray versions. Stateless; thread: any. */
@@ -50,5 +53,25 @@ public final class ConfigNames {
             return new Gray(GrayRule.BETA, ConfigRules.gray(GrayRule.BETA, GrayRule.addresses(betaIps)));
         }
         return tag == null ? new Gray("", null) : new Gray(TAG + tag, ConfigRules.gray(TAG + tag, GrayRule.tag(tag)));
+    }
+
+    /** The tag of a version, or null. */
+    public static @Nullable String tag(ConfigVersion version) {
+        return version.gray().startsWith(TAG) ? version.gray().substring(TAG.length()) : null;
+    }
+
+    /** The attributes of a publication, from its parameters. */
+    public static ConfigAttributes.Patch attributes(
+            Function<String, @Nullable String> parameters, @Nullable String tags) {
+        String key = Objects.requireNonNullElse(parameters.apply("encryptedDataKey"), "");
+        return ConfigRules.attributes(new ConfigAttributes.Patch(
+                type(parameters.apply("type")),
+                parameters.apply("appName"),
+                tags,
+                parameters.apply("desc"),
+                parameters.apply("use"),
+                parameters.apply("effect"),
+                parameters.apply("schema"),
+                key));
     }
 }

@@ -3,9 +3,6 @@
 package io.roster.server.protocol.nacos.model;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonSerializable;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import io.roster.server.core.model.HeartbeatLimits;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
@@ -21,7 +18,7 @@ import java.util.Map;
  * @param heartbeats the limits from the instance's metadata, or the server's own
  */
 public record Host(ServiceName service, Instance instance, boolean isHealthy, HeartbeatLimits heartbeats)
-        implements JsonSerializable {
+        implements NacosJson.Fields {
 
     private static final String ID_GENERATOR = "preserved.instance.id.generator";
 
@@ -39,9 +36,9 @@ public record Host(ServiceName service, Instance instance, boolean isHealthy, He
     }
 
     /** Writes the instance as one object. */
-    void write(JsonGenerator json) throws IOException {
+    @Override
+    public void write(JsonGenerator json) throws IOException {
         InstanceKey key = instance.key();
-        json.writeStartObject();
         json.writeStringField("instanceId", id(service, key));
         json.writeStringField("ip", key.ip());
         json.writeNumberField("port", key.port());
@@ -63,17 +60,5 @@ public record Host(ServiceName service, Instance instance, boolean isHealthy, He
         if (generator != null || instance.metadata().isEmpty()) {
             json.writeStringField("instanceIdGenerator", generator == null ? "simple" : generator);
         }
-        json.writeEndObject();
-    }
-
-    @Override
-    public void serialize(JsonGenerator json, SerializerProvider serializers) throws IOException {
-        write(json);
-    }
-
-    @Override
-    public void serializeWithType(JsonGenerator json, SerializerProvider serializers, TypeSerializer type)
-            throws IOException {
-        write(json);
     }
 }

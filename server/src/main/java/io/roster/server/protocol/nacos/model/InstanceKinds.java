@@ -25,10 +25,8 @@ public record InstanceKinds(Registry registry, boolean isSingle, boolean hasPers
         if (isSingle && registry.hasKind(service, !isPersistent) && !registry.hasKind(service, isPersistent)) {
             String present = isPersistent ? "ephemeral" : "persistent";
             String wanted = isPersistent ? "persistent" : "ephemeral";
-            throw RegistryException.of(
-                    RegistryException.Code.FAILED_PRECONDITION,
-                    "errCode: 400, errMsg: Current service " + GroupedName.of(service) + " is " + present
-                            + " service, can't register " + wanted + " instance. ");
+            throw RegistryException.precondition("errCode: 400, errMsg: Current service " + GroupedName.of(service)
+                    + " is " + present + " service, can't register " + wanted + " instance. ");
         }
     }
 }

@@ -8,9 +8,13 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import com.fasterxml.jackson.databind.JsonSerializable;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import org.jspecify.annotations.Nullable;
 
 /** Parses and writes the JSON of all Nacos protocols. The size and depth of parsed JSON are limited. Thread: any. */
 public final class NacosJson {
@@ -54,17 +58,28 @@ public final class NacosJson {
 
     /** Writes the fields of one object. */
     @FunctionalInterface
-    public interface Fields {
+    public interface Fields extends JsonSerializable {
         void write(JsonGenerator json) throws IOException;
+
+        @Override
+        default void serialize(JsonGenerator json, @Nullable SerializerProvider unused) throws IOException {
+            json.writeStartObject();
+            write(json);
+            json.writeEndObject();
+        }
+
+        @Override
+        default void serializeWithType(JsonGenerator json, SerializerProvider unused, TypeSerializer type)
+                throws IOException {
+            serialize(json, unused);
+        }
     }
 
     /** An object, encoded in UTF-8. */
     public static byte[] object(Fields fields) {
         try (ByteArrayBuilder bytes = new ByteArrayBuilder();
                 JsonGenerator json = FACTORY.createGenerator(bytes)) {
-            json.writeStartObject();
-            fields.write(json);
-            json.writeEndObject();
+            fields.serialize(json, null);
             json.flush();
             return bytes.toByteArray();
         } catch (IOException failure) {

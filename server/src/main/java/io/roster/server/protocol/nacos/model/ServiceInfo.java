@@ -3,9 +3,6 @@
 package io.roster.server.protocol.nacos.model;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonSerializable;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.SelectedInstances;
@@ -32,7 +29,7 @@ public record ServiceInfo(
         List<Host> hosts,
         long lastRefTime,
         boolean isProtected)
-        implements JsonSerializable {
+        implements NacosJson.Fields {
 
     /** The list for HTTP and UDP clients. */
     public static ServiceInfo of(
@@ -74,7 +71,7 @@ public record ServiceInfo(
         json.writeNumberField("cacheMillis", cacheMillis);
         json.writeArrayFieldStart("hosts");
         for (Host host : hosts) {
-            host.write(json);
+            host.serialize(json, null);
         }
         json.writeEndArray();
         json.writeNumberField("lastRefTime", lastRefTime);
@@ -85,16 +82,8 @@ public record ServiceInfo(
     }
 
     @Override
-    public void serialize(JsonGenerator json, SerializerProvider serializers) throws IOException {
-        json.writeStartObject();
+    public void write(JsonGenerator json) throws IOException {
         json.writeStringField("clusters", clusters);
         writeWithoutClusters(json);
-        json.writeEndObject();
-    }
-
-    @Override
-    public void serializeWithType(JsonGenerator json, SerializerProvider serializers, TypeSerializer type)
-            throws IOException {
-        serialize(json, serializers);
     }
 }

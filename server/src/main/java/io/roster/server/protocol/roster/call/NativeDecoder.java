@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Converts messages of the native protocol to the types of the registry and checks their values. A refusal names the
@@ -47,12 +48,8 @@ public final class NativeDecoder {
     }
 
     public ServiceName service(ServiceRef ref, String defaultNamespace) {
-        try {
-            String namespace = ref.getNamespace().isEmpty() ? defaultNamespace : ref.getNamespace();
-            return limits.service(namespace, ref.getGroup(), ref.getName());
-        } catch (RegistryException refusal) {
-            throw refusal.within("service");
-        }
+        String namespace = ref.getNamespace().isEmpty() ? defaultNamespace : ref.getNamespace();
+        return within("service", () -> limits.service(namespace, ref.getGroup(), ref.getName()));
     }
 
     public InstanceKey key(io.roster.proto.v1.InstanceKey key) {
@@ -137,11 +134,10 @@ public final class NativeDecoder {
             throw RegistryException.invalid(
                     "view.clusters", view.getClustersCount() + " clusters", "at most " + MAX_VIEW_CLUSTERS);
         }
-        try {
-            return View.of(view.getClustersList().stream().map(limits::cluster).toList(), view.getHealthyOnly());
-        } catch (RegistryException refusal) {
-            throw refusal.within("view");
-        }
+        return within(
+                "view",
+                () -> View.of(
+                        view.getClustersList().stream().map(limits::cluster).toList(), view.getHealthyOnly()));
     }
 
     /** Checks a namespace; without a name, its id is the name. */
@@ -189,5 +185,24 @@ public final class NativeDecoder {
                         .putUnencodedChars(subject)
                         .hash()
                         .asLong();
+    }
+
+    /** The service of a unary call. */
+    public ServiceName service(ServiceRef ref) {
+        return service(ref, ServiceName.DEFAULT_NAMESPACE);
+    }
+
+    /** The field {@code instance} of a request. */
+    public InstanceKey instanceKey(io.roster.proto.v1.InstanceKey key) {
+        return within("instance", () -> key(key));
+    }
+
+    /** Decodes a part of a request; a refusal names its field as seen from the whole request. */
+    public static <T> T within(String path, Supplier<T> part) {
+        try {
+            return part.get();
+        } catch (RegistryException refusal) {
+            throw refusal.within(path);
+        }
     }
 }

@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.roster.config;
 
-import io.grpc.stub.StreamObserver;
+import io.grpc.ServerServiceDefinition;
+import io.roster.proto.v1.ConfigGrpc;
 import io.roster.proto.v1.ConfigHistoryRequest;
 import io.roster.proto.v1.ConfigHistoryResponse;
 import io.roster.proto.v1.Configuration;
@@ -26,19 +27,24 @@ import io.roster.server.config.GrayVersion;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.operator.ConfigOperations;
 import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Futures;
+import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.roster.call.NativeDecoder;
-import io.roster.server.protocol.roster.call.UnaryReplies;
+import io.roster.server.protocol.roster.call.RosterContext;
+import io.roster.server.protocol.roster.call.UnaryMethods;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import io.roster.server.text.Text;
+import io.roster.server.transport.grpc.OutboundMarshaller;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The unary calls of the Config service. Thread: any. */
-final class ConfigCalls {
+/** The Config service and its calls about one configuration. Thread: any. */
+public final class ConfigCalls {
 
     private static final int MAX_PAGE = 1_000;
     private static final String PUBLISH = "Config.Publish";
@@ -46,14 +52,33 @@ final class ConfigCalls {
     private final ConfigOperations configs;
     private final NativeDecoder decoder;
 
-    ConfigCalls(ConfigOperations configs, NativeDecoder decoder) {
+    private ConfigCalls(ConfigOperations configs, NativeDecoder decoder) {
         this.configs = configs;
         this.decoder = decoder;
     }
 
+    /** The service with its calls and its stream. */
+    public static ServerServiceDefinition definition(RosterContext context, ConfigWatchers watchers) {
+        ConfigOperations configs = context.shared().operator().configs();
+        ConfigCalls calls = new ConfigCalls(configs, context.decoder());
+        UnaryMethods methods = new UnaryMethods(context.shared(), ConfigGrpc.getServiceDescriptor());
+        methods.later(ConfigGrpc.getGetMethod(), calls::get);
+        methods.later(ConfigGrpc.getPublishMethod(), calls::publish);
+        methods.later(ConfigGrpc.getDeleteMethod(), calls::delete);
+        methods.later(ConfigGrpc.getRollbackMethod(), calls::rollBack);
+        methods.now(ConfigGrpc.getHistoryMethod(), calls::history);
+        methods.slow(ConfigGrpc.getListMethod(), configs.searches(), calls::list);
+        new ConfigTransferCalls(configs, context.decoder()).addTo(methods);
+        return methods.service()
+                .add(
+                        OutboundMarshaller.of(ConfigGrpc.getWatchMethod()),
+                        (call, headers) -> new ConfigWatchStream(context, watchers, call).open())
+                .build();
+    }
+
     /** Checks and decodes a key. */
     static ConfigKey key(io.roster.proto.v1.ConfigKey key, NativeDecoder decoder) {
-        return UnaryReplies.within(
+        return NativeDecoder.within(
                 "key",
                 () -> ConfigRules.key(
                         decoder.limits().namespace(key.getNamespace()),
@@ -61,7 +86,7 @@ final class ConfigCalls {
                         key.getDataId()));
     }
 
-    void get(GetConfigRequest request, StreamObserver<Configuration> call, Caller caller) {
+    private CompletableFuture<Configuration> get(GetConfigRequest request, Caller caller) {
         ConfigKey key = key(request.getKey(), decoder);
         ConfigEntry entry = configs.find(caller, key, "Config.Get");
         ConfigVersion version = null;
@@ -69,23 +94,19 @@ final class ConfigCalls {
             ConfigVersion earlier = entry.version(request.getRevision());
             version = earlier == null || earlier.isRemoval() ? null : earlier;
         } else if (entry != null && request.getGray().isEmpty()) {
-            version = entry.versionFor(host(caller), NativeDecoder.labels(request.getLabelsMap()));
+            version = entry.versionFor(Text.host(caller.from()), NativeDecoder.labels(request.getLabelsMap()));
         } else if (entry != null) {
             GrayVersion gray = entry.gray(request.getGray());
             version = gray == null ? null : gray.version();
         }
         if (version == null) {
-            throw RegistryException.of(RegistryException.Code.NOT_FOUND, "configuration " + key + " does not exist");
+            throw RegistryException.notFound("configuration " + key + " does not exist");
         }
         ConfigVersion found = version;
-        UnaryReplies.answerWhen(call, configs.content(found), content -> ConfigEncoder.version(key, found, content));
+        return configs.content(found).thenApply(content -> ConfigEncoder.version(key, found, content));
     }
 
-    private static String host(Caller caller) {
-        return caller.from().substring(0, Math.max(0, caller.from().lastIndexOf(':')));
-    }
-
-    void publish(PublishConfigRequest request, StreamObserver<PublishConfigResponse> call, Caller caller) {
+    private CompletableFuture<PublishConfigResponse> publish(PublishConfigRequest request, Caller caller) {
         ConfigKey key = key(request.getKey(), decoder);
         byte[] content = ConfigRules.content(
                 request.getContent().getBytes(StandardCharsets.UTF_8),
@@ -111,23 +132,32 @@ final class ConfigCalls {
                 condition(request.hasExpectedRevision() ? (Long) request.getExpectedRevision() : null),
                 change(caller, request.getMessage()));
         configs.authorize(caller, Role.WRITE, key, PUBLISH);
-        if (request.getForce() && !request.getCheckOnly()) {
-            publish(caller, command, request, call);
-            return;
-        }
-        var unused = configs.syntaxProblem(type(key, request), request.getContent())
-                .whenComplete((problem, failure) -> UnaryReplies.guard(call, () -> {
-                    if (failure != null) {
-                        throw new CompletionException(failure);
-                    } else if (!problem.isEmpty()) {
+        CompletableFuture<String> syntax = request.getForce() && !request.getCheckOnly()
+                ? CompletableFuture.completedFuture("")
+                : configs.syntaxProblem(type(key, request), request.getContent());
+        return syntax.thenCompose(problem -> {
+                    if (!problem.isEmpty()) {
                         throw RegistryException.invalid(
                                 "content", problem, "the syntax of its type, or force to publish it nevertheless");
-                    } else if (request.getCheckOnly()) {
-                        UnaryReplies.answer(call, PublishConfigResponse.getDefaultInstance());
-                    } else {
-                        publish(caller, command, request, call);
                     }
-                }));
+                    return request.getCheckOnly()
+                            ? CompletableFuture.completedFuture(0L)
+                            : execute(caller, key, PUBLISH, command, request.getRequestKey());
+                })
+                .thenApply(ConfigCalls::published);
+    }
+
+    private static PublishConfigResponse published(long revision) {
+        return PublishConfigResponse.newBuilder().setRevision(revision).build();
+    }
+
+    /** Returns the revision of the change. */
+    private CompletableFuture<Long> execute(
+            Caller caller, ConfigKey key, String action, ConfigCommand command, long requestKey) {
+        long unique = NativeDecoder.requestKey(requestKey, key.toString());
+        return Futures.<@Nullable Void>applied(
+                        ack -> configs.execute(caller, key, action, command, Ack.keyed(unique, ack)))
+                .thenApply(Outcome::revision);
     }
 
     /** The type that the configuration will have. */
@@ -138,26 +168,6 @@ final class ConfigCalls {
         ConfigEntry entry = configs.all().find(key);
         ConfigVersion current = entry == null ? null : entry.current();
         return current == null ? "" : current.attributes().type();
-    }
-
-    private void publish(
-            Caller caller,
-            ConfigCommand.Publish command,
-            PublishConfigRequest request,
-            StreamObserver<PublishConfigResponse> call) {
-        configs.execute(
-                caller,
-                command.key(),
-                PUBLISH,
-                command,
-                Ack.keyed(
-                        NativeDecoder.requestKey(
-                                request.getRequestKey(), command.key().toString()),
-                        UnaryReplies.answering(
-                                call,
-                                outcome -> PublishConfigResponse.newBuilder()
-                                        .setRevision(outcome.revision())
-                                        .build())));
     }
 
     private static GrayRule rule(PublishConfigRequest request) {
@@ -181,47 +191,26 @@ final class ConfigCalls {
         return configs.change(caller, ConfigRules.message(message));
     }
 
-    void delete(DeleteConfigRequest request, StreamObserver<DeleteConfigResponse> call, Caller caller) {
+    private CompletableFuture<DeleteConfigResponse> delete(DeleteConfigRequest request, Caller caller) {
         ConfigKey key = key(request.getKey(), decoder);
-        configs.execute(
-                caller,
-                key,
-                "Config.Delete",
-                new ConfigCommand.Remove(
-                        key,
-                        request.getGray(),
-                        condition(request.hasExpectedRevision() ? (Long) request.getExpectedRevision() : null),
-                        change(caller, request.getMessage())),
-                Ack.keyed(
-                        NativeDecoder.requestKey(request.getRequestKey(), key.toString()),
-                        UnaryReplies.answering(
-                                call,
-                                outcome -> DeleteConfigResponse.newBuilder()
-                                        .setRevision(outcome.revision())
-                                        .build())));
+        Long expected = request.hasExpectedRevision() ? (Long) request.getExpectedRevision() : null;
+        ConfigCommand command = new ConfigCommand.Remove(
+                key, request.getGray(), condition(expected), change(caller, request.getMessage()));
+        return execute(caller, key, "Config.Delete", command, request.getRequestKey())
+                .thenApply(revision ->
+                        DeleteConfigResponse.newBuilder().setRevision(revision).build());
     }
 
-    void rollBack(RollbackConfigRequest request, StreamObserver<PublishConfigResponse> call, Caller caller) {
+    private CompletableFuture<PublishConfigResponse> rollBack(RollbackConfigRequest request, Caller caller) {
         ConfigKey key = key(request.getKey(), decoder);
-        configs.execute(
-                caller,
-                key,
-                "Config.Rollback",
-                new ConfigCommand.Rollback(
-                        key,
-                        request.getToRevision(),
-                        condition(request.hasExpectedRevision() ? (Long) request.getExpectedRevision() : null),
-                        change(caller, request.getMessage())),
-                Ack.keyed(
-                        NativeDecoder.requestKey(request.getRequestKey(), key.toString()),
-                        UnaryReplies.answering(
-                                call,
-                                outcome -> PublishConfigResponse.newBuilder()
-                                        .setRevision(outcome.revision())
-                                        .build())));
+        Long expected = request.hasExpectedRevision() ? (Long) request.getExpectedRevision() : null;
+        ConfigCommand command = new ConfigCommand.Rollback(
+                key, request.getToRevision(), condition(expected), change(caller, request.getMessage()));
+        return execute(caller, key, "Config.Rollback", command, request.getRequestKey())
+                .thenApply(ConfigCalls::published);
     }
 
-    void history(ConfigHistoryRequest request, StreamObserver<ConfigHistoryResponse> call, Caller caller) {
+    private ConfigHistoryResponse history(ConfigHistoryRequest request, Caller caller) {
         ConfigKey key = key(request.getKey(), decoder);
         ConfigEntry entry = configs.find(caller, key, "Config.History");
         ConfigHistoryResponse.Builder response = ConfigHistoryResponse.newBuilder();
@@ -231,10 +220,10 @@ final class ConfigCalls {
                     .forEach(gray -> response.addGrays(
                             ConfigEncoder.version(key, gray.version()).setRule(ConfigEncoder.rule(gray.rule()))));
         }
-        UnaryReplies.answer(call, response.build());
+        return response.build();
     }
 
-    void list(ListConfigsRequest request, StreamObserver<ListConfigsResponse> call, Caller caller) {
+    private CompletableFuture<ListConfigsResponse> list(ListConfigsRequest request, Caller caller) {
         int size = request.getPageSize() <= 0 ? MAX_PAGE : Math.min(MAX_PAGE, request.getPageSize());
         Predicate<ConfigKey> readable = configs.readable(caller);
         ListConfigsResponse.Builder response = ListConfigsResponse.newBuilder();
@@ -258,7 +247,7 @@ final class ConfigCalls {
             }
             response.addConfigs(ConfigEncoder.version(key, current));
         }
-        UnaryReplies.answer(call, response.build());
+        return CompletableFuture.completedFuture(response.build());
     }
 
     /** The configurations after the last one of the page before. */

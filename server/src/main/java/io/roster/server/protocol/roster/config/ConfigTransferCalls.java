@@ -3,30 +3,26 @@
 package io.roster.server.protocol.roster.config;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.grpc.stub.StreamObserver;
+import io.roster.proto.v1.ConfigGrpc;
 import io.roster.proto.v1.ConfigListener;
-import io.roster.proto.v1.ConfigQuota;
 import io.roster.proto.v1.ExportConfigsRequest;
 import io.roster.proto.v1.ExportConfigsResponse;
 import io.roster.proto.v1.ImportConfigsRequest;
 import io.roster.proto.v1.ImportConfigsResponse;
 import io.roster.proto.v1.ImportedConfig;
-import io.roster.proto.v1.ListConfigListenersRequest;
 import io.roster.proto.v1.ListConfigListenersResponse;
-import io.roster.proto.v1.ListConfigQuotasRequest;
 import io.roster.proto.v1.ListConfigQuotasResponse;
-import io.roster.proto.v1.SetConfigQuotaResponse;
 import io.roster.server.config.ConfigArchive;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigEntry;
-import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ConfigQuota;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.operator.ConfigOperations;
 import io.roster.server.operator.ConfigTransfers;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.roster.call.NativeDecoder;
-import io.roster.server.protocol.roster.call.UnaryReplies;
+import io.roster.server.protocol.roster.call.UnaryMethods;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
 import java.util.ArrayList;
@@ -35,7 +31,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 
 /** The calls of operators about many configurations, or about their clients. Thread: any that may work for long. */
 final class ConfigTransferCalls {
@@ -50,11 +45,21 @@ final class ConfigTransferCalls {
         this.decoder = decoder;
     }
 
-    void listListeners(
-            ListConfigListenersRequest request, StreamObserver<ListConfigListenersResponse> call, Caller caller) {
-        ConfigKey key = ConfigCalls.key(request.getKey(), decoder);
-        UnaryReplies.answerWhen(
-                call, configs.listening(caller, key, "Config.ListListeners"), ConfigTransferCalls::listeners);
+    void addTo(UnaryMethods methods) {
+        methods.slow(
+                ConfigGrpc.getListListenersMethod(),
+                configs.searches(),
+                (request, caller) -> configs.listening(
+                                caller, ConfigCalls.key(request.getKey(), decoder), "Config.ListListeners")
+                        .thenApply(ConfigTransferCalls::listeners));
+        methods.slow(ConfigGrpc.getExportMethod(), configs.searches(), this::export);
+        methods.slow(ConfigGrpc.getImportMethod(), configs.transfers().imports(), this::importAll);
+        methods.now(ConfigGrpc.getListQuotasMethod(), (request, caller) -> listQuotas(caller));
+        methods.empty(ConfigGrpc.getSetQuotaMethod(), (request, caller) -> {
+            String namespace = decoder.limits().namespace(request.getNamespace());
+            var quota = new ConfigQuota(namespace, request.getGroup(), request.getConfigs(), request.getContentBytes());
+            return configs.setQuota(caller, "Config.SetQuota", quota);
+        });
     }
 
     private static ListConfigListenersResponse listeners(Map<String, List<ListeningClient>> byServer) {
@@ -74,19 +79,7 @@ final class ConfigTransferCalls {
                 .build();
     }
 
-    void setQuota(ConfigQuota request, StreamObserver<SetConfigQuotaResponse> call, Caller caller) {
-        configs.setQuota(
-                caller,
-                "Config.SetQuota",
-                new io.roster.server.config.ConfigQuota(
-                        decoder.limits().namespace(request.getNamespace()),
-                        request.getGroup(),
-                        request.getConfigs(),
-                        request.getContentBytes()),
-                UnaryReplies.answering(call, outcome -> SetConfigQuotaResponse.getDefaultInstance()));
-    }
-
-    void listQuotas(ListConfigQuotasRequest request, StreamObserver<ListConfigQuotasResponse> call, Caller caller) {
+    private ListConfigQuotasResponse listQuotas(Caller caller) {
         ListConfigQuotasResponse.Builder response = ListConfigQuotasResponse.newBuilder();
         configs.quotas(caller, "Config.ListQuotas")
                 .forEach(quota -> response.addQuotasBuilder()
@@ -95,34 +88,28 @@ final class ConfigTransferCalls {
                         .setConfigs(quota.configs())
                         .setContentBytes(quota.contentBytes())
                         .setUsed(configs.all().count(quota.namespace(), quota.group())));
-        UnaryReplies.answer(call, response.build());
+        return response.build();
     }
 
-    void export(ExportConfigsRequest request, StreamObserver<ExportConfigsResponse> call, Caller caller) {
+    private CompletableFuture<ExportConfigsResponse> export(ExportConfigsRequest request, Caller caller) {
         String namespace = decoder.limits().namespace(request.getNamespace());
-        Predicate<ConfigKey> readable = configs.readable(caller);
-        List<ConfigEntry> entries = new ArrayList<>();
-        for (ConfigEntry entry : configs.all().ofNamespace(namespace)) {
-            ConfigKey key = entry.key();
-            if (entry.current() != null
-                    && (request.getGroup().isEmpty() || key.group().equals(request.getGroup()))
-                    && key.dataId().startsWith(request.getDataIdPrefix())
-                    && readable.test(key)) {
-                entries.add(entry);
-            }
+        List<ConfigEntry> entries = configs.readable(caller, namespace)
+                .filter(entry ->
+                        request.getGroup().isEmpty() || entry.key().group().equals(request.getGroup()))
+                .filter(entry -> entry.key().dataId().startsWith(request.getDataIdPrefix()))
+                .toList();
+        if (entries.isEmpty()) {
+            return CompletableFuture.completedFuture(ExportConfigsResponse.getDefaultInstance());
         }
-        UnaryReplies.answerWhen(
-                call,
-                entries.isEmpty()
-                        ? CompletableFuture.completedFuture(new byte[0])
-                        : configs.transfers().archive(entries, false),
-                archive -> ExportConfigsResponse.newBuilder()
+        return configs.transfers()
+                .archive(entries, false)
+                .thenApply(archive -> ExportConfigsResponse.newBuilder()
                         .setConfigs(entries.size())
                         .setArchive(UnsafeByteOperations.unsafeWrap(archive))
                         .build());
     }
 
-    void importAll(ImportConfigsRequest request, StreamObserver<ImportConfigsResponse> call, Caller caller) {
+    private CompletableFuture<ImportConfigsResponse> importAll(ImportConfigsRequest request, Caller caller) {
         String namespace = decoder.limits().namespace(request.getNamespace());
         configs.authorizeSome(caller, Role.WRITE, namespace, IMPORT);
         ConfigTransfers.Existing existing = switch (request.getExisting()) {
@@ -137,10 +124,9 @@ final class ConfigTransferCalls {
         if (!request.getCheckOnly()) {
             refuseMistakes(items, mistakes);
         }
-        UnaryReplies.answerWhen(
-                call,
-                configs.transfers().publish(caller, namespace, items, existing, request.getCheckOnly(), change, IMPORT),
-                done -> response(done, existing, mistakes));
+        return configs.transfers()
+                .publish(caller, namespace, items, existing, request.getCheckOnly(), change, IMPORT)
+                .thenApply(done -> response(done, existing, mistakes));
     }
 
     private static void refuseMistakes(List<ConfigArchive.Item> items, List<String> mistakes) {

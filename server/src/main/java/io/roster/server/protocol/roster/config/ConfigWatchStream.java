@@ -132,14 +132,13 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         watchers.add(this);
         context.streams().add(this);
         revision = watchers.reported();
-        loop().inSlices(
+        loop().forEachInSlices(
                         selected.in(configs.all()),
                         SLICE,
                         entry -> {
                             if (!hasEnded() && isNews(entry, wanted.getAfterRevision()) && changed.add(entry.key())) {
                                 countUnsent();
                             }
-                            return 1;
                         },
                         this::start);
     }

@@ -46,10 +46,7 @@ final class MessageApi implements HttpApi {
 
     @Override
     public HttpError error(RegistryException refusal) {
-        return MessageError.of(
-                Status.Code.valueOf(refusal.code().name()),
-                String.valueOf(refusal.getMessage()),
-                refusal.retryAfterMs());
+        return MessageError.of(Status.Code.valueOf(refusal.code().name()), refusal.text(), refusal.retryAfterMs());
     }
 
     /** The parameter {@code encoding} is the format of the message. */

@@ -2,30 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.roster.operator;
 
-import io.grpc.stub.StreamObserver;
-import io.roster.proto.v1.CreateTokenRequest;
+import com.google.common.collect.Lists;
 import io.roster.proto.v1.CreateTokenResponse;
-import io.roster.proto.v1.DeleteTokenRequest;
-import io.roster.proto.v1.DeleteTokenResponse;
-import io.roster.proto.v1.DeleteUserRequest;
-import io.roster.proto.v1.DeleteUserResponse;
-import io.roster.proto.v1.DeleteUserRoleRequest;
-import io.roster.proto.v1.DeleteUserRoleResponse;
 import io.roster.proto.v1.Grant;
-import io.roster.proto.v1.ListPrincipalsRequest;
 import io.roster.proto.v1.ListPrincipalsResponse;
-import io.roster.proto.v1.ListUserRolesRequest;
 import io.roster.proto.v1.ListUserRolesResponse;
+import io.roster.proto.v1.OperatorGrpc;
 import io.roster.proto.v1.Principal;
-import io.roster.proto.v1.SetUserRequest;
-import io.roster.proto.v1.SetUserResponse;
-import io.roster.proto.v1.SetUserRoleRequest;
-import io.roster.proto.v1.SetUserRoleResponse;
-import io.roster.proto.v1.UserRole;
 import io.roster.server.operator.AccessOperations;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.protocol.roster.call.UnaryReplies;
-import io.roster.server.security.Caller;
+import io.roster.server.protocol.roster.call.UnaryMethods;
+import io.roster.server.security.Accounts;
 import io.roster.server.security.PrincipalView;
 import io.roster.server.security.Role;
 import java.util.ArrayList;
@@ -36,16 +23,63 @@ final class AccessCalls {
 
     private static final String ALL_CONFIGS = "*";
 
-    private final AccessOperations operations;
+    private AccessCalls() {}
 
-    AccessCalls(AccessOperations operations) {
-        this.operations = operations;
+    static void addTo(UnaryMethods methods, AccessOperations operations) {
+        methods.now(
+                OperatorGrpc.getListPrincipalsMethod(),
+                (request, caller) -> ListPrincipalsResponse.newBuilder()
+                        .addAllPrincipals(Lists.transform(operations.principals(caller), AccessCalls::message))
+                        .build());
+        methods.now(OperatorGrpc.getListUserRolesMethod(), (request, caller) -> roles(operations.accounts(caller)));
+        methods.empty(OperatorGrpc.getSetUserMethod(), (user, caller) -> {
+            var grants = grants(user.getGrantsList());
+            String password = user.hasPassword() ? user.getPassword() : null;
+            return operations.change(
+                    caller,
+                    "SetUser",
+                    user.getName(),
+                    editor -> editor.setUser(user.getName(), password, grants, user.getRolesList()));
+        });
+        methods.empty(
+                OperatorGrpc.getDeleteUserMethod(),
+                (user, caller) -> operations.change(
+                        caller, "DeleteUser", user.getName(), editor -> editor.deleteUser(user.getName())));
+        methods.empty(OperatorGrpc.getSetUserRoleMethod(), (request, caller) -> {
+            String name = request.getRole().getName();
+            var grants = grants(request.getRole().getGrantsList());
+            return operations.change(caller, "SetUserRole", name, editor -> editor.editRole(name, present -> grants));
+        });
+        methods.empty(
+                OperatorGrpc.getDeleteUserRoleMethod(),
+                (role, caller) -> operations.change(
+                        caller, "DeleteUserRole", role.getName(), editor -> editor.deleteRole(role.getName())));
+        methods.later(OperatorGrpc.getCreateTokenMethod(), (request, caller) -> {
+            var grants = grants(request.getGrantsList());
+            return operations
+                    .change(
+                            caller,
+                            "CreateToken",
+                            request.getName(),
+                            editor -> editor.createToken(request.getName(), grants))
+                    .thenApply(token -> CreateTokenResponse.newBuilder()
+                            .setToken(token.secret())
+                            .build());
+        });
+        methods.empty(
+                OperatorGrpc.getDeleteTokenMethod(),
+                (token, caller) -> operations.change(
+                        caller, "DeleteToken", token.getName(), editor -> editor.deleteToken(token.getName())));
     }
 
-    void principals(ListPrincipalsRequest request, StreamObserver<ListPrincipalsResponse> call, Caller caller) {
-        ListPrincipalsResponse.Builder response = ListPrincipalsResponse.newBuilder();
-        operations.principals(caller).forEach(each -> response.addPrincipals(message(each)));
-        UnaryReplies.answer(call, response.build());
+    private static ListUserRolesResponse roles(Accounts accounts) {
+        ListUserRolesResponse.Builder response = ListUserRolesResponse.newBuilder();
+        for (var role : accounts.roles()) {
+            response.addRolesBuilder()
+                    .setName(role.name())
+                    .addAllGrants(Lists.transform(role.grants(), AccessCalls::message));
+        }
+        return response.build();
     }
 
     private static Principal message(PrincipalView view) {
@@ -67,60 +101,6 @@ final class AccessCalls {
             message.setConfigPrefix(grant.prefix().isEmpty() ? ALL_CONFIGS : grant.prefix());
         }
         return message.build();
-    }
-
-    void setUser(SetUserRequest request, StreamObserver<SetUserResponse> call, Caller caller) {
-        UnaryReplies.answerWhen(
-                call,
-                operations.setUser(
-                        caller,
-                        request.getName(),
-                        request.hasPassword() ? request.getPassword() : null,
-                        grants(request.getGrantsList()),
-                        request.getRolesList()),
-                done -> SetUserResponse.getDefaultInstance());
-    }
-
-    void deleteUser(DeleteUserRequest request, StreamObserver<DeleteUserResponse> call, Caller caller) {
-        UnaryReplies.answerWhen(
-                call,
-                operations.deleteUser(caller, request.getName()),
-                done -> DeleteUserResponse.getDefaultInstance());
-    }
-
-    void roles(ListUserRolesRequest request, StreamObserver<ListUserRolesResponse> call, Caller caller) {
-        ListUserRolesResponse.Builder response = ListUserRolesResponse.newBuilder();
-        for (io.roster.server.security.UserRole role :
-                operations.accounts(caller).roles()) {
-            UserRole.Builder message = UserRole.newBuilder().setName(role.name());
-            role.grants().forEach(grant -> message.addGrants(message(grant)));
-            response.addRoles(message);
-        }
-        UnaryReplies.answer(call, response.build());
-    }
-
-    void setRole(SetUserRoleRequest request, StreamObserver<SetUserRoleResponse> call, Caller caller) {
-        UserRole role = request.getRole();
-        UnaryReplies.answerWhen(
-                call,
-                operations.setRole(caller, role.getName(), grants(role.getGrantsList())),
-                done -> SetUserRoleResponse.getDefaultInstance());
-    }
-
-    void deleteRole(DeleteUserRoleRequest request, StreamObserver<DeleteUserRoleResponse> call, Caller caller) {
-        UnaryReplies.answerWhen(
-                call,
-                operations.deleteRole(caller, request.getName()),
-                done -> DeleteUserRoleResponse.getDefaultInstance());
-    }
-
-    void createToken(CreateTokenRequest request, StreamObserver<CreateTokenResponse> call, Caller caller) {
-        UnaryReplies.answerWhen(
-                call,
-                operations.createToken(caller, request.getName(), grants(request.getGrantsList())),
-                token -> CreateTokenResponse.newBuilder()
-                        .setToken(token.secret())
-                        .build());
     }
 
     private static List<io.roster.server.security.Grant> grants(List<Grant> messages) {
@@ -149,12 +129,5 @@ final class AccessCalls {
                                     config.equals(ALL_CONFIGS) ? "" : config));
         }
         return grants;
-    }
-
-    void deleteToken(DeleteTokenRequest request, StreamObserver<DeleteTokenResponse> call, Caller caller) {
-        UnaryReplies.answerWhen(
-                call,
-                operations.deleteToken(caller, request.getName()),
-                done -> DeleteTokenResponse.getDefaultInstance());
     }
 }

@@ -2,65 +2,57 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.roster.operator;
 
-import io.grpc.stub.StreamObserver;
-import io.roster.proto.v1.AuditEvent;
-import io.roster.proto.v1.ListAuditEventsRequest;
+import com.google.common.collect.Lists;
 import io.roster.proto.v1.ListAuditEventsResponse;
 import io.roster.proto.v1.ListChange;
-import io.roster.proto.v1.ListChangesRequest;
 import io.roster.proto.v1.ListChangesResponse;
-import io.roster.proto.v1.ListInstancesAtRequest;
 import io.roster.proto.v1.ListInstancesAtResponse;
-import io.roster.server.core.model.ServiceName;
+import io.roster.proto.v1.OperatorGrpc;
 import io.roster.server.operator.HistoryOperations;
 import io.roster.server.protocol.roster.call.NativeDecoder;
 import io.roster.server.protocol.roster.call.NativeEncoder;
-import io.roster.server.protocol.roster.call.UnaryReplies;
-import io.roster.server.security.Caller;
+import io.roster.server.protocol.roster.call.UnaryMethods;
+import io.roster.server.security.AuditEvent;
+import java.util.List;
 
 /** The calls of the Operator service about what has happened lately. Thread: any. */
 final class HistoryCalls {
 
-    private final HistoryOperations operations;
-    private final NativeDecoder decoder;
+    private HistoryCalls() {}
 
-    HistoryCalls(HistoryOperations operations, NativeDecoder decoder) {
-        this.operations = operations;
-        this.decoder = decoder;
+    static void addTo(UnaryMethods methods, HistoryOperations operations, NativeDecoder decoder) {
+        methods.later(
+                OperatorGrpc.getListChangesMethod(),
+                (request, caller) -> operations
+                        .changes(caller, decoder.service(request.getService()))
+                        .thenApply(history -> ListChangesResponse.newBuilder()
+                                .setKnownSinceMs(history.knownSinceMs())
+                                .addAllChanges(Lists.transform(history.changes(), HistoryCalls::message))
+                                .build()));
+        methods.later(
+                OperatorGrpc.getListInstancesAtMethod(),
+                (request, caller) -> operations
+                        .listAt(caller, decoder.service(request.getService()), request.getAtMs())
+                        .thenApply(all -> ListInstancesAtResponse.newBuilder()
+                                .addAllInstances(Lists.transform(all, NativeEncoder::instance))
+                                .build()));
+        methods.now(
+                OperatorGrpc.getListAuditEventsMethod(), (request, caller) -> events(operations.auditEvents(caller)));
     }
 
-    void changes(ListChangesRequest request, StreamObserver<ListChangesResponse> call, Caller caller) {
-        ServiceName service = decoder.service(request.getService(), ServiceName.DEFAULT_NAMESPACE);
-        UnaryReplies.answerWhen(call, operations.changes(caller, service), history -> {
-            ListChangesResponse.Builder response =
-                    ListChangesResponse.newBuilder().setKnownSinceMs(history.knownSinceMs());
-            history.changes().forEach(change -> response.addChanges(message(change)));
-            return response.build();
-        });
-    }
-
-    void listAt(ListInstancesAtRequest request, StreamObserver<ListInstancesAtResponse> call, Caller caller) {
-        ServiceName service = decoder.service(request.getService(), ServiceName.DEFAULT_NAMESPACE);
-        UnaryReplies.answerWhen(call, operations.listAt(caller, service, request.getAtMs()), instances -> {
-            ListInstancesAtResponse.Builder response = ListInstancesAtResponse.newBuilder();
-            instances.forEach(instance -> response.addInstances(NativeEncoder.instance(instance)));
-            return response.build();
-        });
-    }
-
-    void auditEvents(ListAuditEventsRequest request, StreamObserver<ListAuditEventsResponse> call, Caller caller) {
+    private static ListAuditEventsResponse events(List<AuditEvent> events) {
         ListAuditEventsResponse.Builder response = ListAuditEventsResponse.newBuilder();
-        operations
-                .auditEvents(caller)
-                .forEach(event -> response.addEvents(AuditEvent.newBuilder()
-                        .setAtMs(event.atMs())
-                        .setCaller(event.caller())
-                        .setAddress(event.from())
-                        .setAction(event.action())
-                        .setTarget(event.on())
-                        .setOutcome(event.outcome())
-                        .setRefused(event.isRefused())));
-        UnaryReplies.answer(call, response.build());
+        for (AuditEvent event : events) {
+            response.addEventsBuilder()
+                    .setAtMs(event.atMs())
+                    .setCaller(event.caller())
+                    .setAddress(event.from())
+                    .setAction(event.action())
+                    .setTarget(event.on())
+                    .setOutcome(event.outcome())
+                    .setRefused(event.isRefused());
+        }
+        return response.build();
     }
 
     private static ListChange message(io.roster.server.core.state.ListChange change) {

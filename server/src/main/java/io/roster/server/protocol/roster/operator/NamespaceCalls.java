@@ -2,56 +2,46 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.roster.operator;
 
-import io.grpc.stub.StreamObserver;
-import io.roster.proto.v1.DeleteNamespaceRequest;
-import io.roster.proto.v1.DeleteNamespaceResponse;
-import io.roster.proto.v1.ListNamespacesRequest;
+import com.google.common.collect.Lists;
 import io.roster.proto.v1.ListNamespacesResponse;
-import io.roster.proto.v1.SetNamespaceRequest;
+import io.roster.proto.v1.OperatorGrpc;
 import io.roster.server.core.command.DurableCommand.DeclareService;
 import io.roster.server.core.command.NamespaceCommand;
 import io.roster.server.core.model.Namespace;
 import io.roster.server.operator.OperatorService;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.roster.call.NativeDecoder;
-import io.roster.server.protocol.roster.call.UnaryReplies;
-import io.roster.server.security.Caller;
+import io.roster.server.protocol.roster.call.UnaryMethods;
+import org.jspecify.annotations.Nullable;
 
 /** The calls of the Operator service about namespaces. Thread: any. */
 final class NamespaceCalls {
 
-    private final OperatorService operator;
-    private final NativeDecoder decoder;
+    private NamespaceCalls() {}
 
-    NamespaceCalls(OperatorService operator, NativeDecoder decoder) {
-        this.operator = operator;
-        this.decoder = decoder;
-    }
-
-    void listNamespaces(ListNamespacesRequest request, StreamObserver<ListNamespacesResponse> call, Caller caller) {
-        operator.authorize(caller, "ListNamespaces");
-        ListNamespacesResponse.Builder answer = ListNamespacesResponse.newBuilder();
-        operator.namespaces(caller).forEach(each -> answer.addNamespaces(OperatorEncoder.namespace(each)));
-        UnaryReplies.answer(call, answer.build());
-    }
-
-    void setNamespace(SetNamespaceRequest request, StreamObserver<io.roster.proto.v1.Namespace> call, Caller caller) {
-        operator.authorize(caller, "SetNamespace");
-        Namespace namespace = UnaryReplies.within("namespace", () -> decoder.namespace(request.getNamespace()));
-        operator.execute(
-                caller,
-                new NamespaceCommand.Put(namespace, DeclareService.Condition.ALWAYS),
-                UnaryReplies.answering(call, outcome -> OperatorEncoder.namespace(namespace)));
-    }
-
-    void deleteNamespace(DeleteNamespaceRequest request, StreamObserver<DeleteNamespaceResponse> call, Caller caller) {
-        operator.authorize(caller, "DeleteNamespace");
-        if (request.getId().isEmpty()) {
-            throw RegistryException.invalid("id", "", "the id of a namespace");
-        }
-        operator.execute(
-                caller,
-                new NamespaceCommand.Remove(decoder.limits().namespace(request.getId())),
-                UnaryReplies.answering(call, outcome -> DeleteNamespaceResponse.getDefaultInstance()));
+    static void addTo(UnaryMethods methods, OperatorService operator, NativeDecoder decoder) {
+        methods.now(OperatorGrpc.getListNamespacesMethod(), (request, caller) -> {
+            operator.authorize(caller, "ListNamespaces");
+            return ListNamespacesResponse.newBuilder()
+                    .addAllNamespaces(Lists.transform(operator.namespaces(caller), OperatorEncoder::namespace))
+                    .build();
+        });
+        methods.later(OperatorGrpc.getSetNamespaceMethod(), (request, caller) -> {
+            operator.authorize(caller, "SetNamespace");
+            Namespace namespace = NativeDecoder.within("namespace", () -> decoder.namespace(request.getNamespace()));
+            NamespaceCommand put = new NamespaceCommand.Put(namespace, DeclareService.Condition.ALWAYS);
+            return Futures.<@Nullable Void>applied(ack -> operator.execute(caller, put, ack))
+                    .thenApply(done -> OperatorEncoder.namespace(namespace));
+        });
+        methods.empty(OperatorGrpc.getDeleteNamespaceMethod(), (request, caller) -> {
+            operator.authorize(caller, "DeleteNamespace");
+            if (request.getId().isEmpty()) {
+                throw RegistryException.invalid("id", "", "the id of a namespace");
+            }
+            NamespaceCommand remove =
+                    new NamespaceCommand.Remove(decoder.limits().namespace(request.getId()));
+            return Futures.<@Nullable Void>applied(ack -> operator.execute(caller, remove, ack));
+        });
     }
 }

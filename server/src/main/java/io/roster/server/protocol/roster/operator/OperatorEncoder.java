@@ -23,7 +23,6 @@ import io.roster.server.client.IpPortBasedClient;
 import io.roster.server.client.PrincipalUsage;
 import io.roster.server.client.RemoteClient;
 import io.roster.server.core.model.Namespace;
-import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.OverrideView;
 import io.roster.server.core.state.Registration;
@@ -154,7 +153,7 @@ final class OperatorEncoder {
                 .build();
     }
 
-    static Claim claim(ServiceName service, ClaimView claim) {
+    static Claim claim(ClaimView claim) {
         Claim.Builder message = Claim.newBuilder()
                 .setInstance(NativeEncoder.instance(claim.registration().instance()))
                 .setClientId(claim.registration().client().id())
@@ -170,8 +169,10 @@ final class OperatorEncoder {
             message.setSinceHeartbeatMs(claim.silenceMs());
         }
         if (claim.override() != null) {
-            message.setOverride(override(
-                    new OverrideView(service, claim.registration().instance().key(), claim.override())));
+            message.setOverride(override(new OverrideView(
+                    claim.registration().service(),
+                    claim.registration().instance().key(),
+                    claim.override())));
         }
         return message.build();
     }

@@ -2,13 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.roster.operator;
 
-import io.grpc.stub.StreamObserver;
-import io.roster.proto.v1.DrainRequest;
 import io.roster.proto.v1.DrainResponse;
-import io.roster.proto.v1.GetPropagationRequest;
+import io.roster.proto.v1.OperatorGrpc;
 import io.roster.proto.v1.Propagation;
 import io.roster.proto.v1.SubscriberProgress;
-import io.roster.proto.v1.WaitForPropagationRequest;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
@@ -18,61 +15,47 @@ import io.roster.server.operator.PropagationReport;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.roster.call.NativeDecoder;
 import io.roster.server.protocol.roster.call.NativeEncoder;
-import io.roster.server.protocol.roster.call.UnaryReplies;
-import io.roster.server.security.Caller;
+import io.roster.server.protocol.roster.call.UnaryMethods;
 
 /** The calls of the Operator service about the way of a change to the subscribers. Thread: any. */
 final class PropagationCalls {
 
     private static final long DEFAULT_TIMEOUT_MS = 10_000;
 
-    private final PropagationOperations operations;
-    private final long epoch;
-    private final NativeDecoder decoder;
+    private PropagationCalls() {}
 
-    /**
-     * @param epoch identifies this run of the server
-     */
-    PropagationCalls(PropagationOperations operations, long epoch, NativeDecoder decoder) {
-        this.operations = operations;
-        this.epoch = epoch;
-        this.decoder = decoder;
-    }
-
-    void get(GetPropagationRequest request, StreamObserver<Propagation> call, Caller caller) {
-        ServiceName service = decoder.service(request.getService(), ServiceName.DEFAULT_NAMESPACE);
-        UnaryReplies.answerWhen(call, operations.get(caller, service), PropagationCalls::message);
-    }
-
-    void await(WaitForPropagationRequest request, StreamObserver<Propagation> call, Caller caller) {
-        ServiceName service = decoder.service(request.getService(), ServiceName.DEFAULT_NAMESPACE);
-        if (request.getEpoch() != 0 && request.getEpoch() != epoch) {
-            throw RegistryException.of(
-                    RegistryException.Code.FAILED_PRECONDITION,
-                    "epoch: " + Long.toUnsignedString(request.getEpoch()) + " (expected: " + epoch
-                            + "; the server has restarted since)");
-        }
-        if (request.getRevision() < 0) {
-            throw RegistryException.invalid(
-                    "revision", Long.toUnsignedString(request.getRevision()), "a revision of the service");
-        }
-        UnaryReplies.answerWhen(
-                call,
-                operations.await(caller, service, request.getRevision(), timeoutMs(request.getTimeoutMs())),
-                PropagationCalls::message);
-    }
-
-    void drain(DrainRequest request, StreamObserver<DrainResponse> call, Caller caller) {
-        ServiceName service = decoder.service(request.getService(), ServiceName.DEFAULT_NAMESPACE);
-        operations.authorizeDrain(caller, service);
-        InstanceKey instance = UnaryReplies.within("instance", () -> decoder.key(request.getInstance()));
-        UnaryReplies.answerWhen(
-                call,
-                operations.drain(caller, service, instance, request.getKeepListed(), timeoutMs(request.getTimeoutMs())),
-                drained -> DrainResponse.newBuilder()
-                        .setOverride(OperatorEncoder.override(new OverrideView(service, instance, drained.override())))
-                        .setPropagation(message(drained.report()))
-                        .build());
+    /** @param epoch identifies this run of the server */
+    static void addTo(UnaryMethods methods, PropagationOperations operations, long epoch, NativeDecoder decoder) {
+        methods.later(
+                OperatorGrpc.getGetPropagationMethod(),
+                (request, caller) -> operations
+                        .get(caller, decoder.service(request.getService()))
+                        .thenApply(PropagationCalls::message));
+        methods.later(OperatorGrpc.getWaitForPropagationMethod(), (request, caller) -> {
+            ServiceName service = decoder.service(request.getService());
+            if (request.getEpoch() != 0 && request.getEpoch() != epoch) {
+                throw RegistryException.precondition("epoch: " + Long.toUnsignedString(request.getEpoch())
+                        + " (expected: " + epoch + "; the server has restarted since)");
+            }
+            if (request.getRevision() < 0) {
+                throw RegistryException.invalid(
+                        "revision", Long.toUnsignedString(request.getRevision()), "a revision of the service");
+            }
+            return operations
+                    .await(caller, service, request.getRevision(), timeoutMs(request.getTimeoutMs()))
+                    .thenApply(PropagationCalls::message);
+        });
+        methods.later(OperatorGrpc.getDrainMethod(), (request, caller) -> {
+            ServiceName service = decoder.service(request.getService());
+            operations.authorizeDrain(caller, service);
+            InstanceKey key = decoder.instanceKey(request.getInstance());
+            return operations
+                    .drain(caller, service, key, request.getKeepListed(), timeoutMs(request.getTimeoutMs()))
+                    .thenApply(drained -> DrainResponse.newBuilder()
+                            .setOverride(OperatorEncoder.override(new OverrideView(service, key, drained.override())))
+                            .setPropagation(message(drained.report()))
+                            .build());
+        });
     }
 
     private static long timeoutMs(long requested) {

@@ -205,8 +205,7 @@ final class ConnectSession {
     private void unsubscribe(long id, Unsubscribe unsubscribe) {
         ServiceName service = context.decoder().service(unsubscribe.getService(), defaultNamespace);
         if (!outbox.unsubscribe(service, context.decoder().view(unsubscribe.getView()))) {
-            throw RegistryException.of(
-                    RegistryException.Code.NOT_FOUND, "this stream has no such subscription to " + service);
+            throw RegistryException.notFound("this stream has no such subscription to " + service);
         }
         replies.ok(id, 0);
     }

@@ -108,31 +108,26 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
             replies.refuse(message.getRequestId(), refusal);
         } catch (RuntimeException failure) {
             log.error("{} of {} failed", message.getBodyCase(), peer().address(), failure);
-            replies.refuse(
-                    message.getRequestId(),
-                    RegistryException.of(RegistryException.Code.INTERNAL, "the server failed; see its log"));
+            replies.refuse(message.getRequestId(), RegistryException.serverFailed());
         }
     }
 
     private void execute(ClientMessage message) {
         if (isLeaving) {
-            throw RegistryException.of(RegistryException.Code.UNAVAILABLE, "the server is stopping; connect again");
+            throw RegistryException.unavailable("the server is stopping; connect again");
         }
         if (message.getBodyCase() == ClientMessage.BodyCase.HELLO) {
             if (client != null) {
-                throw precondition("a second hello (expected: one, as the first message)")
+                throw RegistryException.precondition("a second hello (expected: one, as the first message)")
                         .within("hello");
             }
             shakeHands(Handshake.read(context, caller, message));
         } else if (session == null) {
-            throw precondition(message.getBodyCase() + " before hello (expected: hello as the first message)");
+            throw RegistryException.precondition(
+                    message.getBodyCase() + " before hello (expected: hello as the first message)");
         } else {
             session.handle(message);
         }
-    }
-
-    private static RegistryException precondition(String problem) {
-        return RegistryException.of(RegistryException.Code.FAILED_PRECONDITION, problem);
     }
 
     private void shakeHands(Handshake handshake) {

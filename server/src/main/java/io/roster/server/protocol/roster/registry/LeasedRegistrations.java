@@ -82,8 +82,7 @@ final class LeasedRegistrations implements StreamRegistrations {
     public RegistryCommand<@Nullable Void> deregister(ServiceName service, List<InstanceKey> keys) {
         List<InstanceKey> named = namedOrAll(service, keys);
         if (named.isEmpty()) {
-            throw RegistryException.of(
-                    RegistryException.Code.NOT_FOUND, "this stream has registered nothing in " + service);
+            throw RegistryException.notFound("this stream has registered nothing in " + service);
         }
         return new DeregisterInstances(
                 service,

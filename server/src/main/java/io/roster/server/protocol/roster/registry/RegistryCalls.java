@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.roster.registry;
 
-import io.grpc.stub.StreamObserver;
+import com.google.common.collect.Lists;
+import io.grpc.ServerServiceDefinition;
 import io.roster.proto.v1.DeregisterInstanceRequest;
 import io.roster.proto.v1.DeregisterInstanceResponse;
 import io.roster.proto.v1.GetServiceRequest;
@@ -13,7 +14,8 @@ import io.roster.proto.v1.ListServicesRequest;
 import io.roster.proto.v1.ListServicesResponse;
 import io.roster.proto.v1.RegisterInstanceRequest;
 import io.roster.proto.v1.RegisterInstanceResponse;
-import io.roster.proto.v1.ServiceRef;
+import io.roster.proto.v1.RegistryGrpc;
+import io.roster.proto.v1.ServiceSummary;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.core.command.DurableCommand.DeregisterPersistentInstances;
@@ -23,6 +25,7 @@ import io.roster.server.core.command.EphemeralCommand.RecordHeartbeat;
 import io.roster.server.core.command.EphemeralCommand.RegisterInstances;
 import io.roster.server.core.command.InstanceMatch;
 import io.roster.server.core.command.RegistrationRequest;
+import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Lease;
@@ -31,6 +34,8 @@ import io.roster.server.core.model.View;
 import io.roster.server.core.state.AddressClients;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Futures;
+import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.protocol.roster.call.NativeDecoder;
@@ -38,66 +43,82 @@ import io.roster.server.protocol.roster.call.NativeEncoder;
 import io.roster.server.protocol.roster.call.PageSize;
 import io.roster.server.protocol.roster.call.RosterContext;
 import io.roster.server.protocol.roster.call.ServiceSummaries;
-import io.roster.server.protocol.roster.call.UnaryReplies;
+import io.roster.server.protocol.roster.call.UnaryMethods;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import io.roster.server.transport.grpc.OutboundMarshaller;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/** The unary calls of the Registry service. Instances registered here are kept alive by heartbeats. Thread: any. */
+/** The Registry service and its unary calls. Instances registered by these are kept alive by heartbeats. Thread: any. */
 public final class RegistryCalls {
 
     private final ProtocolContext shared;
     private final Registry registry;
     private final NativeDecoder decoder;
 
-    public RegistryCalls(RosterContext context) {
+    private RegistryCalls(RosterContext context) {
         this.shared = context.shared();
         this.registry = shared.registry();
         this.decoder = context.decoder();
     }
 
-    public void registerInstance(RegisterInstanceRequest request, StreamObserver<Object> call, Caller caller) {
+    /**
+     * The service with its calls and streams.
+     *
+     * @param maxMessageBytes a longer message on a stream is refused
+     */
+    public static ServerServiceDefinition definition(RosterContext context, int maxMessageBytes) {
+        RegistryCalls calls = new RegistryCalls(context);
+        UnaryMethods methods = new UnaryMethods(context.shared(), RegistryGrpc.getServiceDescriptor());
+        methods.later(RegistryGrpc.getRegisterInstanceMethod(), calls::registerInstance);
+        methods.later(RegistryGrpc.getDeregisterInstanceMethod(), calls::deregisterInstance);
+        methods.later(RegistryGrpc.getHeartbeatMethod(), calls::heartbeat);
+        methods.now(RegistryGrpc.getGetServiceMethod(), calls::getService);
+        methods.later(RegistryGrpc.getListServicesMethod(), calls::listServices);
+        methods.now(OutboundMarshaller.of(RegistryGrpc.getListInstancesMethod()), calls::listInstances);
+        return methods.service()
+                .add(
+                        OutboundMarshaller.of(RegistryGrpc.getConnectMethod(), new InboundMarshaller(maxMessageBytes)),
+                        (call, headers) -> new ConnectStream(context, call).open())
+                .add(
+                        OutboundMarshaller.of(RegistryGrpc.getWatchMethod()),
+                        (call, headers) -> new WatchStream(context, call).open())
+                .build();
+    }
+
+    private <T extends @Nullable Object> CompletableFuture<Outcome<T>> execute(
+            Caller caller, RegistryCommand<T> command, Ack.Level level) {
+        return Futures.applied(ack -> shared.execute(caller, command, Ack.at(level, ack)));
+    }
+
+    private CompletableFuture<RegisterInstanceResponse> registerInstance(
+            RegisterInstanceRequest request, Caller caller) {
         Ack.Level level = NativeDecoder.level(request.getAckLevel());
-        ServiceName service = service(request.getService());
+        ServiceName service = decoder.service(request.getService());
         shared.commands().authorize(caller, RegisterInstances.class, service);
         if (!request.hasInstance()) {
             throw RegistryException.invalid("instance", "none", "an instance");
         }
-        Instance instance = UnaryReplies.within("instance", () -> decoder.instance(request.getInstance()));
+        Instance instance = NativeDecoder.within("instance", () -> decoder.instance(request.getInstance()));
+        RegisterInstanceResponse.Builder response = RegisterInstanceResponse.newBuilder();
+        RegistryCommand<@Nullable Void> command;
         if (instance.isPersistent()) {
-            registerPersistent(service, instance, call, caller);
-            return;
+            command = new RegisterPersistentInstances(service, List.of(instance), InstanceMatch.KEY);
+            response.setClientId(AddressClients.persistentId(service, instance.key()));
+        } else {
+            Client client = client(service, instance.key(), caller);
+            command = new RegisterInstances(
+                    service, List.of(new RegistrationRequest(client, instance, new Lease(shared.nowMs()))));
+            response.setClientId(client.id())
+                    .setHeartbeatIntervalMs(
+                            registry.limits().heartbeatsOf(instance).intervalMs());
         }
-        Client client = client(service, instance.key(), caller);
-        long intervalMs = registry.limits().heartbeatsOf(instance).intervalMs();
-        shared.execute(
-                caller,
-                new RegisterInstances(
-                        service, List.of(new RegistrationRequest(client, instance, new Lease(shared.nowMs())))),
-                Ack.at(
-                        level,
-                        UnaryReplies.answering(
-                                call,
-                                outcome -> RegisterInstanceResponse.newBuilder()
-                                        .setClientId(client.id())
-                                        .setRevision(outcome.revision())
-                                        .setHeartbeatIntervalMs(intervalMs)
-                                        .build())));
-    }
-
-    private void registerPersistent(
-            ServiceName service, Instance instance, StreamObserver<Object> call, Caller caller) {
-        String clientId = AddressClients.persistentId(service, instance.key());
-        shared.execute(
-                caller,
-                new RegisterPersistentInstances(service, List.of(instance), InstanceMatch.KEY),
-                UnaryReplies.answering(
-                        call,
-                        outcome -> RegisterInstanceResponse.newBuilder()
-                                .setClientId(clientId)
-                                .setRevision(outcome.revision())
-                                .build()));
+        return execute(caller, command, level)
+                .thenApply(outcome -> response.setRevision(outcome.revision()).build());
     }
 
     private Client client(ServiceName service, InstanceKey key, Caller caller) {
@@ -106,85 +127,63 @@ public final class RegistryCalls {
         return AddressClients.of(shared.clients(), service, key, info, shared.nowMs());
     }
 
-    public void deregisterInstance(DeregisterInstanceRequest request, StreamObserver<Object> call, Caller caller) {
+    private CompletableFuture<DeregisterInstanceResponse> deregisterInstance(
+            DeregisterInstanceRequest request, Caller caller) {
         Ack.Level level = NativeDecoder.level(request.getAckLevel());
-        ServiceName service = service(request.getService());
+        ServiceName service = decoder.service(request.getService());
         shared.commands().authorize(caller, DeregisterInstances.class, service);
-        InstanceKey key = key(request.getInstance());
+        InstanceKey key = decoder.instanceKey(request.getInstance());
         boolean isPersistent = NativeDecoder.isPersistent(request.hasEphemeral(), request.getEphemeral());
-        shared.execute(
-                caller,
-                isPersistent
-                        ? new DeregisterPersistentInstances(service, List.of(key), InstanceMatch.KEY)
-                        : new DeregisterInstances(service, List.of(AddressClients.claim(service, key))),
-                Ack.at(
-                        level,
-                        UnaryReplies.answering(
-                                call,
-                                outcome -> DeregisterInstanceResponse.newBuilder()
-                                        .setRevision(outcome.revision())
-                                        .build())));
+        RegistryCommand<@Nullable Void> command = isPersistent
+                ? new DeregisterPersistentInstances(service, List.of(key), InstanceMatch.KEY)
+                : new DeregisterInstances(service, List.of(AddressClients.claim(service, key)));
+        return execute(caller, command, level)
+                .thenApply(outcome -> DeregisterInstanceResponse.newBuilder()
+                        .setRevision(outcome.revision())
+                        .build());
     }
 
-    public void heartbeat(HeartbeatRequest request, StreamObserver<Object> call, Caller caller) {
-        ServiceName service = service(request.getService());
+    private CompletableFuture<HeartbeatResponse> heartbeat(HeartbeatRequest request, Caller caller) {
+        ServiceName service = decoder.service(request.getService());
         shared.commands().authorize(caller, RecordHeartbeat.class, service);
-        InstanceKey key = key(request.getInstance());
+        InstanceKey key = decoder.instanceKey(request.getInstance());
         if (!AddressClients.mayRenew(shared.clients(), service, key, caller.authenticatedName())) {
-            throw RegistryException.of(
-                    RegistryException.Code.NOT_FOUND,
+            throw RegistryException.notFound(
                     key + " of " + service + " was registered by another user, register again");
         }
-        shared.execute(
-                caller,
-                new RecordHeartbeat(service, AddressClients.claim(service, key), () -> client(service, key, caller)),
-                UnaryReplies.answering(
-                        call,
-                        outcome -> HeartbeatResponse.newBuilder()
-                                .setHeartbeatIntervalMs(outcome.result().intervalMs())
-                                .build()));
+        var command =
+                new RecordHeartbeat(service, AddressClients.claim(service, key), () -> client(service, key, caller));
+        return execute(caller, command, Ack.Level.DEFAULT)
+                .thenApply(outcome -> HeartbeatResponse.newBuilder()
+                        .setHeartbeatIntervalMs(outcome.result().intervalMs())
+                        .build());
     }
 
-    public void getService(GetServiceRequest request, StreamObserver<Object> call, Caller caller) {
-        ServiceName service = service(request.getService());
+    private ServiceSummary getService(GetServiceRequest request, Caller caller) {
+        ServiceName service = decoder.service(request.getService());
         shared.access().authorize(caller, Role.READ, service, "GetService");
         if (!registry.exists(service)) {
-            throw RegistryException.of(RegistryException.Code.NOT_FOUND, "service " + service + " does not exist");
+            throw RegistryException.notFound("service " + service + " does not exist");
         }
-        UnaryReplies.answer(call, ServiceSummaries.of(registry, service));
+        return ServiceSummaries.of(registry, service);
     }
 
-    public void listServices(ListServicesRequest request, StreamObserver<Object> call, Caller caller) {
+    private CompletableFuture<ListServicesResponse> listServices(ListServicesRequest request, Caller caller) {
         int size = PageSize.of(request.getPageSize());
         ServiceQuery query = ServiceQuery.of(request, decoder);
-        UnaryReplies.answerWhen(
-                call,
-                query.page(
-                        registry,
-                        shared.fanouts().here().loop(),
-                        size,
-                        shared.access().readable(caller)),
-                page -> {
-                    ListServicesResponse.Builder response =
-                            ListServicesResponse.newBuilder().setNextPageToken(page.nextToken());
-                    page.names().forEach(name -> response.addServices(ServiceSummaries.of(registry, name)));
-                    return response.build();
-                });
+        Predicate<ServiceName> readable = shared.access().readable(caller);
+        return query.page(registry, shared.fanouts().here().loop(), size, readable)
+                .thenApply(page -> ListServicesResponse.newBuilder()
+                        .setNextPageToken(page.nextToken())
+                        .addAllServices(Lists.transform(page.names(), name -> ServiceSummaries.of(registry, name)))
+                        .build());
     }
 
-    public void listInstances(ListInstancesRequest request, StreamObserver<Object> call, Caller caller) {
-        ServiceName service = service(request.getService());
+    private Object listInstances(ListInstancesRequest request, Caller caller) {
+        ServiceName service = decoder.service(request.getService());
         shared.access().authorize(caller, Role.READ, service, "ListInstances");
         View view = decoder.view(request.getView());
-        UnaryReplies.answer(call, NativeEncoder.list(registry.snapshot(service), view));
         shared.queries().overRoster().increment();
-    }
-
-    private ServiceName service(ServiceRef ref) {
-        return decoder.service(ref, ServiceName.DEFAULT_NAMESPACE);
-    }
-
-    private InstanceKey key(io.roster.proto.v1.InstanceKey key) {
-        return UnaryReplies.within("instance", () -> decoder.key(key));
+        return NativeEncoder.list(registry.snapshot(service), view);
     }
 }

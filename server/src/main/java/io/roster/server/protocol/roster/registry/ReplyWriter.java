@@ -9,7 +9,6 @@ import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.roster.call.NativeEncoder;
 import io.roster.server.transport.grpc.EncodedMessage;
-import io.roster.server.transport.grpc.GrpcErrors;
 import io.roster.server.transport.grpc.GrpcOutboundStream;
 import org.jspecify.annotations.Nullable;
 
@@ -84,7 +83,7 @@ final class ReplyWriter {
         send(Reply.newBuilder()
                 .setRequestId(requestId)
                 .setCode(ReplyCodes.of(refusal.code()))
-                .setMessage(GrpcErrors.text(refusal))
+                .setMessage(refusal.text())
                 .setField(refusal.field())
                 .setRetryAfterMs(refusal.retryAfterMs()));
     }

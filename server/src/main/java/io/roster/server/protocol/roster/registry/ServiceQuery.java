@@ -77,7 +77,7 @@ record ServiceQuery(
         CompletableFuture<Page> result = new CompletableFuture<>();
         List<ServiceName> page = new ArrayList<>();
         Iterator<ServiceName> names = registry.names(namespace, null, after);
-        loop.run(() -> loop.inSlices(
+        loop.run(() -> loop.forEachInSlices(
                 new Iterator<ServiceName>() {
                     @Override
                     public boolean hasNext() {
@@ -94,7 +94,6 @@ record ServiceQuery(
                     if (isWanted(name) && readable.test(name)) {
                         page.add(name);
                     }
-                    return 1;
                 },
                 () -> result.complete(new Page(page, page.size() < size ? "" : token(page.get(size - 1))))));
         return result;

@@ -57,7 +57,7 @@ public final class WatchStream extends StreamCall<WatchRequest> implements OpenS
         if (request == null) {
             throw RegistryException.invalid("request", "none", "one WatchRequest");
         }
-        ServiceName service = context.decoder().service(request.getService(), ServiceName.DEFAULT_NAMESPACE);
+        ServiceName service = context.decoder().service(request.getService());
         context.shared().access().authorize(caller, Role.READ, service, "Watch");
         View view = context.decoder().view(request.getView());
         long have = context.have(request.hasHave(), request.getHave());

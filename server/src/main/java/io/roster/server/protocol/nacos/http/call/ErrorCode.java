@@ -60,7 +60,8 @@ public enum ErrorCode {
     }
 
     /** The body of an answer of versions 2 and 3. */
-    public record Reply(int code, String message, @Nullable Object data) {
+    public record Reply(
+            int code, @Nullable String message, @Nullable Object data) {
 
         public static Reply success(@Nullable Object data) {
             return new Reply(0, "success", data);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http.call;
 
+import io.roster.server.config.ConfigKey;
 import io.roster.server.core.model.ClusterSettings;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
@@ -9,6 +10,7 @@ import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.nacos.model.ConfigNames;
 import io.roster.server.protocol.nacos.model.InstanceBody;
 import io.roster.server.protocol.nacos.model.NacosDecoder;
 import io.roster.server.transport.http.HttpError;
@@ -215,5 +217,21 @@ public final class FormReader {
      */
     public View view(Parameters parameters, String clusters) {
         return decoder.view(clusters, parameters.flag("healthyOnly", false));
+    }
+
+    /** The configuration that a request names; the parameters have other names in each version of the API. */
+    public ConfigKey configKey(Parameters parameters) {
+
+        String group = configGroup(parameters);
+        if (group.isEmpty()) {
+            throw HttpError.missing(parameters.has("groupName") ? "groupName" : "group");
+        }
+        String tenant = parameters.text("namespaceId", parameters.text("tenant", ""));
+        return ConfigNames.key(decoder, tenant, group, parameters.required("dataId"));
+    }
+
+    /** The group of configurations; empty if none is named. */
+    public static String configGroup(Parameters parameters) {
+        return parameters.text("groupName", parameters.text("group", ""));
     }
 }

@@ -2,24 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http.call;
 
-import io.roster.server.operator.ServerState;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.protocol.nacos.model.InstanceKinds;
 import io.roster.server.protocol.nacos.model.Switches;
 import io.roster.server.protocol.nacos.udp.UdpPush;
-import java.util.function.Supplier;
 
 /**
  * The objects that all calls of these APIs use.
  *
  * @param shared the objects that all protocols use
  * @param kinds which kinds of instances a service may have
- * @param state whether the server accepts requests now
  */
 public record HttpContext(
-        ProtocolContext shared,
-        FormReader reader,
-        InstanceKinds kinds,
-        Switches switches,
-        UdpPush udp,
-        Supplier<ServerState> state) {}
+        ProtocolContext shared, FormReader reader, InstanceKinds kinds, Switches switches, UdpPush udp) {}

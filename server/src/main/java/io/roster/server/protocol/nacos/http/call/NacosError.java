@@ -26,12 +26,16 @@ public final class NacosError extends HttpError {
         return new NacosError(400, code, message, 0);
     }
 
+    public static NacosError notFound(String message) {
+        return of(404, ErrorCode.RESOURCE_NOT_FOUND, message);
+    }
+
     /** The one table from refusals of the registry to errors of these APIs. */
     public static NacosError of(RegistryException refusal) {
-        String text = String.valueOf(refusal.getMessage());
+        String text = refusal.text();
         return switch (refusal.code()) {
             case INVALID_ARGUMENT -> badRequest(codeOf(refusal.field()), text);
-            case NOT_FOUND -> of(404, ErrorCode.RESOURCE_NOT_FOUND, text);
+            case NOT_FOUND -> notFound(text);
             case FAILED_PRECONDITION -> badRequest(ErrorCode.RESOURCE_CONFLICT, text);
             case ABORTED -> of(409, ErrorCode.RESOURCE_CONFLICT, text);
             case RESOURCE_EXHAUSTED, UNAVAILABLE -> new NacosError(503, ErrorCode.SERVER, text, refusal.retryAfterMs());

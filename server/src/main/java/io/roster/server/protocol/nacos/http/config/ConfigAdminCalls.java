@@ -2,119 +2,94 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http.config;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
 import io.roster.server.config.GrayVersion;
-import io.roster.server.operator.ConfigOperations;
-import io.roster.server.protocol.nacos.http.call.ErrorCode;
-import io.roster.server.protocol.nacos.http.call.FormReader;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
 import io.roster.server.protocol.nacos.http.call.NacosApi;
+import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.protocol.nacos.http.call.NacosError;
 import io.roster.server.protocol.nacos.http.call.Page;
 import io.roster.server.protocol.nacos.http.call.Page.PageOf;
 import io.roster.server.protocol.nacos.model.NacosJson;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.Parameters;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The calls of consoles and tools about configurations: details, searches and the history. Thread: any. */
-final class ConfigAdminCalls {
+final class ConfigAdminCalls extends NacosCalls {
 
     private static final int PAGE_SIZE = 100;
 
-    private final ConfigOperations configs;
     private final ConfigCalls calls;
     private final ConfigTransferCalls transfers;
-    private final FormReader reader;
 
     ConfigAdminCalls(HttpContext context, ConfigCalls calls, ConfigTransferCalls transfers) {
+        super(context);
         this.transfers = transfers;
-        this.configs = context.shared().operator().configs();
         this.calls = calls;
-        this.reader = context.reader();
     }
 
     /** A configuration, with the names of the fields in all versions of the API. The content is null in lists. */
-    private record Item(
-            String id,
-            String dataId,
-            String group,
-            String groupName,
-            String tenant,
-            String namespaceId,
-            @Nullable String content,
-            String md5,
-            String type,
-            String appName,
-            String desc,
-            String use,
-            String effect,
-            String schema,
-            String configTags,
-            String encryptedDataKey,
-            String createUser,
-            String createIp,
-            long createTime,
-            long modifyTime,
-            @Nullable String grayName,
-            @Nullable String grayRule) {}
-
-    private static Item item(ConfigEntry entry, ConfigVersion version, @Nullable String content) {
-        ConfigKey key = entry.key();
+    private static NacosJson.Fields item(ConfigEntry entry, ConfigVersion version, @Nullable String content) {
+        ConfigAttributes attributes = version.attributes();
         GrayVersion gray = entry.gray(version.gray());
-        return new Item(
-                Long.toString(entry.created()),
-                key.dataId(),
-                key.group(),
-                key.group(),
-                key.namespace(),
-                key.namespace(),
-                content,
-                version.digest().md5Text(),
-                version.attributes().type(),
-                version.attributes().app(),
-                version.attributes().description(),
-                version.attributes().use(),
-                version.attributes().effect(),
-                version.attributes().schema(),
-                version.attributes().tags(),
-                version.attributes().encryptedDataKey(),
-                version.change().author(),
-                version.change().address(),
-                entry.history().get(entry.history().size() - 1).change().atMs(),
-                version.change().atMs(),
-                gray == null ? null : gray.name(),
-                gray == null ? null : rule(gray.rule()));
+        return json -> {
+            json.writeStringField("id", Long.toString(entry.created()));
+            name(json, entry.key());
+            json.writeStringField("content", content);
+            json.writeStringField("md5", version.digest().md5Text());
+            json.writeStringField("type", attributes.type());
+            json.writeStringField("appName", attributes.app());
+            json.writeStringField("desc", attributes.description());
+            json.writeStringField("use", attributes.use());
+            json.writeStringField("effect", attributes.effect());
+            json.writeStringField("schema", attributes.schema());
+            json.writeStringField("configTags", attributes.tags());
+            json.writeStringField("encryptedDataKey", attributes.encryptedDataKey());
+            json.writeStringField("createUser", version.change().author());
+            json.writeStringField("createIp", version.change().address());
+            json.writeNumberField(
+                    "createTime",
+                    entry.history().get(entry.history().size() - 1).change().atMs());
+            json.writeNumberField("modifyTime", version.change().atMs());
+            json.writeStringField("grayName", gray == null ? null : gray.name());
+            json.writeStringField("grayRule", gray == null ? null : rule(gray.rule()));
+        };
     }
 
-    /** A JSON object as a text: some fields contain JSON themselves. */
-    private static String text(NacosJson.Fields fields) {
-        return new String(NacosJson.object(fields), StandardCharsets.UTF_8);
+    private static void name(JsonGenerator json, ConfigKey key) throws IOException {
+        json.writeStringField("dataId", key.dataId());
+        json.writeStringField("group", key.group());
+        json.writeStringField("groupName", key.group());
+        json.writeStringField("tenant", key.namespace());
+        json.writeStringField("namespaceId", key.namespace());
     }
 
+    /** Some fields contain JSON as a text. */
     private static String rule(GrayRule rule) {
-        return text(json -> {
-            json.writeStringField("type", rule.kind() == GrayRule.Kind.ADDRESS ? "beta" : "tag");
-            json.writeStringField("version", "1.0.0");
-            json.writeStringField("expr", rule.expression());
-            json.writeNumberField("priority", rule.priority());
-        });
+        return object().put("type", rule.kind() == GrayRule.Kind.ADDRESS ? "beta" : "tag")
+                .put("version", "1.0.0")
+                .put("expr", rule.expression())
+                .put("priority", rule.priority())
+                .toString();
     }
 
     /** One configuration with its content. */
     void detail(Exchange exchange) {
-        ConfigEntry entry = configs.find(exchange.caller(), calls.key(exchange), exchange.action());
+        ConfigEntry entry = find(exchange);
         ConfigVersion current = entry == null ? null : entry.current();
         if (entry == null || current == null) {
-            throw NacosError.of(404, ErrorCode.RESOURCE_NOT_FOUND, "Config not exist, please publish Config first.");
+            throw NacosError.notFound("Config not exist, please publish Config first.");
         }
         answer(exchange, entry, current);
     }
@@ -124,24 +99,24 @@ final class ConfigAdminCalls {
      *
      * @param noRight whether the caller may not read the configuration
      */
-    private record Catalog(int code, @Nullable String message, Item data, boolean noRight) {}
+    private record Catalog(int code, @Nullable String message, NacosJson.Fields data, boolean noRight) {}
 
     /** One configuration without its content. */
     void catalog(Exchange exchange) {
-        ConfigEntry entry = configs.find(exchange.caller(), calls.key(exchange), exchange.action());
+        ConfigEntry entry = find(exchange);
         ConfigVersion current = entry == null ? null : entry.current();
         if (entry == null || current == null) {
-            throw NacosError.of(404, ErrorCode.RESOURCE_NOT_FOUND, "config data not exist");
+            throw NacosError.notFound("config data not exist");
         }
         exchange.data(new Catalog(200, null, item(entry, current, null), false));
     }
 
     /** The version for some addresses. */
     void beta(Exchange exchange) {
-        ConfigEntry entry = configs.find(exchange.caller(), calls.key(exchange), exchange.action());
+        ConfigEntry entry = find(exchange);
         GrayVersion beta = entry == null ? null : entry.gray(GrayRule.BETA);
         if (entry == null || beta == null) {
-            throw NacosError.of(404, ErrorCode.RESOURCE_NOT_FOUND, "Config is not in beta.");
+            throw NacosError.notFound("Config is not in beta.");
         }
         answer(exchange, entry, beta.version());
     }
@@ -198,84 +173,45 @@ final class ConfigAdminCalls {
         String namespace = reader.namespace(parameters, "tenant");
         ConfigSearch search = new ConfigSearch(parameters, configs);
         Page page = Page.of(parameters, PAGE_SIZE);
-        Predicate<ConfigKey> readable = configs.readable(exchange.caller());
-        exchange.continueLater(() -> {
-            List<Item> items = new ArrayList<>();
-            int total = 0;
-            long from = (page.number() - 1L) * page.size();
-            for (ConfigEntry entry : configs.all().ofNamespace(namespace)) {
-                ConfigVersion current = entry.current();
-                if (current == null || !readable.test(entry.key()) || !search.finds(entry, current)) {
-                    continue;
-                }
-                if (total >= from && items.size() < page.size()) {
-                    items.add(
-                            item(entry, current, exchange.api() == NacosApi.VERSION_1 ? search.shown(current) : null));
-                }
-                total++;
-            }
-            exchange.data(PageOf.of(page, total, items));
-        });
+        List<ConfigEntry> found = configs.readable(exchange.caller(), namespace)
+                .filter(entry -> search.finds(entry, current(entry)))
+                .toList();
+        boolean hasContents = exchange.api() == NacosApi.VERSION_1;
+        List<NacosJson.Fields> items = page.cut(found).stream()
+                .map(entry -> item(entry, current(entry), hasContents ? search.shown(current(entry)) : null))
+                .toList();
+        exchange.data(PageOf.of(page, found.size(), items));
     }
 
-    /**
-     * One change as Nacos describes it: an update or a removal with the content and the attributes before it, the first one with its
-     * own.
-     *
-     * @param opType I, U or D
-     */
-    private record Change(
-            String id,
-            String nid,
-            String dataId,
-            String group,
-            String groupName,
-            String tenant,
-            String namespaceId,
-            String appName,
-            @Nullable String md5,
-            @Nullable String content,
-            String srcUser,
-            String srcIp,
-            String opType,
-            String publishType,
-            String grayName,
-            String encryptedDataKey,
-            String extInfo,
-            long createdTime,
-            long createTime,
-            long lastModifiedTime,
-            long modifyTime) {}
+    private static ConfigVersion current(ConfigEntry existing) {
+        return Objects.requireNonNull(existing.current());
+    }
 
-    private static Change change(
+    private static NacosJson.Fields change(
             ConfigEntry entry, int position, @Nullable ConfigVersion shown, @Nullable String text) {
         ConfigVersion version = entry.history().get(position);
         ConfigVersion described = shown(entry, position);
         ConfigAttributes attributes = (described == null ? version : described).attributes();
-        ConfigKey key = entry.key();
         long atMs = version.change().atMs();
-        return new Change(
-                Long.toString(version.revision()),
-                Long.toString(version.revision()),
-                key.dataId(),
-                key.group(),
-                key.group(),
-                key.namespace(),
-                key.namespace(),
-                attributes.app(),
-                shown == null ? null : shown.digest().md5Text(),
-                text,
-                version.change().author(),
-                version.change().address(),
-                version.isRemoval() ? "D" : before(entry, position) == null ? "I" : "U",
-                version.gray().isEmpty() ? "formal" : "gray",
-                version.gray(),
-                attributes.encryptedDataKey(),
-                text(json -> json.writeStringField("type", attributes.type())),
-                atMs,
-                atMs,
-                atMs,
-                atMs);
+        return json -> {
+            json.writeStringField("id", Long.toString(version.revision()));
+            json.writeStringField("nid", Long.toString(version.revision()));
+            name(json, entry.key());
+            json.writeStringField("appName", attributes.app());
+            json.writeStringField("md5", shown == null ? null : shown.digest().md5Text());
+            json.writeStringField("content", text);
+            json.writeStringField("srcUser", version.change().author());
+            json.writeStringField("srcIp", version.change().address());
+            json.writeStringField("opType", version.isRemoval() ? "D" : before(entry, position) == null ? "I" : "U");
+            json.writeStringField("publishType", version.gray().isEmpty() ? "formal" : "gray");
+            json.writeStringField("grayName", version.gray());
+            json.writeStringField("encryptedDataKey", attributes.encryptedDataKey());
+            json.writeStringField(
+                    "extInfo", object().put("type", attributes.type()).toString());
+            for (String time : List.of("createdTime", "createTime", "lastModifiedTime", "modifyTime")) {
+                json.writeNumberField(time, atMs);
+            }
+        };
     }
 
     /** The version that was in force before a change, or null. */
@@ -309,24 +245,16 @@ final class ConfigAdminCalls {
     /** The configurations of a namespace, without their contents. */
     void ofNamespace(Exchange exchange) {
         String namespace = reader.namespace(exchange.parameters(), "tenant");
-        Predicate<ConfigKey> readable = configs.readable(exchange.caller());
-        exchange.continueLater(() -> {
-            List<Item> items = new ArrayList<>();
-            for (ConfigEntry entry : configs.all().ofNamespace(namespace)) {
-                ConfigVersion current = entry.current();
-                if (current != null && readable.test(entry.key())) {
-                    items.add(item(entry, current, null));
-                }
-            }
-            exchange.data(items);
-        });
+        exchange.data(configs.readable(exchange.caller(), namespace)
+                .map(entry -> item(entry, current(entry), null))
+                .toList());
     }
 
     /** The changes of a configuration, without their contents. */
     void history(Exchange exchange) {
-        ConfigEntry entry = configs.find(exchange.caller(), calls.key(exchange), exchange.action());
+        ConfigEntry entry = find(exchange);
         Page page = Page.of(exchange.parameters(), PAGE_SIZE);
-        List<Change> all = new ArrayList<>();
+        List<NacosJson.Fields> all = new ArrayList<>();
         if (entry != null) {
             for (int i = 0; i < entry.history().size(); i++) {
                 all.add(change(entry, i, null, null));
@@ -337,7 +265,7 @@ final class ConfigAdminCalls {
 
     /** One change with its content: {@code nid} is its revision; without it, the latest change. */
     void historyDetail(Exchange exchange) {
-        ConfigEntry entry = configs.find(exchange.caller(), calls.key(exchange), exchange.action());
+        ConfigEntry entry = find(exchange);
         String nid = exchange.parameters().find("nid");
         int position = -1;
         for (int i = 0; entry != null && position < 0 && i < entry.history().size(); i++) {
@@ -358,5 +286,9 @@ final class ConfigAdminCalls {
                     configs.content(shown),
                     content -> exchange.data(change(entry, found, shown, new String(content, StandardCharsets.UTF_8))));
         }
+    }
+
+    private @Nullable ConfigEntry find(Exchange exchange) {
+        return configs.find(exchange.caller(), reader.configKey(exchange.parameters()), exchange.action());
     }
 }

@@ -10,12 +10,11 @@ import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
 import io.roster.server.config.GrayVersion;
-import io.roster.server.operator.ConfigOperations;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
-import io.roster.server.protocol.nacos.http.call.FormReader;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
 import io.roster.server.protocol.nacos.http.call.NacosApi;
+import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.protocol.nacos.http.call.NacosError;
 import io.roster.server.protocol.nacos.model.ConfigNames;
 import io.roster.server.transport.http.Exchange;
@@ -31,7 +30,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The calls of programs that read, publish and watch configurations. Thread: any. */
-final class ConfigCalls {
+final class ConfigCalls extends NacosCalls {
 
     /**
      * How long a refusal is held back if the server stores no configurations or has no memory for a long poll. The npm client
@@ -53,28 +52,13 @@ final class ConfigCalls {
     private static final int MAX_LISTENED = 10_000;
     private static final char FIELD = 2;
     private static final char ENTRY = 1;
-    private static final String NOT_FOUND = "config data not exist";
-    private final ConfigOperations configs;
-    private final FormReader reader;
     private final ConfigPolls polls;
 
     ConfigCalls(HttpContext context) {
-        this.configs = context.shared().operator().configs();
-        this.reader = context.reader();
+        super(context);
         this.polls = new ConfigPolls(context.shared());
         configs.listen(polls);
         configs.clients().add(polls);
-    }
-
-    /** The configuration that a request names; the parameters have other names in each version of the API. */
-    ConfigKey key(Exchange exchange) {
-        Parameters parameters = exchange.parameters();
-        String group = parameters.text("groupName", parameters.text("group", ""));
-        if (group.isEmpty()) {
-            throw HttpError.missing(parameters.has("groupName") ? "groupName" : "group");
-        }
-        String tenant = parameters.text("namespaceId", parameters.text("tenant", ""));
-        return ConfigNames.key(reader.decoder(), tenant, group, parameters.required("dataId"));
     }
 
     private static Map<String, String> labels(Exchange exchange) {
@@ -93,15 +77,11 @@ final class ConfigCalls {
         return gray == null ? null : gray.version();
     }
 
-    private static NacosError notFound() {
-        return NacosError.of(404, ErrorCode.RESOURCE_NOT_FOUND, NOT_FOUND);
-    }
-
     /** Versions 1 and 2. */
     void get(Exchange exchange) {
-        ConfigVersion version = version(exchange, key(exchange));
+        ConfigVersion version = version(exchange, reader.configKey(exchange.parameters()));
         if (version == null) {
-            throw notFound();
+            throw NacosError.notFound("config data not exist");
         }
         exchange.answerWhen(configs.content(version), content -> {
             exchange.setHeader(
@@ -131,66 +111,42 @@ final class ConfigCalls {
         return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 
-    private record Answer(
-            int resultCode,
-            int errorCode,
-            @Nullable String message,
-            @Nullable String requestId,
-            String content,
-            String encryptedDataKey,
-            String contentType,
-            String md5,
-            long lastModified,
-            @Nullable String tag,
-            boolean beta,
-            boolean success) {}
-
     /** Version 3 for clients; a missing configuration has status 200. */
     void getOfClient(Exchange exchange) {
-        ConfigVersion version = version(exchange, key(exchange));
+        ConfigVersion version = version(exchange, reader.configKey(exchange.parameters()));
         if (version == null) {
             exchange.json(200, ErrorCode.RESOURCE_NOT_FOUND.reply(null));
             return;
         }
         exchange.answerWhen(
                 configs.content(version),
-                content -> exchange.data(new Answer(
-                        200,
-                        0,
-                        null,
-                        null,
-                        new String(content, StandardCharsets.UTF_8),
-                        version.attributes().encryptedDataKey(),
-                        version.attributes().type(),
-                        version.digest().md5Text(),
-                        version.change().atMs(),
-                        version.gray().startsWith(ConfigNames.TAG)
-                                ? version.gray().substring(ConfigNames.TAG.length())
-                                : null,
-                        version.gray().equals(GrayRule.BETA),
-                        true)));
+                content -> exchange.data(object().put("resultCode", 200)
+                        .put("errorCode", 0)
+                        .putNull("message")
+                        .putNull("requestId")
+                        .put("content", new String(content, StandardCharsets.UTF_8))
+                        .put("encryptedDataKey", version.attributes().encryptedDataKey())
+                        .put("contentType", version.attributes().type())
+                        .put("md5", version.digest().md5Text())
+                        .put("lastModified", version.change().atMs())
+                        .put("tag", ConfigNames.tag(version))
+                        .put("beta", version.gray().equals(GrayRule.BETA))
+                        .put("success", true)));
     }
 
     void publish(Exchange exchange) {
-        ConfigKey key = key(exchange);
+        ConfigKey key = reader.configKey(exchange.parameters());
         Parameters parameters = exchange.parameters();
         String text = parameters.values().get("content");
         if (text == null) {
             throw HttpError.missing("content");
         }
         byte[] content = ConfigRules.content(text.getBytes(StandardCharsets.UTF_8), text.isBlank());
-        ConfigAttributes.Patch attributes = ConfigRules.attributes(new ConfigAttributes.Patch(
-                ConfigNames.type(parameters.find("type")),
-                parameters.find("appName"),
-                // An empty value removes the tags.
-                parameters
-                        .values()
-                        .getOrDefault("config_tags", parameters.values().get("configTags")),
-                parameters.find("desc"),
-                parameters.find("use"),
-                parameters.find("effect"),
-                parameters.find("schema"),
-                parameters.text("encryptedDataKey", "")));
+        // An empty value removes the tags.
+        String tags = parameters
+                .values()
+                .getOrDefault("config_tags", parameters.values().get("configTags"));
+        ConfigAttributes.Patch attributes = ConfigNames.attributes(parameters::find, tags);
         ConfigNames.Gray gray = ConfigNames.gray(header(exchange, "betaIps"), parameters.find("tag"));
         execute(
                 exchange,
@@ -211,14 +167,14 @@ final class ConfigCalls {
     }
 
     void remove(Exchange exchange) {
-        ConfigKey key = key(exchange);
+        ConfigKey key = reader.configKey(exchange.parameters());
         String tag = exchange.parameters().find("tag");
         remove(exchange, key, tag == null ? "" : ConfigNames.TAG + tag);
     }
 
     /** Removes the version for some addresses. */
     void removeBeta(Exchange exchange) {
-        remove(exchange, key(exchange), GrayRule.BETA);
+        remove(exchange, reader.configKey(exchange.parameters()), GrayRule.BETA);
     }
 
     private void remove(Exchange exchange, ConfigKey key, String gray) {
@@ -234,12 +190,10 @@ final class ConfigCalls {
             RegistryException refusal = outcome.refusal();
             if (outcome.isRefusedWith(RegistryException.Code.FAILED_PRECONDITION)) {
                 exchange.answerAfter(
-                        REFUSAL_MS,
-                        waiting -> waiting.fail(NacosError.of(
-                                501, ErrorCode.DISABLED, String.valueOf(refusal == null ? "" : refusal.getMessage()))));
+                        REFUSAL_MS, held -> held.fail(NacosError.of(501, ErrorCode.DISABLED, outcome.text())));
             } else if (refusal != null) {
                 ErrorCode limit = LIMITS.get(refusal.field());
-                throw limit == null ? refusal : NacosError.badRequest(limit, String.valueOf(refusal.getMessage()));
+                throw limit == null ? refusal : NacosError.badRequest(limit, refusal.text());
             } else if (exchange.api() == NacosApi.WRAPPED) {
                 exchange.data(true);
             } else {

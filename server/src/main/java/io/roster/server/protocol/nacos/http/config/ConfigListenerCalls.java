@@ -4,11 +4,10 @@ package io.roster.server.protocol.nacos.http.config;
 
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ListeningClient;
-import io.roster.server.operator.ConfigOperations;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
-import io.roster.server.protocol.nacos.http.call.FormReader;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
 import io.roster.server.protocol.nacos.http.call.NacosApi;
+import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.security.Role;
 import io.roster.server.transport.http.Exchange;
 import java.util.List;
@@ -17,16 +16,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** The calls about the clients that listen to configurations. Thread: any. */
-final class ConfigListenerCalls {
+final class ConfigListenerCalls extends NacosCalls {
 
-    private final ConfigOperations configs;
-    private final ConfigCalls calls;
-    private final FormReader reader;
-
-    ConfigListenerCalls(HttpContext context, ConfigCalls calls) {
-        this.configs = context.shared().operator().configs();
-        this.calls = calls;
-        this.reader = context.reader();
+    ConfigListenerCalls(HttpContext context) {
+        super(context);
     }
 
     /** The answer of version 1. The misspelled name is that of Nacos. */
@@ -47,7 +40,7 @@ final class ConfigListenerCalls {
     /** The addresses of the clients of all servers that listen to a configuration, with the MD5 of what they have. */
     void ofConfig(Exchange exchange) {
         exchange.answerWhen(
-                configs.listening(exchange.caller(), calls.key(exchange), exchange.action()),
+                configs.listening(exchange.caller(), reader.configKey(exchange.parameters()), exchange.action()),
                 (Map<String, List<ListeningClient>> byServer) -> {
                     Map<String, String> digests = new TreeMap<>();
                     byServer.values().forEach(all -> all.forEach(each -> digests.put(each.address(), each.md5())));
@@ -71,7 +64,7 @@ final class ConfigListenerCalls {
                 configs.reports(
                         exchange.caller(),
                         address,
-                        exchange.parameters().find("dataId") == null ? null : calls.key(exchange),
+                        exchange.parameters().find("dataId") == null ? null : reader.configKey(exchange.parameters()),
                         isWholeCluster,
                         exchange.action()),
                 // Nacos wraps the answer of version 3 twice.
@@ -85,14 +78,12 @@ final class ConfigListenerCalls {
                 exchange.caller(), Role.OPERATE, reader.namespace(exchange.parameters(), "tenant"), exchange.action());
         String address = exchange.parameters().required("ip");
         Predicate<ConfigKey> readable = configs.readable(exchange.caller());
-        exchange.continueLater(() -> {
-            Map<String, String> digests = new TreeMap<>();
-            configs.clients().at(address).forEach((key, client) -> {
-                if (readable.test(key)) {
-                    digests.put(key.dataId() + '+' + key.group() + '+' + key.namespace(), client.md5());
-                }
-            });
-            answer(exchange, "ip", digests);
+        Map<String, String> digests = new TreeMap<>();
+        configs.clients().at(address).forEach((key, client) -> {
+            if (readable.test(key)) {
+                digests.put(key.dataId() + '+' + key.group() + '+' + key.namespace(), client.md5());
+            }
         });
+        answer(exchange, "ip", digests);
     }
 }

@@ -17,23 +17,14 @@ import io.roster.server.transport.http.Router;
 /** The routes of configuration management. Each call checks the permission for its configuration. */
 public final class ConfigRoutes {
 
-    private final HttpContext context;
-    private final ConfigCalls config;
-    private final ConfigAdminCalls configAdmin;
-    private final ConfigTransferCalls configTransfers;
-    private final ConfigListenerCalls configListeners;
-    private final ConfigServerCalls configServer;
+    private ConfigRoutes() {}
 
-    public ConfigRoutes(HttpContext context) {
-        this.context = context;
-        this.config = new ConfigCalls(context);
-        this.configTransfers = new ConfigTransferCalls(context, config);
-        this.configAdmin = new ConfigAdminCalls(context, config, configTransfers);
-        this.configListeners = new ConfigListenerCalls(context, config);
-        this.configServer = new ConfigServerCalls(context);
-    }
-
-    public void addTo(Router router, String contextPath) {
+    public static void addTo(Router router, String contextPath, HttpContext context) {
+        ConfigCalls config = new ConfigCalls(context);
+        ConfigTransferCalls configTransfers = new ConfigTransferCalls(context);
+        ConfigAdminCalls configAdmin = new ConfigAdminCalls(context, config, configTransfers);
+        ConfigListenerCalls configListeners = new ConfigListenerCalls(context);
+        ConfigServerCalls configServer = new ConfigServerCalls(context);
         new RouteGroup(router, contextPath + "/v1/cs", NacosApi.VERSION_1, context)
                 .post("/configs/listener", OPTIONAL, config::listen)
                 .get("/configs", READ_ANY, configAdmin::getOrSearch)

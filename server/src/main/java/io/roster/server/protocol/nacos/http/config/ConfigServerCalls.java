@@ -4,10 +4,9 @@ package io.roster.server.protocol.nacos.http.config;
 
 import io.roster.server.config.ConfigQuota;
 import io.roster.server.config.ConfigRules;
-import io.roster.server.operator.ConfigOperations;
-import io.roster.server.operator.OperatorService;
 import io.roster.server.protocol.nacos.http.call.FormReader;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.security.Role;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;
@@ -15,14 +14,10 @@ import io.roster.server.transport.http.Parameters;
 import org.jspecify.annotations.Nullable;
 
 /** The calls about configuration management as a whole. Thread: any. */
-final class ConfigServerCalls {
-
-    private final OperatorService operator;
-    private final FormReader reader;
+final class ConfigServerCalls extends NacosCalls {
 
     ConfigServerCalls(HttpContext context) {
-        this.operator = context.shared().operator();
-        this.reader = context.reader();
+        super(context);
     }
 
     /**
@@ -35,19 +30,10 @@ final class ConfigServerCalls {
     private record Capacity(
             @Nullable String group, @Nullable String tenant, int quota, int usage, int maxSize) {}
 
-    private static String group(Parameters parameters) {
-        return parameters.text("groupName", parameters.text("group", ""));
-    }
-
-    /** Without a namespace, a group belongs to the default one. */
-    private String namespace(Parameters parameters) {
-        return reader.namespaceId(parameters.text("namespaceId", parameters.text("tenant", "")));
-    }
-
     void capacity(Exchange exchange) {
-        String group = group(exchange.parameters());
-        String namespace = namespace(exchange.parameters());
-        ConfigOperations configs = operator.configs();
+        String group = FormReader.configGroup(exchange.parameters());
+        String namespace = reader.namespace(exchange.parameters(), "tenant");
+
         configs.authorizeSome(exchange.caller(), Role.READ, namespace, exchange.action());
         ConfigQuota quota = configs.all().quota(namespace, group);
         exchange.data(new Capacity(
@@ -64,21 +50,14 @@ final class ConfigServerCalls {
         if (parameters.find("quota") == null && parameters.find("maxSize") == null) {
             throw HttpError.missing("quota");
         }
-        String group = group(parameters);
-        String namespace = namespace(parameters);
-        ConfigQuota present = operator.configs().all().quota(namespace, group);
-        int configs = parameters.number("quota", present == null ? 0 : present.configs(), 0, Integer.MAX_VALUE);
+        String group = FormReader.configGroup(parameters);
+        String namespace = reader.namespace(parameters, "tenant");
+        ConfigQuota present = configs.all().quota(namespace, group);
+        int most = parameters.number("quota", present == null ? 0 : present.configs(), 0, Integer.MAX_VALUE);
         int bytes = parameters.number(
                 "maxSize", present == null ? 0 : present.contentBytes(), 0, ConfigRules.MAX_CONTENT_BYTES);
-        operator.configs()
-                .setQuota(
-                        exchange.caller(),
-                        exchange.action(),
-                        new ConfigQuota(namespace, group, configs, bytes),
-                        exchange.whenDone(outcome -> {
-                            outcome.result();
-                            exchange.data(true);
-                        }));
+        ConfigQuota quota = new ConfigQuota(namespace, group, most, bytes);
+        exchange.answerWhen(configs.setQuota(exchange.caller(), exchange.action(), quota), done -> exchange.data(true));
     }
 
     void health(Exchange exchange) {

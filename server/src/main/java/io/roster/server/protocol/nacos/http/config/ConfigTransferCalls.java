@@ -4,12 +4,12 @@ package io.roster.server.protocol.nacos.http.config;
 
 import io.roster.server.config.ConfigArchive;
 import io.roster.server.config.ConfigAttributes;
+import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigVersion;
-import io.roster.server.operator.ConfigOperations;
 import io.roster.server.operator.ConfigTransfers;
 import io.roster.server.operator.ConfigTransfers.Effect;
 import io.roster.server.operator.ConfigTransfers.Existing;
@@ -19,6 +19,7 @@ import io.roster.server.protocol.nacos.http.call.ErrorCode;
 import io.roster.server.protocol.nacos.http.call.FormReader;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
 import io.roster.server.protocol.nacos.http.call.NacosApi;
+import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.protocol.nacos.http.call.NacosError;
 import io.roster.server.protocol.nacos.model.JsonReader;
 import io.roster.server.security.Role;
@@ -37,25 +38,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The calls of consoles and tools that copy, change or remove several configurations. Thread: any. */
-final class ConfigTransferCalls {
+final class ConfigTransferCalls extends NacosCalls {
 
     private static final DateTimeFormatter FILE_TIME = DateTimeFormatter.ofPattern("yyyyMMddHHmmss");
 
-    private final ConfigOperations configs;
     private final ConfigTransfers transfers;
-    private final ConfigCalls calls;
-    private final FormReader reader;
 
-    ConfigTransferCalls(HttpContext context, ConfigCalls calls) {
-        this.configs = context.shared().operator().configs();
+    ConfigTransferCalls(HttpContext context) {
+        super(context);
         this.transfers = configs.transfers();
-        this.calls = calls;
-        this.reader = context.reader();
     }
 
     /** The ids in a parameter: the revisions in which configurations were created; null if it is absent. */
@@ -91,18 +86,13 @@ final class ConfigTransferCalls {
             entries.addAll(withIds(exchange, ids, Role.READ));
         } else {
             String namespace = reader.namespace(parameters, "tenant");
-            String group = parameters.text("groupName", parameters.text("group", ""));
+            String group = FormReader.configGroup(parameters);
             String dataId = parameters.text("dataId", "");
-            Predicate<ConfigKey> readable = configs.readable(exchange.caller());
-            for (ConfigEntry entry : configs.all().ofNamespace(namespace)) {
-                ConfigKey key = entry.key();
-                if (entry.current() != null
-                        && (group.isEmpty() || group.equals(key.group()))
-                        && (dataId.isEmpty() || dataId.equals(key.dataId()))
-                        && readable.test(key)) {
-                    entries.add(entry);
-                }
-            }
+            configs.readable(exchange.caller(), namespace)
+                    .filter(entry -> group.isEmpty() || group.equals(entry.key().group()))
+                    .filter(entry ->
+                            dataId.isEmpty() || dataId.equals(entry.key().dataId()))
+                    .forEach(entries::add);
         }
         boolean isVersion1 = parameters.flag("export", false);
         exchange.answerWhen(transfers.archive(entries, isVersion1), archive -> {
@@ -170,7 +160,7 @@ final class ConfigTransferCalls {
         try {
             items = ConfigArchive.read(archive);
         } catch (RegistryException invalid) {
-            throw NacosError.badRequest(ErrorCode.FILE_INVALID, String.valueOf(invalid.getMessage()));
+            throw NacosError.badRequest(ErrorCode.FILE_INVALID, invalid.text());
         }
         publish(exchange, namespace, items, existing(form.fields()));
     }
@@ -195,16 +185,9 @@ final class ConfigTransferCalls {
                 done -> answer(exchange, result(done.configurations(), existing)));
     }
 
-    /** Consoles of version 1 expect an object with a code here. */
-    private record Version1(
-            int code, @Nullable String message, @Nullable Object data) {}
-
     private static void answer(Exchange exchange, @Nullable Object data) {
-        exchange.data(exchange.api() == NacosApi.WRAPPED ? data : new Version1(200, null, data));
+        exchange.data(exchange.api() == NacosApi.WRAPPED ? data : new ErrorCode.Reply(200, null, data));
     }
-
-    /** The target of a copy. */
-    private record Copy(String id, String group, String dataId) {}
 
     /** Copies configurations into another namespace; the body names them and their new names. */
     void copy(Exchange exchange) {
@@ -212,20 +195,14 @@ final class ConfigTransferCalls {
         String target = reader.namespaceId(
                 parameters.text("targetNamespaceId", parameters.text("namespaceId", parameters.text("tenant", ""))));
         configs.authorizeSome(exchange.caller(), Role.WRITE, target, exchange.action());
-        Map<String, Copy> copies = new HashMap<>();
+        Map<String, Map<String, String>> copies = new HashMap<>();
         try {
             JsonReader.read(
                     new String(exchange.body(), StandardCharsets.UTF_8),
                     json -> json.array(element -> {
                         Map<String, String> fields = new HashMap<>();
                         element.object((name, value) -> fields.put(name, value.text()));
-                        String id = fields.getOrDefault("cfgId", fields.getOrDefault("configId", ""));
-                        copies.put(
-                                id,
-                                new Copy(
-                                        id,
-                                        fields.getOrDefault("targetGroupName", fields.getOrDefault("group", "")),
-                                        fields.getOrDefault("targetDataId", fields.getOrDefault("dataId", ""))));
+                        copies.put(fields.getOrDefault("cfgId", fields.getOrDefault("configId", "")), fields);
                     }));
         } catch (IOException malformed) {
             throw NacosError.badRequest(ErrorCode.PARAMETER_INVALID, JsonReader.problem(malformed));
@@ -235,28 +212,22 @@ final class ConfigTransferCalls {
         if (entries.isEmpty()) {
             throw NacosError.badRequest(ErrorCode.NOTHING_SELECTED, "no configuration has one of these ids");
         }
-        exchange.answerWhen(
-                transfers.items(entries).thenCompose(items -> {
-                    List<ConfigArchive.Item> renamed = new ArrayList<>();
-                    for (int i = 0; i < items.size(); i++) {
-                        ConfigArchive.Item item = items.get(i);
-                        Copy copy = copies.get(Long.toString(entries.get(i).created()));
-                        renamed.add(new ConfigArchive.Item(
-                                copy == null || copy.group().isEmpty() ? item.group() : copy.group(),
-                                copy == null || copy.dataId().isEmpty() ? item.dataId() : copy.dataId(),
-                                item.content(),
-                                item.attributes()));
-                    }
-                    return transfers.publish(
-                            exchange.caller(),
-                            target,
-                            renamed,
-                            existing,
-                            false,
-                            configs.change(exchange.caller(), ""),
-                            exchange.action());
-                }),
-                done -> answer(exchange, result(done.configurations(), existing)));
+        exchange.answerWhen(transfers.items(entries), items -> {
+            List<ConfigArchive.Item> renamed = new ArrayList<>();
+            for (int i = 0; i < items.size(); i++) {
+                ConfigArchive.Item item = items.get(i);
+                Map<String, String> copy =
+                        copies.getOrDefault(Long.toString(entries.get(i).created()), Map.of());
+                String group = copy.getOrDefault("targetGroupName", copy.getOrDefault("group", ""));
+                String dataId = copy.getOrDefault("targetDataId", copy.getOrDefault("dataId", ""));
+                renamed.add(new ConfigArchive.Item(
+                        group.isEmpty() ? item.group() : group,
+                        dataId.isEmpty() ? item.dataId() : dataId,
+                        item.content(),
+                        item.attributes()));
+            }
+            publish(exchange, target, renamed, existing);
+        });
     }
 
     /** Removes the configurations with some ids together. */
@@ -277,12 +248,12 @@ final class ConfigTransferCalls {
 
     /** Changes the description and the tags of a configuration, not its content. */
     void describe(Exchange exchange) {
-        ConfigKey key = calls.key(exchange);
+        ConfigKey key = reader.configKey(exchange.parameters());
         configs.authorize(exchange.caller(), Role.WRITE, key, exchange.action());
         ConfigEntry entry = configs.find(exchange.caller(), key, exchange.action());
         ConfigVersion current = entry == null ? null : entry.current();
         if (current == null) {
-            throw NacosError.of(404, ErrorCode.RESOURCE_NOT_FOUND, "Config not exist, please publish Config first.");
+            throw NacosError.notFound("Config not exist, please publish Config first.");
         }
         Parameters parameters = exchange.parameters();
         ConfigAttributes.Patch patch = ConfigRules.attributes(new ConfigAttributes.Patch(
@@ -294,21 +265,16 @@ final class ConfigTransferCalls {
                 null,
                 null,
                 current.attributes().encryptedDataKey()));
-        CompletableFuture<byte[]> content = configs.content(current);
-        exchange.answerWhen(
-                content,
-                bytes -> configs.execute(
-                        exchange.caller(),
-                        key,
-                        exchange.action(),
-                        new ConfigCommand.Publish(
-                                key,
-                                "",
-                                null,
-                                bytes,
-                                patch,
-                                new ConfigCommand.Condition(current.revision(), null),
-                                configs.change(exchange.caller(), "")),
-                        exchange.whenApplied(outcome -> exchange.data(true))));
+        var unchanged = new ConfigCommand.Condition(current.revision(), null);
+        ConfigChange change = configs.change(exchange.caller(), "");
+        exchange.answerWhen(configs.content(current), content -> {
+            ConfigCommand command = new ConfigCommand.Publish(key, "", null, content, patch, unchanged, change);
+            configs.execute(
+                    exchange.caller(),
+                    key,
+                    exchange.action(),
+                    command,
+                    exchange.whenApplied(outcome -> exchange.data(true)));
+        });
     }
 }

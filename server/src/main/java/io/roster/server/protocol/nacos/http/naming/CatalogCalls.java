@@ -2,20 +2,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http.naming;
 
+import com.google.common.collect.Streams;
 import io.roster.server.core.model.SelectedInstances;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.state.ClaimView;
-import io.roster.server.core.state.Registry;
-import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
-import io.roster.server.protocol.nacos.http.call.FormReader;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.protocol.nacos.http.call.NacosError;
 import io.roster.server.protocol.nacos.http.call.Page;
 import io.roster.server.protocol.nacos.http.call.Page.PageOf;
 import io.roster.server.protocol.nacos.model.GroupedName;
 import io.roster.server.protocol.nacos.model.Host;
+import io.roster.server.protocol.nacos.model.NamePattern;
 import io.roster.server.protocol.nacos.model.ServiceInfo;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;
@@ -26,77 +26,70 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Lists of services, and the instances of a service including disabled ones. Thread: any. */
-final class CatalogCalls {
+final class CatalogCalls extends NacosCalls {
 
     /** The most instances on one page of services: the answer is encoded as a whole. */
     private static final int MAX_INSTANCES = 10_000;
 
-    private final ProtocolContext shared;
-    private final Registry registry;
-    private final FormReader reader;
-    private final ServiceSearch search;
+    private static final int MAX_NAMESPACES = 1_000;
 
     CatalogCalls(HttpContext context) {
-        this.shared = context.shared();
-        this.registry = shared.registry();
-        this.reader = context.reader();
-        this.search = new ServiceSearch(registry);
+        super(context);
     }
-
-    private record Doms(int count, List<String> doms) {}
-
-    private record Services(int count, List<String> services) {}
 
     /** The service names of a group in the format of version 1. */
     void names(Exchange exchange) {
-        Page page = Page.required(exchange.parameters());
-        ofGroup(exchange, all -> new Doms(all.size(), bare(page.cut(all))));
+        names(exchange, Page.required(exchange.parameters()), "doms");
     }
 
     /** The service names of a group in the format of version 2. */
     void namesWrapped(Exchange exchange) {
-        Page page = Page.of(exchange.parameters(), 20);
-        ofGroup(exchange, all -> new Services(all.size(), bare(page.cut(all))));
+        names(exchange, Page.of(exchange.parameters(), 20), "services");
     }
 
-    private void ofGroup(Exchange exchange, Function<List<ServiceName>, Object> answer) {
-        String namespace = reader.namespace(exchange.parameters());
-        String group = reader.group(exchange.parameters());
-        exchange.continueLater(() -> exchange.data(answer.apply(search.names(namespace, group, readable(exchange)))));
+    private void names(Exchange exchange, Page page, String field) {
+        List<ServiceName> all = readable(
+                        exchange, reader.namespace(exchange.parameters()), reader.group(exchange.parameters()))
+                .toList();
+        exchange.data(object().put("count", all.size())
+                .putPOJO(field, page.cut(all).stream().map(ServiceName::name).toList()));
     }
 
-    /** The services that the caller may see. */
-    private Predicate<ServiceName> readable(Exchange exchange) {
-        return shared.access().readable(exchange.caller());
+    /** The services of a namespace that the caller may see, in order. */
+    private Stream<ServiceName> readable(Exchange exchange, String namespace, @Nullable String group) {
+        return Streams.stream(registry.names(namespace, group, null)).filter(access.readable(exchange.caller()));
     }
 
-    private static List<String> bare(List<ServiceName> services) {
-        return services.stream().map(ServiceName::name).toList();
+    /** What a parameter selects; see {@link NamePattern#search}. Without it, everything is selected. */
+    private static Predicate<String> pattern(Parameters parameters, String name) {
+        String pattern = parameters.find(name);
+        return pattern == null ? text -> true : NamePattern.search(name, pattern)::matches;
     }
 
     /** All service names by namespace. The key {@code META-INF/services} is the one that Nacos uses. */
     void search(Exchange exchange) {
         String only = exchange.parameters().find("namespaceId");
-        Predicate<String> wanted = ServiceSearch.pattern(exchange.parameters(), "expr");
-        exchange.continueLater(() -> {
-            Map<String, List<String>> found = new TreeMap<>();
-            Predicate<ServiceName> readable = readable(exchange);
-            for (String namespace : only == null ? search.namespaces() : List.of(only)) {
-                if (!shared.access().maySee(exchange.caller(), namespace)) {
-                    continue;
-                }
-                found.put(
-                        namespace,
-                        search.names(namespace, null, readable.and(service -> wanted.test(service.name()))).stream()
-                                .limit(Page.MAX_SIZE)
-                                .map(GroupedName::of)
-                                .toList());
+        Predicate<String> wanted = pattern(exchange.parameters(), "expr");
+        Map<String, List<String>> found = new TreeMap<>();
+
+        for (String namespace : only == null ? registry.namespaces(MAX_NAMESPACES) : List.of(only)) {
+            if (!access.maySee(exchange.caller(), namespace)) {
+                continue;
             }
-            int count = found.values().stream().mapToInt(List::size).sum();
-            exchange.data(new TreeMap<>(Map.of("META-INF/services", found, "count", count)));
-        });
+            found.put(
+                    namespace,
+                    readable(exchange, namespace, null)
+                            .filter(service -> wanted.test(service.name()))
+                            .limit(Page.MAX_SIZE)
+                            .map(GroupedName::of)
+                            .toList());
+        }
+        int count = found.values().stream().mapToInt(List::size).sum();
+        exchange.data(new TreeMap<>(Map.of("META-INF/services", found, "count", count)));
     }
 
     /** One row of a list of services. */
@@ -135,12 +128,12 @@ final class CatalogCalls {
     void services(Exchange exchange) {
         Page page = Page.of(exchange.parameters(), 20);
         boolean withInstances = exchange.parameters().flag("withInstances", false);
-        find(exchange, "hasIpCount", all -> {
-            List<ServiceSnapshot> shown = shown(page, all, withInstances);
-            return withInstances
-                    ? shown.stream().map(this::full).toList()
-                    : new Rows(all.size(), shown.stream().map(Row::of).toList());
-        });
+        List<ServiceName> all = find(exchange, "hasIpCount");
+        Stream<ServiceSnapshot> shown = shown(page, all, withInstances).stream();
+        exchange.data(
+                withInstances
+                        ? shown.map(this::full).toList()
+                        : new Rows(all.size(), shown.map(Row::of).toList()));
     }
 
     /** The same for version 3. */
@@ -148,13 +141,11 @@ final class CatalogCalls {
         Page page = Page.of(exchange.parameters(), 100);
         boolean withInstances = exchange.parameters().flag("withInstances", false);
         Function<ServiceSnapshot, Object> format = withInstances ? this::full : Row::of;
-        find(
-                exchange,
-                "ignoreEmptyService",
-                all -> PageOf.of(
-                        page,
-                        all.size(),
-                        shown(page, all, withInstances).stream().map(format).toList()));
+        List<ServiceName> all = find(exchange, "ignoreEmptyService");
+        exchange.data(PageOf.of(
+                page,
+                all.size(),
+                shown(page, all, withInstances).stream().map(format).toList()));
     }
 
     /** The lists of the services on a page. */
@@ -170,17 +161,16 @@ final class CatalogCalls {
         return shown;
     }
 
-    private void find(Exchange exchange, String hideEmpty, Function<List<ServiceName>, Object> answer) {
+    private List<ServiceName> find(Exchange exchange, String hideEmpty) {
         Parameters parameters = exchange.parameters();
         String namespace = reader.namespace(parameters);
-        Predicate<String> name = ServiceSearch.pattern(parameters, "serviceNameParam");
-        Predicate<String> group = ServiceSearch.pattern(parameters, "groupNameParam");
+        Predicate<String> name = pattern(parameters, "serviceNameParam");
+        Predicate<String> group = pattern(parameters, "groupNameParam");
         boolean isEmptyHidden = parameters.flag(hideEmpty, false);
         Predicate<ServiceName> wanted = service -> name.test(service.name())
                 && group.test(service.group())
                 && (!isEmptyHidden || registry.snapshot(service).all().total() > 0);
-        exchange.continueLater(() -> exchange.data(
-                answer.apply(search.names(namespace, null, readable(exchange).and(wanted)))));
+        return readable(exchange, namespace, null).filter(wanted).toList();
     }
 
     private Full full(ServiceSnapshot snapshot) {
@@ -214,7 +204,7 @@ final class CatalogCalls {
                     .filter(host -> host.cluster().equals(cluster))
                     .toList();
             if (hosts.isEmpty()) {
-                throw NacosError.of(404, ErrorCode.RESOURCE_NOT_FOUND, "cluster " + cluster + " is not found!");
+                throw NacosError.notFound("cluster " + cluster + " is not found!");
             }
             exchange.data(new Hosts(page.cut(hosts), hosts.size()));
         });

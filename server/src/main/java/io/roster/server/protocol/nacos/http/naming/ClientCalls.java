@@ -7,61 +7,44 @@ import io.roster.server.client.IpPortBasedClient;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registration;
-import io.roster.server.operator.OperatorService;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.protocol.ProtocolContext;
-import io.roster.server.protocol.nacos.http.call.ErrorCode;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.protocol.nacos.http.call.NacosError;
 import io.roster.server.protocol.nacos.http.call.Page;
 import io.roster.server.push.SubscriptionView;
 import io.roster.server.transport.http.Exchange;
 
 /** The clients of the server, their registrations and subscriptions: versions 2 and 3. Thread: any. */
-final class ClientCalls {
+final class ClientCalls extends NacosCalls {
 
-    private final ProtocolContext shared;
-    private final OperatorService operator;
     private final ClientFormat format;
 
     ClientCalls(HttpContext context, ClientFormat format) {
-        this.shared = context.shared();
-        this.operator = shared.operator();
+        super(context);
         this.format = format;
     }
 
-    private record Detail(
-            String clientId,
-            boolean ephemeral,
-            long lastUpdatedTime,
-            String clientType,
-            String connectType,
-            String appName,
-            String version,
-            String clientIp,
-            int clientPort) {}
-
     void list(Exchange exchange) {
-        exchange.continueLater(() -> exchange.data(operator.clientsAfter(exchange.caller(), "").stream()
+        exchange.data(operator.clientsAfter(exchange.caller(), "").stream()
                 .limit(Page.MAX_SIZE)
                 .map(Client::id)
-                .toList()));
+                .toList());
     }
 
     void get(Exchange exchange) {
         Client client = client(exchange);
         long idleMs = Math.max(0, shared.nowMs() - client.lastActiveMs());
         ClientAddress shown = ClientAddress.of(client);
-        exchange.data(new Detail(
-                client.id(),
-                !(client instanceof IpPortBasedClient address) || address.isEphemeral(),
-                System.currentTimeMillis() - idleMs,
-                client instanceof IpPortBasedClient ? "ipPort" : "connection",
-                client.info().protocol(),
-                client.info().app(),
-                client.info().sdk(),
-                shown.ip(),
-                shown.port()));
+        exchange.data(object().put("clientId", client.id())
+                .put("ephemeral", !(client instanceof IpPortBasedClient address) || address.isEphemeral())
+                .put("lastUpdatedTime", System.currentTimeMillis() - idleMs)
+                .put("clientType", client instanceof IpPortBasedClient ? "ipPort" : "connection")
+                .put("connectType", client.info().protocol())
+                .put("appName", client.info().app())
+                .put("version", client.info().sdk())
+                .put("clientIp", shown.ip())
+                .put("clientPort", shown.port()));
     }
 
     void registrations(Exchange exchange) {
@@ -110,7 +93,7 @@ final class ClientCalls {
             return operator.client(exchange.caller(), id);
         } catch (RegistryException refusal) {
             if (refusal.code() == RegistryException.Code.NOT_FOUND) {
-                throw NacosError.of(404, ErrorCode.RESOURCE_NOT_FOUND, "clientId [ " + id + " ] not exist");
+                throw NacosError.notFound("clientId [ " + id + " ] not exist");
             }
             throw refusal;
         }

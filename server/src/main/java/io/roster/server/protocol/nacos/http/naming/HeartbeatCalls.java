@@ -8,13 +8,11 @@ import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.AddressClients;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
-import io.roster.server.protocol.nacos.http.call.FormReader;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.protocol.nacos.model.InstanceBody;
 import io.roster.server.protocol.nacos.model.NacosDecoder;
-import io.roster.server.protocol.nacos.model.Switches;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;
 import io.roster.server.transport.http.Parameters;
@@ -23,7 +21,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Heartbeats over HTTP. Thread: any. */
-final class HeartbeatCalls {
+final class HeartbeatCalls extends NacosCalls {
 
     /** The parameter that contains a full heartbeat. */
     private static final String BEAT = "beat";
@@ -31,16 +29,11 @@ final class HeartbeatCalls {
     private static final int RECORDED = 10_200;
     private static final int NOT_REGISTERED = 20_404;
 
-    private final ProtocolContext shared;
-    private final FormReader reader;
-    private final Switches switches;
     private final InstanceCalls instances;
     private final InstanceSearch search;
 
     HeartbeatCalls(HttpContext context, InstanceCalls instances) {
-        this.shared = context.shared();
-        this.reader = context.reader();
-        this.switches = context.switches();
+        super(context);
         this.instances = instances;
         this.search = new InstanceSearch(context);
     }

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http.naming;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.core.command.DurableCommand.DeregisterPersistentInstances;
@@ -19,11 +19,10 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.AddressClients;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
-import io.roster.server.protocol.nacos.http.call.FormReader;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
 import io.roster.server.protocol.nacos.http.call.NacosApi;
+import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.protocol.nacos.http.call.NacosError;
 import io.roster.server.protocol.nacos.model.GroupedName;
 import io.roster.server.protocol.nacos.model.Host;
@@ -32,19 +31,15 @@ import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.Parameters;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** Requests for one instance: registration by its application, and overrides by operators. Thread: any. */
-final class InstanceCalls {
+final class InstanceCalls extends NacosCalls {
 
-    private final ProtocolContext shared;
-    private final FormReader reader;
     private final InstanceSearch search;
     private final InstanceKinds kinds;
 
     InstanceCalls(HttpContext context) {
-        this.shared = context.shared();
-        this.reader = context.reader();
+        super(context);
         this.search = new InstanceSearch(context);
         this.kinds = context.kinds();
     }
@@ -53,10 +48,7 @@ final class InstanceCalls {
         Instance instance = reader.instance(exchange.parameters());
         if (instance.isPersistent()) {
             kinds.check(service, true);
-            shared.execute(
-                    exchange.caller(),
-                    new RegisterPersistentInstances(service, List.of(instance), InstanceMatch.ADDRESS),
-                    exchange.whenApplied(outcome -> exchange.data("ok")));
+            execute(exchange, new RegisterPersistentInstances(service, List.of(instance), InstanceMatch.ADDRESS));
         } else {
             register(exchange, service, instance, () -> exchange.data("ok"));
         }
@@ -99,37 +91,16 @@ final class InstanceCalls {
     /** Removes the instance that an address has registered for itself, whatever its cluster. */
     void deregister(Exchange exchange, ServiceName service) {
         InstanceKey key = reader.key(exchange.parameters());
-        if (!exchange.parameters().flag("ephemeral", true)) {
-            deregisterPersistent(exchange, service, key);
-            return;
-        }
+        Runnable absent = () -> answerWithoutRemoval(exchange, service, key);
         Client client = shared.clients().find(AddressClients.id(service, key.ip(), key.port()));
-        if (client == null) {
-            answerWithoutRemoval(exchange, service, key);
-            return;
+        if (!exchange.parameters().flag("ephemeral", true)) {
+            var command = new DeregisterPersistentInstances(service, List.of(key), InstanceMatch.ADDRESS);
+            execute(exchange, command, Map.of(RegistryException.Code.NOT_FOUND, absent));
+        } else if (client == null) {
+            absent.run();
+        } else {
+            execute(exchange, new DeregisterAll(service, client), Map.of(RegistryException.Code.NOT_FOUND, absent));
         }
-        shared.execute(exchange.caller(), new DeregisterAll(service, client), exchange.whenDone(outcome -> {
-            if (outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)) {
-                answerWithoutRemoval(exchange, service, key);
-            } else {
-                outcome.result();
-                exchange.data("ok");
-            }
-        }));
-    }
-
-    private void deregisterPersistent(Exchange exchange, ServiceName service, InstanceKey key) {
-        shared.execute(
-                exchange.caller(),
-                new DeregisterPersistentInstances(service, List.of(key), InstanceMatch.ADDRESS),
-                exchange.whenDone(outcome -> {
-                    if (outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)) {
-                        answerWithoutRemoval(exchange, service, key);
-                    } else {
-                        outcome.result();
-                        exchange.data("ok");
-                    }
-                }));
     }
 
     /**
@@ -137,19 +108,16 @@ final class InstanceCalls {
      * deregister twice. An instance that stays is one: clients on other protocols own theirs.
      */
     private void answerWithoutRemoval(Exchange exchange, ServiceName service, InstanceKey key) {
-        exchange.answerWhen(shared.registry().claimsAt(service, key.ip(), key.port()), claims -> {
+        exchange.answerWhen(registry.claimsAt(service, key.ip(), key.port()), claims -> {
             ClaimView found = InstanceSearch.find(claims, key, false);
             if (found == null) {
                 exchange.data("ok");
                 return;
             }
-            throw NacosError.of(
-                    404,
-                    ErrorCode.RESOURCE_NOT_FOUND,
-                    InstanceSearch.text(service, key)
-                            + (found.registration().instance().isPersistent()
-                                    ? " is persistent (expected: ephemeral=false)"
-                                    : " was registered over gRPC; only its client can deregister it"));
+            throw NacosError.notFound(InstanceSearch.text(service, key)
+                    + (found.registration().instance().isPersistent()
+                            ? " is persistent (expected: ephemeral=false)"
+                            : " was registered over gRPC; only its client can deregister it"));
         });
     }
 
@@ -159,7 +127,7 @@ final class InstanceCalls {
      */
     void replace(Exchange exchange, ServiceName service) {
         Instance instance = reader.instance(exchange.parameters());
-        if (!shared.registry().exists(service)) {
+        if (!registry.exists(service)) {
             throw NacosError.badRequest(
                     ErrorCode.INSTANCE,
                     "service not found, namespace: " + service.namespace() + ", service: " + GroupedName.of(service)
@@ -167,7 +135,7 @@ final class InstanceCalls {
         }
         boolean hasCluster = reader.hasCluster(exchange.parameters());
         InstanceKey key = instance.key();
-        exchange.answerWhen(shared.registry().claimsAt(service, key.ip(), key.port()), claims -> {
+        exchange.answerWhen(registry.claimsAt(service, key.ip(), key.port()), claims -> {
             ClaimView found = InstanceSearch.find(claims, key, hasCluster);
             override(
                     exchange,
@@ -198,54 +166,30 @@ final class InstanceCalls {
     }
 
     private void override(Exchange exchange, SetOverride command) {
-        shared.execute(exchange.caller(), command, exchange.whenDone(outcome -> {
-            if (outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)) {
-                throw InstanceSearch.notRegistered(command.service(), command.key(), true);
-            }
-            outcome.result();
-            exchange.data("ok");
-        }));
+        NacosError absent = InstanceSearch.notRegistered(command.service(), command.key(), true);
+        execute(exchange, command, Map.of(RegistryException.Code.NOT_FOUND, () -> exchange.fail(absent)));
     }
 
     /** One instance, disabled or not. */
     void get(Exchange exchange, ServiceName service) {
-        search.find(exchange, service, instance -> exchange.data(Detail.of(exchange, service, instance)));
+        search.find(
+                exchange,
+                service,
+                instance -> exchange.data(detail(exchange.api() == NacosApi.VERSION_1, service, instance)));
     }
 
-    /**
-     * The answer of {@link #get}. Version 1 calls the service {@code service}, the others {@code serviceName}; clients of
-     * version 3 also read {@code ephemeral}.
-     */
-    @JsonInclude(JsonInclude.Include.NON_NULL)
-    private record Detail(
-            @Nullable String service,
-            @Nullable String serviceName,
-            String ip,
-            int port,
-            String clusterName,
-            double weight,
-            boolean healthy,
-            boolean enabled,
-            @Nullable Boolean ephemeral,
-            String instanceId,
-            Map<String, String> metadata) {
-
-        static Detail of(Exchange exchange, ServiceName service, Instance instance) {
-            boolean isVersion1 = exchange.api() == NacosApi.VERSION_1;
-            String name = GroupedName.of(service);
-            InstanceKey key = instance.key();
-            return new Detail(
-                    isVersion1 ? name : null,
-                    isVersion1 ? null : name,
-                    key.ip(),
-                    key.port(),
-                    key.cluster(),
-                    instance.weight(),
-                    instance.isHealthy(),
-                    instance.isEnabled(),
-                    isVersion1 ? null : !instance.isPersistent(),
-                    Host.id(service, key),
-                    instance.metadata());
+    private static ObjectNode detail(boolean isVersion1, ServiceName service, Instance instance) {
+        InstanceKey key = instance.key();
+        ObjectNode detail = object().put(isVersion1 ? "service" : "serviceName", GroupedName.of(service))
+                .put("ip", key.ip())
+                .put("port", key.port())
+                .put("clusterName", key.cluster())
+                .put("weight", instance.weight())
+                .put("healthy", instance.isHealthy())
+                .put("enabled", instance.isEnabled());
+        if (!isVersion1) {
+            detail.put("ephemeral", !instance.isPersistent());
         }
+        return detail.put("instanceId", Host.id(service, key)).putPOJO("metadata", instance.metadata());
     }
 }

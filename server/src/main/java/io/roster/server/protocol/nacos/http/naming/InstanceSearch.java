@@ -10,10 +10,8 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.AddressClients;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registration;
-import io.roster.server.protocol.ProtocolContext;
-import io.roster.server.protocol.nacos.http.call.ErrorCode;
-import io.roster.server.protocol.nacos.http.call.FormReader;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.protocol.nacos.http.call.NacosError;
 import io.roster.server.protocol.nacos.model.GroupedName;
 import io.roster.server.transport.http.Exchange;
@@ -26,14 +24,10 @@ import org.jspecify.annotations.Nullable;
  * Finds the registered instance that a request names. Over HTTP, as in the gRPC protocol of Nacos, a service has one instance
  * for each IP address and port, so requests need not name its cluster. Thread: any.
  */
-final class InstanceSearch {
-
-    private final ProtocolContext shared;
-    private final FormReader reader;
+final class InstanceSearch extends NacosCalls {
 
     InstanceSearch(HttpContext context) {
-        this.shared = context.shared();
-        this.reader = context.reader();
+        super(context);
     }
 
     /** The instance that an address has registered for itself, as the application sent it; null if there is none. */
@@ -63,7 +57,7 @@ final class InstanceSearch {
         Parameters parameters = exchange.parameters();
         InstanceKey key = reader.key(parameters);
         boolean hasCluster = reader.hasCluster(parameters);
-        exchange.answerWhen(shared.registry().claimsAt(service, key.ip(), key.port()), claims -> {
+        exchange.answerWhen(registry.claimsAt(service, key.ip(), key.port()), claims -> {
             ClaimView found = find(claims, key, hasCluster);
             if (found == null) {
                 throw notRegistered(service, key, hasCluster);
@@ -97,11 +91,8 @@ final class InstanceSearch {
 
     /** The error for an instance that is not registered. It begins with the text of Nacos. */
     static NacosError notRegistered(ServiceName service, InstanceKey key, boolean hasCluster) {
-        return NacosError.of(
-                404,
-                ErrorCode.RESOURCE_NOT_FOUND,
-                "no matched ip found! " + text(service, key) + " is not registered"
-                        + (hasCluster ? " in cluster " + key.cluster() : ""));
+        return NacosError.notFound("no matched ip found! " + text(service, key) + " is not registered"
+                + (hasCluster ? " in cluster " + key.cluster() : ""));
     }
 
     /** An instance in error messages. */

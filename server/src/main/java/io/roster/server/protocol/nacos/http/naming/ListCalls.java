@@ -6,13 +6,11 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
-import io.roster.server.protocol.nacos.http.call.FormReader;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
 import io.roster.server.protocol.nacos.http.call.NacosApi;
+import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.protocol.nacos.model.ServiceInfo;
-import io.roster.server.protocol.nacos.model.Switches;
 import io.roster.server.protocol.nacos.udp.UdpPush;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpApi;
@@ -20,17 +18,12 @@ import io.roster.server.transport.http.Parameters;
 import java.util.function.Supplier;
 
 /** Queries of consumers for the list of a service. Equal requests share one encoded list. Thread: any. */
-final class ListCalls {
+final class ListCalls extends NacosCalls {
 
-    private final ProtocolContext shared;
-    private final FormReader reader;
-    private final Switches switches;
     private final UdpPush udp;
 
     ListCalls(HttpContext context) {
-        this.shared = context.shared();
-        this.reader = context.reader();
-        this.switches = context.switches();
+        super(context);
         this.udp = context.udp();
     }
 
@@ -50,8 +43,7 @@ final class ListCalls {
         // A browser cannot receive datagrams. A web page could direct them to another program of its visitor.
         int udpPort = exchange.isFromBrowser() ? 0 : parameters.number("udpPort", 0, 0, 65_535);
         if (udpPort > 0 && shared.startupGrace().mayMissMostInstances()) {
-            throw RegistryException.of(
-                            RegistryException.Code.UNAVAILABLE,
+            throw RegistryException.unavailable(
                             "the server has just started and its lists may be incomplete; try again")
                     .retryAfter(shared.startupGrace().remainingMs());
         }
@@ -79,7 +71,7 @@ final class ListCalls {
 
     private ServiceSnapshot answer(Exchange exchange, ServiceName service, String clusters, View view, boolean isBare) {
         shared.queries().overHttp().increment();
-        ServiceSnapshot snapshot = shared.registry().snapshot(service);
+        ServiceSnapshot snapshot = registry.snapshot(service);
         Key key = new Key(exchange.api(), isBare, clusters, view, switches.cacheMs());
         Supplier<byte[]> encode = () -> encode(snapshot, key);
         // Requests for several clusters are rarely equal: their answers are not cached.

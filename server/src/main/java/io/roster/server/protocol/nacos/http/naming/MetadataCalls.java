@@ -7,9 +7,8 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.ClaimView;
-import io.roster.server.protocol.ProtocolContext;
-import io.roster.server.protocol.nacos.http.call.FormReader;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.protocol.nacos.model.InstanceBody;
 import io.roster.server.protocol.nacos.model.JsonReader;
 import io.roster.server.transport.http.Exchange;
@@ -22,14 +21,10 @@ import java.util.Map;
 import java.util.Set;
 
 /** Overrides the metadata of many instances at once. Thread: any. */
-final class MetadataCalls {
-
-    private final ProtocolContext shared;
-    private final FormReader reader;
+final class MetadataCalls extends NacosCalls {
 
     MetadataCalls(HttpContext context) {
-        this.shared = context.shared();
-        this.reader = context.reader();
+        super(context);
     }
 
     private record Updated(List<String> updated) {}
@@ -51,7 +46,7 @@ final class MetadataCalls {
             return;
         }
         List<InstanceBody> named = read(instances);
-        exchange.answerWhen(shared.registry().claims(service), claims -> {
+        exchange.answerWhen(registry.claims(service), claims -> {
             Set<InstanceKey> keys = new HashSet<>();
             named.forEach(instance -> keys.add(find(service, claims, instance)));
             edit(exchange, new EditMetadata(service, keys, edit, entries));
@@ -63,7 +58,7 @@ final class MetadataCalls {
                 exchange.caller(),
                 command,
                 exchange.whenApplied(outcome -> exchange.answerWhen(
-                        shared.registry().claims(command.service()),
+                        registry.claims(command.service()),
                         claims -> exchange.data(new Updated(texts(outcome.result(), claims))))));
     }
 

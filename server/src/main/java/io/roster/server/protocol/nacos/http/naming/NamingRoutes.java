@@ -69,10 +69,17 @@ public final class NamingRoutes {
                 .post("/instance", WRITE, instances::register)
                 .delete("/instance", WRITE, instances::deregister)
                 .put("/instance/beat", WRITE, heartbeats::heartbeat);
-        version.put("/instance", OPERATE, instances::replace)
+        administration(version)
                 .patch("/instance", OPERATE, instances::patch)
-                .get("/instance", READ, instances::get)
                 .getBelow("/instance/statuses/", StatusCalls.KEY, PER_REQUEST, statuses::list)
+                .get("/catalog/instances", READ, catalog::instances)
+                .put("/health", OPERATE, statuses::set);
+    }
+
+    /** The routes of operators that are the same in all versions. */
+    private RouteGroup administration(RouteGroup version) {
+        return version.put("/instance", OPERATE, instances::replace)
+                .get("/instance", READ, instances::get)
                 .put("/instance/metadata/batch", OPERATE, metadata::put)
                 .delete("/instance/metadata/batch", OPERATE, metadata::delete)
                 .get("/instance/overrides", OPERATE, overrides::list)
@@ -82,8 +89,6 @@ public final class NamingRoutes {
                 .put("/service", OPERATE, services::update)
                 .get("/service", READ, services::get)
                 .put("/cluster", OPERATE, services::configureCluster)
-                .get("/catalog/instances", READ, catalog::instances)
-                .put("/health", OPERATE, statuses::set)
                 .put("/health/instance", OPERATE, statuses::set);
     }
 
@@ -140,26 +145,15 @@ public final class NamingRoutes {
     }
 
     private void version3Admin(RouteGroup v3) {
-        v3.post("/instance", OPERATE, instances::register)
+        administration(v3)
+                .post("/instance", OPERATE, instances::register)
                 .delete("/instance", OPERATE, instances::deregister)
-                .put("/instance", OPERATE, instances::replace)
                 .put("/instance/partial", OPERATE, instances::patch)
-                .get("/instance", READ, instances::get)
                 .get("/instance/list", READ, catalog::instancesBare)
-                .put("/instance/metadata/batch", OPERATE, metadata::put)
-                .delete("/instance/metadata/batch", OPERATE, metadata::delete)
-                .get("/instance/overrides", OPERATE, overrides::list)
-                .delete("/instance/override", OPERATE, overrides::remove)
-                .post("/service", OPERATE, services::create)
-                .delete("/service", OPERATE, services::remove)
-                .put("/service", OPERATE, services::update)
-                .get("/service", READ, services::get)
-                .put("/cluster", OPERATE, services::configureCluster)
                 .get("/service/list", READ_ANY, catalog::servicesPaged)
                 .get("/service/subscribers", OPERATE, subscribers::listPaged)
                 .get("/service/selector/types", READ_ANY, server::selectorTypesWrapped)
                 .get("/health/checkers", READ_ANY, server::healthCheckers)
-                .put("/health/instance", OPERATE, statuses::set)
                 .get("/ops/metrics", PER_REQUEST, server::metrics)
                 .get("/ops/switches", OPERATE_ALL, switches::get)
                 .put("/ops/switches", OPERATE_ALL, switches::put);

@@ -2,69 +2,47 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http.naming;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.roster.server.core.command.DurableCommand.RemoveOverride;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.OverrideView;
-import io.roster.server.operator.OperatorService;
-import io.roster.server.protocol.nacos.http.call.ErrorCode;
-import io.roster.server.protocol.nacos.http.call.FormReader;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.protocol.nacos.http.call.NacosError;
 import io.roster.server.transport.http.Exchange;
 import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
 /**
  * Lists and removes the overrides of a service's instances. Nacos has no such requests; the formats follow those of the
  * other instance routes. Thread: any.
  */
-final class OverrideCalls {
-
-    private final OperatorService operator;
-    private final FormReader reader;
+final class OverrideCalls extends NacosCalls {
 
     OverrideCalls(HttpContext context) {
-        this.operator = context.shared().operator();
-        this.reader = context.reader();
+        super(context);
     }
 
     /** One override. Values that the operator has not set are absent. */
-    @JsonInclude(JsonInclude.Include.NON_NULL)
-    private record OverrideDetail(
-            String namespaceId,
-            String groupName,
-            String serviceName,
-            String ip,
-            int port,
-            String clusterName,
-            @Nullable Boolean enabled,
-            @Nullable Double weight,
-            @Nullable Map<String, String> metadata) {
-
-        static OverrideDetail of(OverrideView view) {
-            ServiceName service = view.service();
-            InstanceKey key = view.key();
-            return new OverrideDetail(
-                    service.namespace(),
-                    service.group(),
-                    service.name(),
-                    key.ip(),
-                    key.port(),
-                    key.cluster(),
-                    view.override().enabled(),
-                    view.override().weight(),
-                    view.override().metadata());
-        }
+    private static ObjectNode detail(OverrideView view) {
+        ObjectNode detail = object().put("namespaceId", view.service().namespace())
+                .put("groupName", view.service().group())
+                .put("serviceName", view.service().name())
+                .put("ip", view.key().ip())
+                .put("port", view.key().port())
+                .put("clusterName", view.key().cluster());
+        Optional.ofNullable(view.override().enabled()).ifPresent(enabled -> detail.put("enabled", enabled));
+        Optional.ofNullable(view.override().weight()).ifPresent(weight -> detail.put("weight", weight));
+        Optional.ofNullable(view.override().metadata()).ifPresent(metadata -> detail.putPOJO("metadata", metadata));
+        return detail;
     }
 
     void list(Exchange exchange, ServiceName service) {
         exchange.answerWhen(
                 operator.overrides(exchange.caller(), service),
-                overrides ->
-                        exchange.data(overrides.stream().map(OverrideDetail::of).toList()));
+                overrides -> exchange.data(
+                        overrides.stream().map(OverrideCalls::detail).toList()));
     }
 
     /** Removes the override of an instance, registered or not. Without a cluster, it finds the instance's own. */
@@ -77,13 +55,9 @@ final class OverrideCalls {
                     .filter(each -> hasCluster ? each.equals(key) : InstanceSearch.isAt(key, each))
                     .toList();
             if (found.isEmpty()) {
-                throw NacosError.of(
-                        404, ErrorCode.RESOURCE_NOT_FOUND, InstanceSearch.text(service, key) + " has no override");
+                throw NacosError.notFound(InstanceSearch.text(service, key) + " has no override");
             }
-            operator.execute(
-                    exchange.caller(),
-                    new RemoveOverride(service, found.contains(key) ? key : found.get(0)),
-                    exchange.whenApplied(outcome -> exchange.data("ok")));
+            execute(exchange, new RemoveOverride(service, found.contains(key) ? key : found.get(0)));
         });
     }
 }

@@ -5,28 +5,24 @@ package io.roster.server.protocol.nacos.http.naming;
 import io.roster.server.core.command.DurableCommand.ConfigureCluster;
 import io.roster.server.core.command.DurableCommand.DeclareService;
 import io.roster.server.core.command.DurableCommand.RemoveService;
+import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.model.ClusterSettings;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
-import io.roster.server.protocol.nacos.http.call.FormReader;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
 import io.roster.server.protocol.nacos.http.call.NacosApi;
+import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.protocol.nacos.http.call.NacosError;
 import io.roster.server.protocol.nacos.model.GroupedName;
 import io.roster.server.transport.http.Exchange;
 import java.util.Map;
 
 /** Creates, changes, reads and removes services on behalf of operators. Thread: any. */
-final class ServiceCalls {
-
-    private final ProtocolContext shared;
-    private final FormReader reader;
+final class ServiceCalls extends NacosCalls {
 
     ServiceCalls(HttpContext context) {
-        this.shared = context.shared();
-        this.reader = context.reader();
+        super(context);
     }
 
     /** Unlike in Nacos, a service that an operator has created accepts the same instances as any other. */
@@ -45,40 +41,35 @@ final class ServiceCalls {
         Map<String, String> given = reader.metadata(exchange.parameters());
         Map<String, String> metadata = given == null ? Map.of() : given;
         double threshold = reader.threshold(exchange.parameters());
-        shared.execute(
-                exchange.caller(),
-                new DeclareService(
-                        service,
-                        metadata,
-                        reader.selector(exchange.parameters()),
-                        threshold,
-                        condition,
-                        reader.expectedRevision(exchange.parameters())),
-                exchange.whenDone(outcome -> {
-                    if (outcome.isRefusedWith(RegistryException.Code.FAILED_PRECONDITION)) {
-                        throw NacosError.badRequest(
-                                ErrorCode.SERVICE_EXISTS,
-                                "specified service " + GroupedName.of(service) + " already exists!");
-                    }
-                    if (outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)) {
-                        throw notFound(service);
-                    }
-                    outcome.result();
-                    exchange.data("ok");
-                }));
+        Map<String, String> selector = reader.selector(exchange.parameters());
+        Long expected = reader.expectedRevision(exchange.parameters());
+        NacosError exists = NacosError.badRequest(
+                ErrorCode.SERVICE_EXISTS, "specified service " + GroupedName.of(service) + " already exists!");
+        change(exchange, new DeclareService(service, metadata, selector, threshold, condition, expected), exists);
+    }
+
+    /** @param conflict the answer if the service does not allow the change */
+    private void change(Exchange exchange, RegistryCommand<?> command, NacosError conflict) {
+        execute(
+                exchange,
+                command,
+                Map.of(
+                        RegistryException.Code.FAILED_PRECONDITION,
+                        () -> exchange.fail(conflict),
+                        RegistryException.Code.NOT_FOUND,
+                        () -> exchange.fail(notFound(command.service()))));
     }
 
     /** Sets how the instances of one cluster are checked, and its metadata. */
     void configureCluster(Exchange exchange, ServiceName service) {
         String cluster = reader.cluster(exchange.parameters().required("clusterName"));
         ClusterSettings settings = reader.clusterSettings(exchange.parameters());
-        if (!shared.registry().exists(service)) {
+        if (!registry.exists(service)) {
             throw notFound(service);
         }
-        shared.execute(
-                exchange.caller(),
-                new ConfigureCluster(service, cluster, settings, reader.expectedRevision(exchange.parameters())),
-                exchange.whenApplied(outcome -> exchange.data("ok")));
+        execute(
+                exchange,
+                new ConfigureCluster(service, cluster, settings, reader.expectedRevision(exchange.parameters())));
     }
 
     private static NacosError notFound(ServiceName service) {
@@ -87,29 +78,19 @@ final class ServiceCalls {
 
     void remove(Exchange exchange, ServiceName service) {
         RemoveService command = new RemoveService(service, reader.expectedRevision(exchange.parameters()));
-        shared.execute(exchange.caller(), command, exchange.whenDone(outcome -> {
-            if (outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)) {
-                throw notFound(service);
-            }
-            if (outcome.isRefusedWith(RegistryException.Code.FAILED_PRECONDITION)) {
-                throw NacosError.badRequest(
-                        ErrorCode.SERVICE_NOT_DELETED,
-                        "Service " + GroupedName.of(service)
-                                + " is not empty, can't be delete. Please unregister instance first");
-            }
-            outcome.result();
-            exchange.data("ok");
-        }));
+        String problem = "Service " + GroupedName.of(service)
+                + " is not empty, can't be delete. Please unregister instance first";
+        change(exchange, command, NacosError.badRequest(ErrorCode.SERVICE_NOT_DELETED, problem));
     }
 
     void get(Exchange exchange, ServiceName service) {
-        if (!shared.registry().exists(service)) {
+        if (!registry.exists(service)) {
             throw NacosError.badRequest(
                     ErrorCode.SERVICE_NOT_FOUND,
                     "service not found, namespace: " + service.namespace() + ", serviceName: "
                             + GroupedName.of(service));
         }
-        ServiceDetail detail = ServiceDetail.of(shared.registry(), service);
+        ServiceDetail detail = ServiceDetail.of(registry, service);
         exchange.data(exchange.api() == NacosApi.VERSION_1 ? detail.forVersion1() : detail);
     }
 }

@@ -5,10 +5,9 @@ package io.roster.server.protocol.nacos.http.naming;
 import io.roster.server.core.command.DurableCommand.SetHealth;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
-import io.roster.server.protocol.nacos.http.call.FormReader;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.protocol.nacos.http.call.NacosError;
 import io.roster.server.protocol.nacos.model.GroupedName;
 import io.roster.server.security.Role;
@@ -20,20 +19,17 @@ import java.util.List;
 import java.util.Map;
 
 /** The health of instances. Thread: any. */
-final class StatusCalls {
+final class StatusCalls extends NacosCalls {
 
     /** The parameter that contains a service as {@code namespace##group@@name} or {@code group@@name}. */
     static final String KEY = "key";
 
     private static final String NAMESPACE_SEPARATOR = "##";
 
-    private final ProtocolContext shared;
-    private final FormReader reader;
     private final InstanceSearch search;
 
     StatusCalls(HttpContext context) {
-        this.shared = context.shared();
-        this.reader = context.reader();
+        super(context);
         this.search = new InstanceSearch(context);
     }
 
@@ -41,10 +37,10 @@ final class StatusCalls {
 
     /** The instances of a service, each with its health. */
     void list(Exchange exchange) {
-        shared.access().authorizeAny(exchange.caller(), Role.READ, exchange.action());
+        access.authorizeAny(exchange.caller(), Role.READ, exchange.action());
         ServiceName service = service(exchange.parameters());
-        shared.access().authorize(exchange.caller(), Role.READ, service, exchange.action());
-        List<String> ips = shared.registry().snapshot(service).all().instances().stream()
+        access.authorize(exchange.caller(), Role.READ, service, exchange.action());
+        List<String> ips = registry.snapshot(service).all().instances().stream()
                 .map(StatusCalls::status)
                 .toList();
         exchange.json(200, new Statuses(ips));
@@ -76,16 +72,13 @@ final class StatusCalls {
         }
         boolean isHealthy = parameters.flag("healthy", "valid", true);
         search.find(exchange, service, instance -> {
-            if (!instance.isPersistent() || shared.operator().health().isChecked(service, instance)) {
+            if (!instance.isPersistent() || operator.health().isChecked(service, instance)) {
                 throw NacosError.badRequest(
                         ErrorCode.STILL_CHECKED,
                         "health check is still working, service: " + GroupedName.of(service) + ", cluster: "
                                 + instance.key().cluster());
             }
-            shared.execute(
-                    exchange.caller(),
-                    new SetHealth(service, instance.key(), isHealthy),
-                    exchange.whenApplied(outcome -> exchange.data("ok")));
+            execute(exchange, new SetHealth(service, instance.key(), isHealthy));
         });
     }
 }

@@ -2,10 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http.naming;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.roster.server.client.Client;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.operator.OperatorService;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.protocol.nacos.http.call.Page;
 import io.roster.server.protocol.nacos.http.call.Page.PageOf;
 import io.roster.server.protocol.nacos.model.GroupedName;
@@ -16,37 +17,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** The subscribers of a service. As in Nacos, equal ones are listed once. Thread: any. */
-final class SubscriberCalls {
-
-    private final OperatorService operator;
+final class SubscriberCalls extends NacosCalls {
 
     SubscriberCalls(HttpContext context) {
-        this.operator = context.shared().operator();
+        super(context);
     }
 
-    /** A subscriber in the format of version 1. */
-    private record Subscriber(
-            String addrStr,
-            String agent,
-            String app,
-            String ip,
-            int port,
-            String namespaceId,
-            String serviceName,
-            String cluster) {}
-
-    /** A subscriber in the format of version 3. */
-    private record Subscriber3(
-            String namespaceId,
-            String groupName,
-            String serviceName,
-            String ip,
-            int port,
-            String agent,
-            String appName,
-            String address) {}
-
-    private record Subscribers(List<Subscriber> subscribers, int count) {}
+    private record Subscribers(List<ObjectNode> subscribers, int count) {}
 
     void list(Exchange exchange, ServiceName service) {
         Page page = Page.of(exchange.parameters(), 1_000);
@@ -75,32 +52,30 @@ final class SubscriberCalls {
                         subscriptions.stream().map(format).distinct().toList()));
     }
 
-    private static Subscriber subscriber(SubscriptionView subscription) {
+    private static ObjectNode subscriber(SubscriptionView subscription) {
         ServiceName service = subscription.service();
         ClientAddress address = ClientAddress.ofSubscriber(subscription.client());
-        return new Subscriber(
-                address.text(),
-                subscription.client().info().sdk(),
-                app(subscription.client()),
-                address.ip(),
-                address.port(),
-                service.namespace(),
-                GroupedName.of(service),
-                String.join(",", subscription.view().clusters()));
+        return object().put("addrStr", address.text())
+                .put("agent", subscription.client().info().sdk())
+                .put("app", app(subscription.client()))
+                .put("ip", address.ip())
+                .put("port", address.port())
+                .put("namespaceId", service.namespace())
+                .put("serviceName", GroupedName.of(service))
+                .put("cluster", String.join(",", subscription.view().clusters()));
     }
 
-    private static Subscriber3 subscriber3(SubscriptionView subscription) {
+    private static ObjectNode subscriber3(SubscriptionView subscription) {
         ServiceName service = subscription.service();
         ClientAddress address = ClientAddress.ofSubscriber(subscription.client());
-        return new Subscriber3(
-                service.namespace(),
-                service.group(),
-                service.name(),
-                address.ip(),
-                address.port(),
-                subscription.client().info().sdk(),
-                app(subscription.client()),
-                address.ip() + ':' + address.port());
+        return object().put("namespaceId", service.namespace())
+                .put("groupName", service.group())
+                .put("serviceName", service.name())
+                .put("ip", address.ip())
+                .put("port", address.port())
+                .put("agent", subscription.client().info().sdk())
+                .put("appName", app(subscription.client()))
+                .put("address", address.ip() + ':' + address.port());
     }
 
     private static String app(Client client) {

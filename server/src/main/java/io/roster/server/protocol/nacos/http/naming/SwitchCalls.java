@@ -4,9 +4,9 @@ package io.roster.server.protocol.nacos.http.naming;
 
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.protocol.nacos.http.call.NacosError;
 import io.roster.server.protocol.nacos.model.Switches;
-import io.roster.server.security.AccessControl;
 import io.roster.server.transport.http.Exchange;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,14 +14,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and changes {@link Switches}. Thread: any. */
-final class SwitchCalls {
-
-    private final Switches switches;
-    private final AccessControl access;
+final class SwitchCalls extends NacosCalls {
 
     SwitchCalls(HttpContext context) {
-        this.switches = context.switches();
-        this.access = context.shared().access();
+        super(context);
     }
 
     /**

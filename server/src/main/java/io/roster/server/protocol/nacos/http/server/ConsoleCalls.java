@@ -3,21 +3,20 @@
 package io.roster.server.protocol.nacos.http.server;
 
 import io.roster.server.operator.ServerState;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
 import io.roster.server.protocol.nacos.http.call.NacosApi;
+import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.protocol.nacos.http.call.NacosError;
-import io.roster.server.security.AccessControl;
 import io.roster.server.security.LoginService;
 import io.roster.server.transport.http.Exchange;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /** The endpoints for consoles and deployments beside the naming APIs: readiness and login. Thread: any. */
-final class ConsoleCalls {
+final class ConsoleCalls extends NacosCalls {
 
     /** The token of a server without authentication, as in Nacos. */
     private static final String NO_TOKEN = "AUTH_DISABLED";
@@ -27,14 +26,8 @@ final class ConsoleCalls {
     /** After this time another login attempt is allowed, whatever the number of failed ones. */
     private static final String RETRY_AFTER_SECONDS = "6";
 
-    private final ProtocolContext shared;
-    private final AccessControl access;
-    private final Supplier<ServerState> state;
-
     ConsoleCalls(HttpContext context) {
-        this.shared = context.shared();
-        this.access = shared.access();
-        this.state = context.state();
+        super(context);
     }
 
     void live(Exchange exchange) {
@@ -42,7 +35,7 @@ final class ConsoleCalls {
     }
 
     void ready(Exchange exchange) {
-        ServerState now = state.get();
+        ServerState now = operator.server().state().get();
         if (now != ServerState.READY) {
             throw NacosError.of(500, ErrorCode.SERVER, "the server is " + now.text());
         }
@@ -77,10 +70,10 @@ final class ConsoleCalls {
     }
 
     private static RuntimeException refusal(Exchange exchange, Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        Throwable cause = Futures.cause(failure);
         if (cause instanceof RegistryException refusal && refusal.code() == RegistryException.Code.RESOURCE_EXHAUSTED) {
             exchange.setHeader("Retry-After", RETRY_AFTER_SECONDS);
-            return NacosError.of(429, ErrorCode.ACCESS_DENIED, String.valueOf(refusal.getMessage()));
+            return NacosError.of(429, ErrorCode.ACCESS_DENIED, refusal.text());
         }
         return cause instanceof RegistryException other ? other : new CompletionException(failure);
     }

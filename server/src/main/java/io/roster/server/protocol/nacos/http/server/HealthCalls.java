@@ -11,21 +11,7 @@ import io.roster.server.transport.http.PlainApi;
 import java.util.function.Supplier;
 
 /** Liveness and readiness of the server, for platforms and load balancers. Thread: any. */
-public final class HealthCalls {
-
-    private final Supplier<ServerState> state;
-    private final Supplier<DurableLogView> durableLog;
-    private final Members members;
-
-    /**
-     * @param durableLog the log of the durable data
-     * @param members the servers of the cluster
-     */
-    public HealthCalls(Supplier<ServerState> state, Supplier<DurableLogView> durableLog, Members members) {
-        this.state = state;
-        this.durableLog = durableLog;
-        this.members = members;
-    }
+public record HealthCalls(Supplier<ServerState> state, Supplier<DurableLogView> durableLog, Members members) {
 
     /**
      * An answer.

@@ -4,22 +4,17 @@ package io.roster.server.protocol.nacos.http.server;
 
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.operator.Explanation;
-import io.roster.server.operator.OperatorService;
-import io.roster.server.protocol.nacos.http.call.FormReader;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.Parameters;
 import java.util.List;
 
 /** What people ask with curl or a browser about one service. Thread: any. */
-final class InspectionCalls {
-
-    private final OperatorService operator;
-    private final FormReader reader;
+final class InspectionCalls extends NacosCalls {
 
     InspectionCalls(HttpContext context) {
-        this.operator = context.shared().operator();
-        this.reader = context.reader();
+        super(context);
     }
 
     private record Fact(String topic, String text, boolean reason) {}

@@ -2,12 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http.server;
 
+import com.google.common.base.Suppliers;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.protocol.ProtocolContext;
-import io.roster.server.protocol.nacos.http.call.FormReader;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.telemetry.Metrics;
+import io.roster.server.text.Text;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;
 import java.util.ArrayList;
@@ -16,11 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** What Prometheus reads: the metrics of the server, and the instances to monitor. Thread: any. */
-final class MetricsCalls {
+final class MetricsCalls extends NacosCalls {
 
     /** The parameter that contains the rest of Nacos's path for targets. */
     static final String PATH = "path";
@@ -30,37 +32,21 @@ final class MetricsCalls {
 
     private static final Pattern NOT_IN_LABELS = Pattern.compile("[^A-Za-z0-9_]");
 
-    private final ProtocolContext shared;
-    private final FormReader reader;
-
     /** Created when it is needed: its classes take a while to load. */
-    private volatile @Nullable Metrics metrics;
+    private final Supplier<Metrics> metrics;
 
     MetricsCalls(HttpContext context) {
-        this.shared = context.shared();
-        this.reader = context.reader();
-    }
-
-    private Metrics metrics() {
-        Metrics present = metrics;
-        if (present == null) {
-            synchronized (this) {
-                present = metrics == null
-                        ? new Metrics(
-                                shared.operator(), shared.fanouts(), shared.access(), shared.pauses(), shared.queries())
-                        : metrics;
-                metrics = present;
-            }
-        }
-        return present;
+        super(context);
+        this.metrics = Suppliers.memoize(
+                () -> new Metrics(operator, shared.fanouts(), access, shared.pauses(), shared.queries()));
     }
 
     void all(Exchange exchange) {
-        exchange.continueLater(() -> send(exchange, metrics().all(exchange.header("Accept"))));
+        send(exchange, metrics.get().all(exchange.header("Accept")));
     }
 
     void ofNacos(Exchange exchange) {
-        exchange.continueLater(() -> send(exchange, metrics().ofNacos(exchange.header("Accept"))));
+        send(exchange, metrics.get().ofNacos(exchange.header("Accept")));
     }
 
     private static void send(Exchange exchange, Metrics.Page page) {
@@ -80,7 +66,8 @@ final class MetricsCalls {
             labels.put("__meta_roster_service", service.name());
             labels.put("__meta_roster_cluster", instance.key().cluster());
             labels.put("__meta_roster_healthy", Boolean.toString(instance.isHealthy()));
-            return new Target(List.of(address(instance)), labels);
+            return new Target(
+                    List.of(Text.address(instance.key().ip(), instance.key().port())), labels);
         }
 
         static Target ofNacos(Instance instance) {
@@ -88,7 +75,8 @@ final class MetricsCalls {
             metadata("", instance)
                     .forEach((name, value) -> labels.put(isReserved(name) ? METADATA + name : name, value));
             labels.put("__meta_clusterName", instance.key().cluster());
-            return new Target(List.of(address(instance)), labels);
+            return new Target(
+                    List.of(Text.address(instance.key().ip(), instance.key().port())), labels);
         }
 
         /**
@@ -97,13 +85,6 @@ final class MetricsCalls {
          */
         private static boolean isReserved(String name) {
             return name.startsWith("__") || name.equals("job") || name.equals("instance");
-        }
-
-        private static String address(Instance instance) {
-            String ip = instance.key().ip();
-            return (ip.indexOf(':') < 0 ? ip : '[' + ip + ']')
-                    + ':'
-                    + instance.key().port();
         }
 
         /** The names of labels have only letters, digits and underscores, and do not begin with a digit. */
@@ -123,14 +104,11 @@ final class MetricsCalls {
     void targets(Exchange exchange) {
         String namespace = exchange.parameters().find("namespaceId");
         String service = exchange.parameters().find("serviceName");
-        exchange.continueLater(() -> {
-            List<Target> targets = new ArrayList<>();
-            for (ServiceName name :
-                    services(exchange, namespace == null ? null : reader.namespaceId(namespace), service)) {
-                shared.registry().snapshot(name).all().instances().forEach(each -> targets.add(Target.of(name, each)));
-            }
-            exchange.json(200, targets);
-        });
+        List<Target> targets = new ArrayList<>();
+        for (ServiceName name : services(exchange, namespace == null ? null : reader.namespaceId(namespace), service)) {
+            registry.snapshot(name).all().instances().forEach(each -> targets.add(Target.of(name, each)));
+        }
+        exchange.json(200, targets);
     }
 
     /** The same in the format of Nacos: {@code /namespaceId/{id}/service/{name}}, both optional. */
@@ -138,25 +116,23 @@ final class MetricsCalls {
         String[] parts = exchange.parameters().text(PATH, "").split("/", -1);
         String namespace = parts.length > 1 ? reader.namespaceId(parts[1]) : null;
         String service = parts.length > 3 ? parts[3] : null;
-        exchange.continueLater(() -> {
-            List<Target> targets = new ArrayList<>();
-            for (ServiceName name : services(exchange, namespace, service)) {
-                shared.registry().snapshot(name).all().instances().forEach(each -> targets.add(Target.ofNacos(each)));
-            }
-            exchange.json(200, targets);
-        });
+        List<Target> targets = new ArrayList<>();
+        for (ServiceName name : services(exchange, namespace, service)) {
+            registry.snapshot(name).all().instances().forEach(each -> targets.add(Target.ofNacos(each)));
+        }
+        exchange.json(200, targets);
     }
 
     private List<ServiceName> services(Exchange exchange, @Nullable String namespace, @Nullable String service) {
-        Predicate<ServiceName> readable = shared.access().readable(exchange.caller());
+        Predicate<ServiceName> readable = access.readable(exchange.caller());
         List<ServiceName> found = new ArrayList<>();
-        Iterator<ServiceName> names = shared.registry().names(namespace, null, null);
+        Iterator<ServiceName> names = registry.names(namespace, null, null);
         int instances = 0;
         while (names.hasNext()) {
             ServiceName name = names.next();
             if ((service == null || name.name().equals(service)) && readable.test(name)) {
                 found.add(name);
-                instances += shared.registry().snapshot(name).all().total();
+                instances += registry.snapshot(name).all().total();
                 if (instances > MAX_TARGETS && found.size() > 1) {
                     throw HttpError.illegal(
                             "serviceName",

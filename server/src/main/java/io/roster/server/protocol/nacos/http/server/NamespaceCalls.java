@@ -6,13 +6,11 @@ import io.roster.server.core.command.DurableCommand.DeclareService;
 import io.roster.server.core.command.NamespaceCommand;
 import io.roster.server.core.model.Namespace;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.operator.OperatorService;
-import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
-import io.roster.server.protocol.nacos.http.call.FormReader;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
 import io.roster.server.protocol.nacos.http.call.NacosApi;
+import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.protocol.nacos.http.call.NacosError;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;
@@ -22,13 +20,11 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The namespaces. Thread: any. */
-final class NamespaceCalls {
+final class NamespaceCalls extends NacosCalls {
 
     private static final int GLOBAL = 0;
     private static final int QUOTA = 200;
 
-    private final OperatorService operator;
-    private final FormReader reader;
     private final Version version;
 
     /** In what the versions of the API differ. */
@@ -48,9 +44,8 @@ final class NamespaceCalls {
     }
 
     NamespaceCalls(HttpContext context, Version version) {
+        super(context);
         this.version = version;
-        this.operator = context.shared().operator();
-        this.reader = context.reader();
     }
 
     private record Item(
@@ -73,30 +68,25 @@ final class NamespaceCalls {
                 namespace.name(),
                 namespace.description().isEmpty() ? null : namespace.description(),
                 QUOTA,
-                operator.configs().count(namespace.id()),
+                configs.count(namespace.id()),
                 isPublic ? GLOBAL : version.customType);
     }
-
-    /** The namespaces in the format of version 1. */
-    private record Items(int code, @Nullable String message, List<Item> data) {}
 
     /** Version 1: all namespaces, one of them, or whether one exists. */
     void list(Exchange exchange) {
         Parameters parameters = exchange.parameters();
-        exchange.continueLater(() -> {
-            if (parameters.flag("checkNamespaceIdExist", false)) {
-                exchange.json(200, find(exchange, parameters.required("customNamespaceId")) != null);
-            } else if ("all".equals(parameters.text("show", ""))) {
-                exchange.json(200, item(existing(exchange, parameters.text("namespaceId", "")), ""));
-            } else {
-                exchange.data(new Items(200, null, items(exchange, "")));
-            }
-        });
+        if (parameters.flag("checkNamespaceIdExist", false)) {
+            exchange.json(200, find(exchange, parameters.required("customNamespaceId")) != null);
+        } else if ("all".equals(parameters.text("show", ""))) {
+            exchange.json(200, item(existing(exchange, parameters.text("namespaceId", "")), ""));
+        } else {
+            exchange.data(new ErrorCode.Reply(200, null, items(exchange, "")));
+        }
     }
 
     /** Versions 2 and 3. */
     void listWrapped(Exchange exchange) {
-        exchange.continueLater(() -> exchange.data(items(exchange, ServiceName.DEFAULT_NAMESPACE)));
+        exchange.data(items(exchange, ServiceName.DEFAULT_NAMESPACE));
     }
 
     private List<Item> items(Exchange exchange, String publicId) {
@@ -126,14 +116,14 @@ final class NamespaceCalls {
     }
 
     void get(Exchange exchange) {
-        exchange.continueLater(() -> exchange.data(item(
-                existing(exchange, exchange.parameters().text("namespaceId", "")), ServiceName.DEFAULT_NAMESPACE)));
+        exchange.data(
+                item(existing(exchange, exchange.parameters().text("namespaceId", "")), ServiceName.DEFAULT_NAMESPACE));
     }
 
     /** Whether a namespace exists: 1 or 0. */
     void check(Exchange exchange) {
         String id = exchange.parameters().required("namespaceId");
-        exchange.continueLater(() -> exchange.data(find(exchange, id) == null ? 0 : 1));
+        exchange.data(find(exchange, id) == null ? 0 : 1);
     }
 
     void create(Exchange exchange) {
@@ -155,11 +145,11 @@ final class NamespaceCalls {
             throw HttpError.missing("namespaceName");
         }
         // A namespace that only has services exists, too.
-        exchange.continueLater(() -> put(
+        put(
                 exchange,
                 id,
                 name,
-                find(exchange, id) == null ? DeclareService.Condition.EXISTING : DeclareService.Condition.ALWAYS));
+                find(exchange, id) == null ? DeclareService.Condition.EXISTING : DeclareService.Condition.ALWAYS);
     }
 
     private void put(Exchange exchange, String id, String name, DeclareService.Condition condition) {
@@ -176,27 +166,19 @@ final class NamespaceCalls {
     }
 
     private void execute(Exchange exchange, NamespaceCommand command) {
+        boolean isNew = command instanceof NamespaceCommand.Put put && put.condition() == DeclareService.Condition.NEW;
         operator.execute(exchange.caller(), command, exchange.whenDone(outcome -> {
-            boolean isDuplicate = command instanceof NamespaceCommand.Put put
-                    && put.condition() == DeclareService.Condition.NEW
-                    && outcome.isRefusedWith(RegistryException.Code.FAILED_PRECONDITION);
-            if (exchange.api() != NacosApi.WRAPPED) {
-                // Version 1 answers a duplicate with false.
-                checkApplied(command, isDuplicate ? Outcome.applied(0, null) : outcome);
-                exchange.json(200, !isDuplicate);
-            } else if (isDuplicate) {
+            if (outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)) {
+                throw notFound(command.id());
+            } else if (!isNew || !outcome.isRefusedWith(RegistryException.Code.FAILED_PRECONDITION)) {
+                outcome.result();
+                exchange.data(true);
+            } else if (exchange.api() == NacosApi.WRAPPED) {
                 throw NacosError.badRequest(version.duplicate, "namespaceId [" + command.id() + "] already exist");
             } else {
-                checkApplied(command, outcome);
-                exchange.data(true);
+                // Version 1 answers a duplicate with false.
+                exchange.json(200, false);
             }
         }));
-    }
-
-    private static void checkApplied(NamespaceCommand command, Outcome<?> outcome) {
-        if (outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)) {
-            throw notFound(command.id());
-        }
-        outcome.result();
     }
 }

@@ -2,17 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http.server;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.roster.server.client.Client;
 import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.IpPortBasedClient;
 import io.roster.server.operator.MemberView;
-import io.roster.server.operator.OperatorService;
-import io.roster.server.operator.ServerState;
 import io.roster.server.operator.ServerStats;
-import io.roster.server.protocol.ProtocolContext;
+import io.roster.server.protocol.nacos.http.call.ErrorCode;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
-import io.roster.server.protocol.nacos.model.Switches;
+import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.security.Role;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;
@@ -22,12 +20,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** The status and the statistics of the server, and the members of its cluster. Thread: any. */
-public final class ServerCalls {
+public final class ServerCalls extends NacosCalls {
 
     /** The selector types that are stored; none has an effect. */
     private static final List<String> SELECTORS = List.of("label", "none");
@@ -38,41 +34,16 @@ public final class ServerCalls {
             "HTTP", new TreeMap<>(Map.of("path", "", "headers", "", "expectedResponseCode", 200)),
             "NONE", Map.of()));
 
-    private final ProtocolContext shared;
-    private final OperatorService operator;
-    private final Switches switches;
-    private final Supplier<ServerState> state;
-
     public ServerCalls(HttpContext context) {
-        this.shared = context.shared();
-        this.operator = shared.operator();
-        this.switches = context.switches();
-        this.state = context.state();
+        super(context);
     }
-
-    private record Status(String status) {}
-
-    @JsonInclude(JsonInclude.Include.NON_NULL)
-    private record Metrics(
-            String status,
-            long serviceCount,
-            long instanceCount,
-            long subscribeCount,
-            long responsibleInstanceCount,
-            int clientCount,
-            int connectionBasedClientCount,
-            int ephemeralIpPortClientCount,
-            int persistentIpPortClientCount,
-            int responsibleClientCount,
-            double load,
-            double mem) {}
 
     /** The status, which every caller may read. Operators may request the statistics, too. */
     public void metrics(Exchange exchange) {
         if (isStatusOnly(exchange)) {
-            exchange.data(new Status(status()));
+            exchange.data(Map.of("status", status()));
         } else {
-            exchange.continueLater(() -> exchange.data(numbers(exchange)));
+            exchange.data(numbers(exchange));
         }
     }
 
@@ -81,12 +52,12 @@ public final class ServerCalls {
         try {
             return exchange.parameters().flag("onlyStatus", true);
         } catch (HttpError malformed) {
-            shared.access().authorizeAll(exchange.caller(), Role.OPERATE, exchange.action());
+            access.authorizeAll(exchange.caller(), Role.OPERATE, exchange.action());
             throw malformed;
         }
     }
 
-    private Metrics numbers(Exchange exchange) {
+    private ObjectNode numbers(Exchange exchange) {
         ServerStats stats = operator.stats(exchange.caller());
         Collection<Client> clients = operator.clientsAfter(exchange.caller(), "");
         int connections = (int)
@@ -95,19 +66,18 @@ public final class ServerCalls {
                 .filter(client -> client instanceof IpPortBasedClient address && !address.isEphemeral())
                 .count();
         Runtime runtime = Runtime.getRuntime();
-        return new Metrics(
-                status(),
-                stats.registry().services(),
-                stats.registry().claims(),
-                stats.subscriptions(),
-                stats.registry().claims(),
-                stats.clients(),
-                connections,
-                Math.max(0, stats.clients() - connections - persistent),
-                persistent,
-                stats.clients(),
-                ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage(),
-                (double) (runtime.totalMemory() - runtime.freeMemory()) / runtime.maxMemory());
+        return object().put("status", status())
+                .put("serviceCount", stats.registry().services())
+                .put("instanceCount", stats.registry().claims())
+                .put("subscribeCount", stats.subscriptions())
+                .put("responsibleInstanceCount", stats.registry().claims())
+                .put("clientCount", stats.clients())
+                .put("connectionBasedClientCount", connections)
+                .put("ephemeralIpPortClientCount", Math.max(0, stats.clients() - connections - persistent))
+                .put("persistentIpPortClientCount", persistent)
+                .put("responsibleClientCount", stats.clients())
+                .put("load", ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage())
+                .put("mem", (double) (runtime.totalMemory() - runtime.freeMemory()) / runtime.maxMemory());
     }
 
     private String status() {
@@ -115,7 +85,7 @@ public final class ServerCalls {
         if (declared != null) {
             return declared;
         }
-        return switch (state.get()) {
+        return switch (operator.server().state().get()) {
             case STARTING -> "STARTING";
             case READY -> "UP";
             case STOPPING, UNRESPONSIVE -> "DOWN";
@@ -158,12 +128,8 @@ public final class ServerCalls {
                         .toList();
     }
 
-    private record Members(List<Member> servers) {}
-
-    private record Responsible(String responsibleServer) {}
-
     public void members(Exchange exchange) {
-        exchange.data(new Members(all(exchange)));
+        exchange.data(Map.of("servers", all(exchange)));
     }
 
     void memberList(Exchange exchange) {
@@ -186,21 +152,17 @@ public final class ServerCalls {
 
     /** The member that is responsible for a client: this one. */
     public void responsible(Exchange exchange) {
-        exchange.data(new Responsible(Member.self(exchange).address()));
+        exchange.data(Map.of("responsibleServer", Member.self(exchange).address()));
     }
 
-    private record Greeting(String msg) {}
-
     public void greeting(Exchange exchange) {
-        exchange.data(new Greeting(
+        exchange.data(Map.of(
+                "msg",
                 "Hello! I am Roster and healthy! local port:" + exchange.local().getPort()));
     }
 
-    /** The types of selectors in the format of version 1. */
-    private record SelectorTypes(int code, @Nullable String message, List<String> data) {}
-
     public void selectorTypes(Exchange exchange) {
-        exchange.data(new SelectorTypes(200, null, SELECTORS));
+        exchange.data(new ErrorCode.Reply(200, null, SELECTORS));
     }
 
     public void selectorTypesWrapped(Exchange exchange) {
@@ -227,7 +189,7 @@ public final class ServerCalls {
                 "function_mode",
                 "naming",
                 "auth_enabled",
-                Boolean.toString(shared.access().isOn()),
+                Boolean.toString(access.isOn()),
                 "auth_system_type",
                 "",
                 "login_page_enabled",

@@ -8,6 +8,7 @@ import static io.roster.server.security.Permission.OPERATE_ALL;
 import static io.roster.server.security.Permission.READ_ALL;
 import static io.roster.server.security.Permission.READ_ANY;
 
+import io.roster.server.operator.ServerInfo;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
 import io.roster.server.protocol.nacos.http.call.NacosApi;
 import io.roster.server.protocol.nacos.http.call.RouteGroup;
@@ -27,10 +28,8 @@ public final class ServerRoutes {
 
     public ServerRoutes(HttpContext context) {
         this.context = context;
-        this.health = new HealthCalls(
-                context.state(),
-                context.shared().operator().server().durableLog(),
-                context.shared().operator().server().members());
+        ServerInfo info = context.shared().operator().server();
+        this.health = new HealthCalls(info.state(), info.durableLog(), info.members());
         this.server = new ServerCalls(context);
         this.console = new ConsoleCalls(context);
         this.namespaces = new NamespaceCalls(context, NamespaceCalls.Version.VERSIONS_1_AND_2);

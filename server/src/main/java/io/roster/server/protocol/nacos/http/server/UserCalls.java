@@ -7,6 +7,7 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
 import io.roster.server.protocol.nacos.http.call.NacosApi;
+import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.protocol.nacos.http.call.NacosError;
 import io.roster.server.protocol.nacos.http.call.Page;
 import io.roster.server.protocol.nacos.http.call.Page.PageOf;
@@ -26,10 +27,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** The management of users, roles and permissions. Users in the users file can be read, but not changed. Thread: any. */
-final class UserCalls {
+final class UserCalls extends NacosCalls {
 
     private static final String USERNAME = "username";
     private static final String ROLE = "role";
@@ -38,11 +38,9 @@ final class UserCalls {
     private final AccessOperations operations;
 
     UserCalls(HttpContext context) {
-        this.operations = context.shared().operator().accounts();
+        super(context);
+        this.operations = operator.accounts();
     }
-
-    /** Version 1 answers with this object, although its other answers have no envelope. */
-    private record Done(int code, String message, @Nullable Object data) {}
 
     /** A user; the password is never shown. */
     private record User(String username, String password) {}
@@ -57,7 +55,7 @@ final class UserCalls {
             if (exchange.api() == NacosApi.WRAPPED) {
                 exchange.data(message);
             } else {
-                exchange.json(200, new Done(200, message, null));
+                exchange.json(200, new ErrorCode.Reply(200, message, null));
             }
         });
     }
@@ -93,16 +91,15 @@ final class UserCalls {
 
     void listUsers(Exchange exchange) {
         Predicate<String> isWanted = wanted(exchange.parameters(), USERNAME);
-        exchange.continueLater(() -> exchange.data(page(
+        exchange.data(page(
                 exchange,
-                users(exchange).filter(isWanted).map(name -> new User(name, "")).toList())));
+                users(exchange).filter(isWanted).map(name -> new User(name, "")).toList()));
     }
 
     /** The names that contain a text. */
     void searchUsers(Exchange exchange) {
         String text = exchange.parameters().text(USERNAME, "");
-        exchange.continueLater(() -> exchange.data(
-                users(exchange).filter(name -> name.contains(text)).toList()));
+        exchange.data(users(exchange).filter(name -> name.contains(text)).toList());
     }
 
     private Stream<String> users(Exchange exchange) {
@@ -156,23 +153,23 @@ final class UserCalls {
     void listRoles(Exchange exchange) {
         Predicate<String> isWantedUser = wanted(exchange.parameters(), USERNAME);
         Predicate<String> isWantedRole = wanted(exchange.parameters(), ROLE);
-        exchange.continueLater(() -> exchange.data(page(
+        exchange.data(page(
                 exchange,
                 operations.accounts(exchange.caller()).all().stream()
                         .filter(account -> isWantedUser.test(account.name()))
                         .flatMap(account -> account.roles().stream()
                                 .filter(isWantedRole)
                                 .map(role -> new RoleOfUser(role, account.name())))
-                        .toList())));
+                        .toList()));
     }
 
     /** The names that contain a text. */
     void searchRoles(Exchange exchange) {
         String text = exchange.parameters().text(ROLE, "");
-        exchange.continueLater(() -> exchange.data(roles(operations.accounts(exchange.caller()))
+        exchange.data(roles(operations.accounts(exchange.caller()))
                 .map(UserRole::name)
                 .filter(name -> name.contains(text))
-                .toList()));
+                .toList());
     }
 
     private static Stream<UserRole> roles(Accounts accounts) {
@@ -213,19 +210,19 @@ final class UserCalls {
     }
 
     private static RegistryException notFound(String what) {
-        return RegistryException.of(RegistryException.Code.NOT_FOUND, what + " not found!");
+        return RegistryException.notFound(what + " not found!");
     }
 
     void listPermissions(Exchange exchange) {
         Predicate<String> isWanted = wanted(exchange.parameters(), ROLE);
-        exchange.continueLater(() -> exchange.data(page(
+        exchange.data(page(
                 exchange,
                 roles(operations.accounts(exchange.caller()))
                         .filter(role -> isWanted.test(role.name()))
                         .flatMap(role -> role.grants().stream()
                                 .map(PermissionText::of)
                                 .map(text -> new Permission(role.name(), text.resource(), text.action())))
-                        .toList())));
+                        .toList()));
     }
 
     /** Whether a name is meant by a request: the same name, or one with a pattern if the search is blurred. */
