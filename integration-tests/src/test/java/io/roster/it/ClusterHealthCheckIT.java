@@ -115,6 +115,7 @@ class ClusterHealthCheckIT {
         register(port);
         await().atMost(Timeouts.EVENT).until(() -> isHealthyOn(0) && isHealthyOn(1) && isHealthyOn(2));
         int first = responsible();
+
         database.close();
         await().atMost(Timeouts.EVENT).until(() -> !isHealthyOn(0) && !isHealthyOn(1) && !isHealthyOn(2));
 

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server;
 
-import io.roster.server.core.model.ServiceName;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.protocol.dns.DnsServer;
 import io.roster.server.protocol.dns.DnsSettings;
@@ -19,18 +18,10 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /** The DNS port with the server behind it. Thread: any. */
-final class DnsPort implements AutoCloseable {
-
-    private final DnsServer server;
-    private final DnsEndpoint endpoint;
-
-    private DnsPort(DnsServer server, DnsEndpoint endpoint) {
-        this.server = server;
-        this.endpoint = endpoint;
-    }
+record DnsPort(DnsServer server, DnsEndpoint endpoint) {
 
     /**
-     * Opens the port. Queries wait until {@link #accept} is called.
+     * Opens the port. Queries wait until {@link DnsEndpoint#accept} is called.
      *
      * @return null if DNS is off
      * @throws BindFailedException if the address cannot be bound
@@ -63,24 +54,5 @@ final class DnsPort implements AutoCloseable {
                         .filter(each -> !each.isLoopbackAddress() && !each.isLinkLocalAddress())
                         .min(Comparator.comparing(each -> each instanceof Inet6Address))
                         .orElse(InetAddress.getLoopbackAddress());
-    }
-
-    void accept() {
-        endpoint.accept();
-    }
-
-    /** The port that was bound. */
-    int port() {
-        return endpoint.port();
-    }
-
-    /** Says by which DNS name a service is found. */
-    String describe(ServiceName service) {
-        return server.describe(service);
-    }
-
-    @Override
-    public void close() {
-        endpoint.close();
     }
 }

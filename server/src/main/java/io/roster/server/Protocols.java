@@ -3,7 +3,6 @@
 package io.roster.server;
 
 import io.roster.proto.v1.GoAway;
-import io.roster.server.health.heartbeat.HealthCheckSwitch;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.protocol.console.Console;
 import io.roster.server.protocol.nacos.grpc.NacosServices;
@@ -22,6 +21,7 @@ import io.roster.server.transport.http.Router;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /** The protocols that a server has on its gRPC port and its main port. Thread: any. */
@@ -41,7 +41,7 @@ final class Protocols implements AutoCloseable {
      * @param streams the limits of all gRPC streams
      * @param healthChecks lets operators switch off the checks of heartbeats
      */
-    Protocols(ServerConfig config, ProtocolContext context, StreamLimits streams, HealthCheckSwitch healthChecks) {
+    Protocols(ServerConfig config, ProtocolContext context, StreamLimits streams, AtomicBoolean healthChecks) {
         this.config = config;
         int messageBytes = config.count(Setting.MAX_MESSAGE_BYTES);
         roster = new NativeServices(context, streams, config.millis(Setting.MAX_GRACE_PERIOD), messageBytes);
@@ -78,7 +78,7 @@ final class Protocols implements AutoCloseable {
     /** What the main port serves. */
     Router onMainPort() {
         Router router = nacosHttp.router();
-        new HttpCalls(roster.definitions()).addTo(router);
+        HttpCalls.addTo(router, roster.definitions());
         console.addTo(router, config.contextPath());
         return router;
     }

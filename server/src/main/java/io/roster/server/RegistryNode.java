@@ -14,7 +14,6 @@ import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.RegistryShard;
 import io.roster.server.health.heartbeat.HealthCheckScheduler;
-import io.roster.server.health.heartbeat.HealthCheckSwitch;
 import io.roster.server.health.probe.ActiveChecks;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.operator.Namespaces;
@@ -30,6 +29,7 @@ import io.roster.server.settings.NodeSettings;
 import io.roster.server.telemetry.QueryCounts;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /**
@@ -57,7 +57,7 @@ public final class RegistryNode implements AutoCloseable {
     private final Propagation propagation;
     private final StartupGrace startupGrace;
     private final PauseDetector pauses;
-    private final HealthCheckSwitch healthChecks;
+    private final AtomicBoolean healthChecks;
     private final ActiveChecks activeChecks;
     private final ListeningClients configClients = new ListeningClients();
     private final List<EventLoop.Timer> timers = new ArrayList<>();
@@ -90,9 +90,8 @@ public final class RegistryNode implements AutoCloseable {
                 settings.startupGraceMs(),
                 settings.maxStartupGraceMs(),
                 () -> clients.connectCount() + refusedConnects.getAsLong());
-        healthChecks = new HealthCheckSwitch(settings.isHealthChecked());
-        activeChecks = new ActiveChecks(
-                registry, clients, settings.checks(), () -> healthChecks.getAsBoolean() && !isStopping);
+        healthChecks = new AtomicBoolean(settings.isHealthChecked());
+        activeChecks = new ActiveChecks(registry, clients, settings.checks(), () -> healthChecks.get() && !isStopping);
         startupGrace.whenOver(fanouts::endStartupGrace);
     }
 
@@ -115,7 +114,7 @@ public final class RegistryNode implements AutoCloseable {
         long periodMs = settings.healthCheckPeriodMs();
         for (RegistryShard shard : registry.shards()) {
             timers.add(HealthCheckScheduler.start(
-                    shard, periodMs, settings.limits().heartbeats(), healthChecks));
+                    shard, periodMs, settings.limits().heartbeats(), healthChecks::get));
         }
         if (settings.slowConsumerTimeoutMs() > 0) {
             for (Fanout fanout : fanouts.all()) {
@@ -155,7 +154,7 @@ public final class RegistryNode implements AutoCloseable {
     }
 
     /** The switch by which operators turn health checks off. */
-    public HealthCheckSwitch healthChecks() {
+    public AtomicBoolean healthChecks() {
         return healthChecks;
     }
 

@@ -5,9 +5,9 @@ package io.roster.server;
 import io.roster.proto.storage.v1.Record;
 import io.roster.server.client.EarlierState;
 import io.roster.server.durable.DurableCommands;
+import io.roster.server.files.DirectoryLock;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.settings.ServerConfig;
-import io.roster.server.snapshot.DirectoryLock;
 import io.roster.server.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.util.List;
@@ -54,7 +54,7 @@ final class SavedState implements AutoCloseable {
         }
         DirectoryLock lock = null;
         try {
-            lock = DirectoryLock.take(config.dataDirectory());
+            lock = DirectoryLock.take(config.dataDirectory(), "registry.lock");
             SnapshotStore store = new SnapshotStore(
                     config.dataDirectory(),
                     node.registry(),

@@ -75,7 +75,7 @@ final class ServerPorts {
         resources.add(() -> grpc.close(config.millis(Setting.SHUTDOWN_GRACE) / 5 * 3));
         dns = DnsPort.open(config, context);
         if (dns != null) {
-            resources.add(dns);
+            resources.add(dns.endpoint());
         }
         closeSlowConsumers(unread);
     }
@@ -89,7 +89,7 @@ final class ServerPorts {
         http.accept();
         grpc.accept();
         if (dns != null) {
-            dns.accept();
+            dns.endpoint().accept();
         }
     }
 
@@ -118,11 +118,11 @@ final class ServerPorts {
 
     /** 0 if DNS is off. */
     int dnsPort() {
-        return dns == null ? 0 : dns.port();
+        return dns == null ? 0 : dns.endpoint().port();
     }
 
     private String dnsName(ServiceName service) {
-        return dns == null ? "" : dns.describe(service);
+        return dns == null ? "" : dns.server().describe(service);
     }
 
     private InetSocketAddress address(int port) {

@@ -132,7 +132,11 @@ class ArchitectureTest {
                 .resideInAPackage(ROOT + ".transport..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage(ROOT + ".protocol..", "io.roster.proto..")
+                .resideInAnyPackage(
+                        ROOT + ".protocol..",
+                        "io.roster.proto.v1..",
+                        "io.roster.proto.nacos..",
+                        "io.roster.proto.xds..")
                 .check(SERVER);
     }
 

@@ -29,7 +29,7 @@ final class CdsTraining {
 
     private CdsTraining() {}
 
-    public static void main(String[] args) throws IOException, InterruptedException {
+    public static void main(String[] args) throws Exception {
         CommandLine.ParseResult options = new CommandLine(CommandLineConfig.spec()).parseArgs(args);
         Logging.start(Level.INFO);
         NettyProperties.set();

@@ -50,13 +50,14 @@ final class CommandLineConfig {
                         "Each option is also an environment variable (--grpc-port: ROSTER_GRPC_PORT)",
                         "and a key of the configuration file (grpc-port=9848).");
         for (Setting setting : Setting.values()) {
-            String range = setting.isNumber() ? " Range: " + setting.range() + '.' : "";
+            String range = setting.type().isNumber() ? " Range: " + setting.range() + '.' : "";
             String help = setting.description() + range + " Default: " + setting.defaultText() + '.';
-            spec.addOption(option(setting.key(), setting.label(), help).build());
+            spec.addOption(option(setting.key(), setting.type().label(), help).build());
             for (String former : setting.formerKeys()) {
                 if (spec.findOption("--" + former) == null) {
-                    spec.addOption(
-                            option(former, setting.label(), "").hidden(true).build());
+                    spec.addOption(option(former, setting.type().label(), "")
+                            .hidden(true)
+                            .build());
                 }
             }
         }
@@ -66,7 +67,7 @@ final class CommandLineConfig {
                 .build());
     }
 
-    private static OptionSpec.Builder option(String key, String label, String description) {
+    static OptionSpec.Builder option(String key, String label, String description) {
         OptionSpec.Builder option = OptionSpec.builder("--" + key)
                 .type(String.class)
                 .paramLabel(label)
@@ -155,5 +156,12 @@ final class CommandLineConfig {
         } catch (CommandLine.ParameterException other) {
             return "";
         }
+    }
+
+    /** A command besides the server. */
+    static CommandSpec command(String name, String description) {
+        CommandSpec spec = CommandSpec.create().name(name).mixinStandardHelpOptions(true);
+        spec.usageMessage().description(description);
+        return spec;
     }
 }

@@ -23,14 +23,10 @@ final class CredentialCommands {
 
     static List<CommandSpec> specs() {
         return List.of(
-                spec(HASH_PASSWORD, "Reads a password (one line) and prints its hash for the users file."),
-                spec(NEW_TOKEN, "Prints a new token for a program and its SHA-256 digest for the users file."));
-    }
-
-    private static CommandSpec spec(String name, String description) {
-        CommandSpec spec = CommandSpec.create().name(name).mixinStandardHelpOptions(true);
-        spec.usageMessage().description(description);
-        return spec;
+                CommandLineConfig.command(
+                        HASH_PASSWORD, "Reads a password (one line) and prints its hash for the users file."),
+                CommandLineConfig.command(
+                        NEW_TOKEN, "Prints a new token for a program and its SHA-256 digest for the users file."));
     }
 
     /**

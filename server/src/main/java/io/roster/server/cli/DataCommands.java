@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /** The commands that copy and recover durable data. */
@@ -44,13 +43,12 @@ final class DataCommands {
     }
 
     private static CommandSpec spec(String name, String description) {
-        CommandSpec spec = CommandSpec.create().name(name).mixinStandardHelpOptions(true);
-        spec.usageMessage().description(description);
-        return spec.addOption(OptionSpec.builder(DATA_DIR)
-                .type(String.class)
-                .paramLabel("DIRECTORY")
-                .description("The data directory of the server. Default: " + Setting.DATA_DIR.defaultText() + '.')
-                .build());
+        return CommandLineConfig.command(name, description)
+                .addOption(CommandLineConfig.option(
+                                Setting.DATA_DIR.key(),
+                                "DIRECTORY",
+                                "The data directory of the server. Default: " + Setting.DATA_DIR.defaultText() + '.')
+                        .build());
     }
 
     private static PositionalParamSpec file(String description) {

@@ -6,7 +6,7 @@ import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.StreamObserver;
+import io.grpc.stub.BlockingClientCall;
 import io.roster.proto.nacos.BiRequestStreamGrpc;
 import io.roster.proto.nacos.Metadata;
 import io.roster.proto.nacos.Payload;
@@ -20,8 +20,7 @@ import io.roster.proto.v1.RegistryGrpc;
 import io.roster.proto.v1.ServerMessage;
 import io.roster.proto.v1.ServiceRef;
 import io.roster.proto.v1.Subscribe;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -35,7 +34,7 @@ final class GrpcTraining {
 
     private GrpcTraining() {}
 
-    static void run(int port) throws InterruptedException {
+    static void run(int port) throws Exception {
         ManagedChannel channel =
                 NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
         try {
@@ -46,43 +45,43 @@ final class GrpcTraining {
         }
     }
 
-    private static void nativeClient(ManagedChannel channel) throws InterruptedException {
-        Received<ServerMessage> received = new Received<>();
-        StreamObserver<ClientMessage> stream = RegistryGrpc.newStub(channel).connect(received);
+    private static void nativeClient(ManagedChannel channel) throws Exception {
+        BlockingClientCall<ClientMessage, ServerMessage> stream =
+                RegistryGrpc.newBlockingV2Stub(channel).connect();
         ServiceRef service = ServiceRef.newBuilder().setName("trained").build();
-        stream.onNext(ClientMessage.newBuilder()
+        stream.write(ClientMessage.newBuilder()
                 .setRequestId(1)
                 .setHello(Hello.newBuilder().setClientKind(ClientKind.CLIENT_KIND_CONNECTION))
                 .build());
-        stream.onNext(ClientMessage.newBuilder()
+        stream.write(ClientMessage.newBuilder()
                 .setRequestId(2)
                 .setSubscribe(Subscribe.newBuilder().setService(service))
                 .build());
-        received.await(message -> message.hasReply() && message.getReply().getRequestId() == 2);
-        stream.onNext(ClientMessage.newBuilder()
+        await(stream, message -> message.hasReply() && message.getReply().getRequestId() == 2);
+        stream.write(ClientMessage.newBuilder()
                 .setRequestId(3)
                 .setRegister(Register.newBuilder()
                         .setService(service)
                         .addInstances(Instance.newBuilder().setIp("127.0.0.1").setPort(1)))
                 .build());
-        received.await(message -> message.hasDiff() || message.hasSnapshot());
-        stream.onCompleted();
+        await(stream, message -> message.hasDiff() || message.hasSnapshot());
+        stream.halfClose();
     }
 
-    private static void nacosClient(ManagedChannel channel) throws InterruptedException {
+    private static void nacosClient(ManagedChannel channel) throws Exception {
         RequestGrpc.RequestBlockingStub requests = RequestGrpc.newBlockingStub(channel);
         requests.request(payload("ServerCheckRequest", "{}"));
-        Received<Payload> received = new Received<>();
-        StreamObserver<Payload> stream = BiRequestStreamGrpc.newStub(channel).requestBiStream(received);
-        stream.onNext(payload(
+        BlockingClientCall<Payload, Payload> stream =
+                BiRequestStreamGrpc.newBlockingV2Stub(channel).requestBiStream();
+        stream.write(payload(
                 "ConnectionSetupRequest", "{\"clientVersion\":\"Nacos-Java-Client:v2.5.1\",\"abilityTable\":{}}"));
-        received.await(message -> message.getMetadata().getType().equals("SetupAckRequest"));
+        await(stream, message -> message.getMetadata().getType().equals("SetupAckRequest"));
         requests.request(payload("SubscribeServiceRequest", '{' + SERVICE + ",\"subscribe\":true}"));
         requests.request(payload(
                 "InstanceRequest",
                 '{' + SERVICE + ",\"type\":\"registerInstance\",\"instance\":{\"ip\":\"127.0.0.1\",\"port\":2}}"));
-        received.await(message -> message.getMetadata().getType().equals("NotifySubscriberRequest"));
-        stream.onCompleted();
+        await(stream, message -> message.getMetadata().getType().equals("NotifySubscriberRequest"));
+        stream.halfClose();
     }
 
     private static Payload payload(String type, String json) {
@@ -92,31 +91,10 @@ final class GrpcTraining {
                 .build();
     }
 
-    /** The messages of a stream. */
-    private static final class Received<T> implements StreamObserver<T> {
-
-        private final BlockingQueue<T> messages = new LinkedBlockingQueue<>();
-
-        void await(Predicate<T> wanted) throws InterruptedException {
-            while (true) {
-                T message = messages.poll(TIMEOUT_S, TimeUnit.SECONDS);
-                if (message == null) {
-                    throw new IllegalStateException("the server has not sent the expected message");
-                } else if (wanted.test(message)) {
-                    return;
-                }
-            }
-        }
-
-        @Override
-        public void onNext(T message) {
-            messages.add(message);
-        }
-
-        @Override
-        public void onError(Throwable failure) {}
-
-        @Override
-        public void onCompleted() {}
+    private static <T> void await(BlockingClientCall<?, T> stream, Predicate<T> wanted) throws Exception {
+        T message;
+        do {
+            message = Objects.requireNonNull(stream.read(TIMEOUT_S, TimeUnit.SECONDS), "the stream has ended");
+        } while (!wanted.test(message));
     }
 }

@@ -55,11 +55,7 @@ public final class Main {
                 return;
             }
             if (options.hasSubcommand()) {
-                CommandLine.ParseResult command = options.subcommand();
-                if (CommandLine.printHelpIfRequested(command)) {
-                    return;
-                }
-                run(command, commandLine);
+                run(options.subcommand(), commandLine);
                 return;
             }
             List<String> warnings = new ArrayList<>();

@@ -42,6 +42,7 @@ import io.roster.server.durable.LogPeers;
 import io.roster.server.health.probe.ActiveChecks;
 import io.roster.server.health.probe.CheckPeers;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.loop.Threads;
 import io.roster.server.operator.MemberInfo;
 import io.roster.server.operator.MemberView;
 import io.roster.server.operator.Members;
@@ -59,9 +60,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -302,12 +300,9 @@ public final class Cluster implements Members, AutoCloseable {
     /** Waits until all registrations of the members that can be reached are visible; false if this takes too long. */
     public boolean awaitCopies(long timeoutMs) {
         try {
-            membership.copied().get(timeoutMs, TimeUnit.MILLISECONDS);
+            Threads.await(membership.copied(), timeoutMs, "copying");
             return true;
-        } catch (InterruptedException interruption) {
-            Thread.currentThread().interrupt();
-            return false;
-        } catch (ExecutionException | TimeoutException incomplete) {
+        } catch (IOException incomplete) {
             return false;
         }
     }

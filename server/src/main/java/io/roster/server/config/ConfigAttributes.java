@@ -42,11 +42,6 @@ public record ConfigAttributes(
             String encryptedDataKey) {
 
         public static final Patch NONE = new Patch(null, null, null, null, null, null, null, "");
-
-        /** Only sets the type. */
-        public static Patch ofType(@Nullable String type) {
-            return new Patch(type, null, null, null, null, null, null, "");
-        }
     }
 
     ConfigAttributes with(Patch patch) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import com.google.common.collect.Iterables;
 import io.roster.server.core.model.Digest;
 import java.util.List;
 import java.util.Map;
@@ -54,21 +55,11 @@ public record ConfigEntry(
 
     /** The gray version with this name, or null. */
     public @Nullable GrayVersion gray(String name) {
-        for (GrayVersion gray : grays) {
-            if (gray.name().equals(name)) {
-                return gray;
-            }
-        }
-        return null;
+        return Iterables.find(grays, gray -> gray.name().equals(name), null);
     }
 
     /** The version with this revision, or null. */
     public @Nullable ConfigVersion version(long revision) {
-        for (ConfigVersion version : history) {
-            if (version.revision() == revision) {
-                return version;
-            }
-        }
-        return null;
+        return Iterables.find(history, version -> version.revision() == revision, null);
     }
 }

@@ -48,11 +48,6 @@ public final class ConfigState {
     /** Its revision. */
     private long changedRevision;
 
-    /** Creates an empty state without a limit for its memory. */
-    public ConfigState(ContentStore contents) {
-        this(contents, Budget.unlimited());
-    }
-
     /**
      * @param memory counts the memory of the configurations without their contents; its limits are only checked by
      *     {@link #reserve}, never when a command is applied

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import io.roster.server.core.model.Budget;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
@@ -14,7 +15,7 @@ public interface ConfigStore {
     /** The store of a server without durable data: it has no configurations, and none can be published. */
     ConfigStore NONE = new ConfigStore() {
 
-        private final ConfigState empty = new ConfigState(new ContentStore(Path.of("")));
+        private final ConfigState empty = new ConfigState(new ContentStore(Path.of("")), Budget.unlimited());
 
         @Override
         public ConfigState configs() {

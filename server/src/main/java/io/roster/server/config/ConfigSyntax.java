@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.dataformat.toml.TomlMapper;
+import com.google.common.collect.Iterators;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.HexFormat;
@@ -15,6 +16,7 @@ import java.util.Iterator;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
@@ -125,27 +127,14 @@ public final class ConfigSyntax {
      * @return throws a {@link YamlEngineException} at the first mistake
      */
     static Iterator<Event> yamlEvents(String content) {
-        Iterator<Event> events = new Parse(YAML).parseString(content).iterator();
-        return new Iterator<>() {
-
-            private int depth;
-
-            @Override
-            public boolean hasNext() {
-                return events.hasNext();
+        AtomicInteger depth = new AtomicInteger();
+        return Iterators.transform(new Parse(YAML).parseString(content).iterator(), event -> {
+            int step = event instanceof CollectionStartEvent ? 1 : event instanceof CollectionEndEvent ? -1 : 0;
+            if (depth.addAndGet(step) > MAX_DEPTH) {
+                throw new ParserException("more than " + MAX_DEPTH + " levels", event.getStartMark());
             }
-
-            @Override
-            public Event next() {
-                Event event = events.next();
-                depth += event instanceof CollectionStartEvent ? 1 : event instanceof CollectionEndEvent ? -1 : 0;
-                if (depth > MAX_DEPTH) {
-                    // The parser takes time in proportion to the square of the depth.
-                    throw new ParserException("more than " + MAX_DEPTH + " levels", event.getStartMark());
-                }
-                return event;
-            }
-        };
+            return event;
+        });
     }
 
     /** Describes a mistake in YAML. */

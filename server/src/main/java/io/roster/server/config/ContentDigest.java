@@ -2,9 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import com.google.common.hash.Hashing;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
@@ -35,22 +34,17 @@ public final class ContentDigest {
     }
 
     /** The digest of a content. */
+    @SuppressWarnings("deprecation") // Nacos clients compare contents by MD5.
     public static ContentDigest of(byte[] content) {
-        return new ContentDigest(
-                content.length, ByteBuffer.wrap(hash("SHA-256", content)), ByteBuffer.wrap(hash("MD5", content)));
+        return of(
+                content.length,
+                Hashing.sha256().hashBytes(content).asBytes(),
+                Hashing.md5().hashBytes(content).asBytes());
     }
 
     /** The digest whose parts were stored. */
     public static ContentDigest of(int length, byte[] sha256, byte[] md5) {
         return new ContentDigest(length, ByteBuffer.wrap(sha256), ByteBuffer.wrap(md5));
-    }
-
-    private static byte[] hash(String algorithm, byte[] content) {
-        try {
-            return MessageDigest.getInstance(algorithm).digest(content);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every JDK has " + algorithm, impossible);
-        }
     }
 
     /** The length of the content in bytes. */

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.Threads;
 import java.io.IOException;
@@ -13,7 +15,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -71,10 +73,12 @@ public final class ContentStore implements AutoCloseable {
      */
     private boolean isTrusted;
 
-    /** The contents in memory; the one that was used last is at the end. Guarded by itself, like {@link #cachedBytes}. */
-    private final Map<ContentDigest, byte[]> cache = new LinkedHashMap<>(16, 0.75f, true);
-
-    private long cachedBytes;
+    /** The contents that were used last. */
+    private final Cache<ContentDigest, byte[]> cache = CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumWeight(CACHE_BYTES)
+            .weigher((ContentDigest digest, byte[] content) -> content.length)
+            .build();
 
     /**
      * @param directory is created with the first content
@@ -185,29 +189,15 @@ public final class ContentStore implements AutoCloseable {
     }
 
     private void cache(ContentDigest digest, byte[] content) {
-        if (content.length > MAX_CACHED_BYTES) {
-            return;
-        }
-        synchronized (cache) {
-            byte[] former = cache.put(digest, content);
-            cachedBytes += content.length - (former == null ? 0 : former.length);
-            var oldest = cache.entrySet().iterator();
-            while (cachedBytes > CACHE_BYTES && oldest.hasNext()) {
-                cachedBytes -= oldest.next().getValue().length;
-                oldest.remove();
-            }
+        if (content.length <= MAX_CACHED_BYTES) {
+            cache.put(digest, content);
         }
     }
 
     /** A content if it is in memory, or null. Does not wait for the disk. */
     public byte @Nullable [] cached(ContentDigest digest) {
         byte[] waiting = unwritten.get(digest);
-        if (waiting != null) {
-            return waiting;
-        }
-        synchronized (cache) {
-            return cache.get(digest);
-        }
+        return waiting == null ? cache.getIfPresent(digest) : waiting;
     }
 
     /**
@@ -260,9 +250,7 @@ public final class ContentStore implements AutoCloseable {
                 (file, attributes) -> attributes.isRegularFile()
                         && attributes.lastModifiedTime().toMillis() < before
                         && file.getFileName().toString().length() == 64)) {
-            Set<String> old = new HashSet<>();
-            files.forEach(file -> old.add(file.getFileName().toString()));
-            return old;
+            return files.map(file -> file.getFileName().toString()).collect(Collectors.toSet());
         } catch (IOException | UncheckedIOException failure) {
             log.warn("the contents of configurations in {} cannot be listed: {}", directory, failure.getMessage());
             return Set.of();

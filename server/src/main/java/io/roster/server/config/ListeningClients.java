@@ -2,60 +2,161 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import io.roster.server.loop.EventLoop;
+import io.roster.server.outcome.Futures;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The clients of this server that listen to configurations, whatever protocol they use. Thread: any. */
-public final class ListeningClients {
+/** Who waits for which configuration, whatever protocol it uses. Thread: any; changes are reported by one at a time. */
+public final class ListeningClients implements ConfigListener {
 
-    private final List<Source> sources = new CopyOnWriteArrayList<>();
+    /** Takes about 10 ms. Smaller groups would take turns with the requests of the clients that are notified already. */
+    private static final int CLIENTS_AT_ONCE = 1_000;
 
-    /** The clients of one protocol. Called on any thread; must not block. */
-    public interface Source {
+    /** The most clients that are asked for a report at once; each report has up to 64 KiB. */
+    private static final int MAX_REPORTS = 100;
 
-        /** Visits the clients that listen to a configuration. */
-        void forEach(ConfigKey key, Consumer<ListeningClient> visitor);
+    /** For each configuration its clients, with the MD5 of what they have. */
+    private final ConcurrentMap<ConfigKey, Map<Waiter, String>> byKey = new ConcurrentHashMap<>();
 
-        /** The protocol, for metrics. */
+    /** The clients that name the beginnings of names. */
+    private final Map<Waiter, Predicate<ConfigKey>> byPrefix = new ConcurrentHashMap<>();
+
+    /** The clients without a loop that were notified since the last {@link #onReported}. */
+    private final Set<Waiter> notified = ConcurrentHashMap.newKeySet();
+
+    private volatile long reported;
+
+    /** A client, or one of its requests. Called on any thread; must not block. */
+    public interface Waiter extends ConfigListener {
+
+        /** For metrics: {@code roster}, {@code nacos-grpc} or {@code http}. */
         String protocol();
 
-        /** How many configurations all clients together listen to. */
-        long count();
+        /** The address without the port. */
+        String address();
 
-        /** See {@link ListeningClients#reports}. */
-        default CompletableFuture<Map<String, String>> reports(String address, @Nullable ConfigKey key) {
-            return CompletableFuture.completedFuture(Map.of());
+        /** What it has of a configuration; null if it is not shown to operators any more. */
+        @Nullable
+        ListeningClient describe(ConfigKey key, String md5);
+
+        /** The loop that calls {@link #onChange}. Without one it is called at once, and {@link #onReported} follows. */
+        default @Nullable EventLoop notifiedOn() {
+            return null;
         }
 
-        /** The configurations to which clients listen by their names. */
-        default Set<ConfigKey> keys() {
-            return Set.of();
+        /** Whether it has learned of a change and has not listened again. */
+        default boolean isAbsent() {
+            return false;
+        }
+
+        /** See {@link ListeningClients#reports}. */
+        default CompletableFuture<Map<String, String>> report(@Nullable ConfigKey key) {
+            return CompletableFuture.completedFuture(Map.of());
         }
     }
 
-    public void add(Source source) {
-        sources.add(source);
+    /** Adds a client, or replaces what it has. */
+    public void add(ConfigKey key, Waiter client, String md5) {
+        byKey.compute(key, (same, present) -> {
+            Map<Waiter, String> clients = present == null ? new ConcurrentHashMap<>(2) : present;
+            clients.put(client, md5);
+            return clients;
+        });
+    }
+
+    /** Adds a client that does not name its configurations one by one. It is asked at each change. */
+    public void add(Predicate<ConfigKey> selected, Waiter client) {
+        byPrefix.put(client, selected);
+    }
+
+    /** The client no longer waits for these configurations, nor for any prefix. */
+    public void remove(Collection<ConfigKey> keys, Waiter client) {
+        byPrefix.remove(client);
+        keys.forEach(key -> byKey.computeIfPresent(key, (same, present) -> {
+            present.remove(client);
+            return present.isEmpty() ? null : present;
+        }));
+    }
+
+    private void forEach(ConfigKey key, BiConsumer<Waiter, String> visitor) {
+        byKey.getOrDefault(key, Map.of()).forEach(visitor);
+        byPrefix.forEach((client, selected) -> {
+            if (selected.test(key)) {
+                visitor.accept(client, "");
+            }
+        });
+    }
+
+    @Override
+    public void onChange(ConfigKey key) {
+        Map<EventLoop, List<Waiter>> byLoop = new HashMap<>();
+        forEach(key, (client, md5) -> {
+            EventLoop loop = client.notifiedOn();
+            if (loop == null) {
+                notified.add(client);
+                client.onChange(key);
+            } else {
+                byLoop.computeIfAbsent(loop, same -> new ArrayList<>()).add(client);
+            }
+        });
+        // If each client had a task of its own, the first ones would read the content before the last ones are
+        // notified.
+        byLoop.forEach((loop, clients) -> loop.execute(() ->
+                loop.forEachInSlices(clients.iterator(), CLIENTS_AT_ONCE, client -> client.onChange(key), () -> {})));
+    }
+
+    @Override
+    public void onReported(long revision) {
+        reported = revision;
+        notified.forEach(client -> client.onReported(revision));
+        notified.clear();
+    }
+
+    /** All changes until this revision have been reported; 0 before the first one. */
+    public long reported() {
+        return reported;
+    }
+
+    /** Each client once for each of its configurations. */
+    private Stream<Waiter> all() {
+        return Stream.concat(
+                        byKey.values().stream().flatMap(clients -> clients.keySet().stream()),
+                        byPrefix.keySet().stream())
+                .filter(client -> !client.isAbsent());
     }
 
     /** How many configurations all clients together listen to, by protocol. */
     public Map<String, Long> counts() {
-        Map<String, Long> counts = new HashMap<>();
-        sources.forEach(source -> counts.put(source.protocol(), source.count()));
+        Map<String, Long> counts = new HashMap<>(Map.of("roster", 0L, "nacos-grpc", 0L, "http", 0L));
+        all().forEach(client -> counts.merge(client.protocol(), 1L, Long::sum));
         return counts;
     }
 
-    /** The clients that listen to a configuration. */
+    /** The clients that listen to a configuration. An absent one is left out if another at its address is present. */
     public List<ListeningClient> of(ConfigKey key) {
-        List<ListeningClient> found = new ArrayList<>();
-        sources.forEach(source -> source.forEach(key, found::add));
-        return found;
+        List<ListeningClient> present = new ArrayList<>();
+        List<ListeningClient> absent = new ArrayList<>();
+        forEach(
+                key,
+                (client, md5) -> Optional.ofNullable(client.describe(key, md5))
+                        .ifPresent((client.isAbsent() ? absent : present)::add));
+        Set<String> addresses = present.stream().map(ListeningClient::address).collect(Collectors.toSet());
+        absent.stream().filter(client -> !addresses.contains(client.address())).forEach(present::add);
+        return present;
     }
 
     /**
@@ -66,27 +167,24 @@ public final class ListeningClients {
      * @param key a configuration that the reports should contain as the clients have it; null for none
      */
     public CompletableFuture<Map<String, String>> reports(String address, @Nullable ConfigKey key) {
-        CompletableFuture<Map<String, String>> all = CompletableFuture.completedFuture(new HashMap<>());
-        for (Source source : sources) {
-            all = all.thenCombine(source.reports(address, key), (found, more) -> {
-                found.putAll(more);
-                return found;
-            });
-        }
-        return all;
+        Stream<Waiter> asked = all().filter(client ->
+                        client.notifiedOn() != null && client.address().equals(address))
+                .distinct()
+                .limit(MAX_REPORTS);
+        return Futures.all(asked.map(client -> client.report(key)).toList()).thenApply(answers -> {
+            Map<String, String> reports = new HashMap<>();
+            answers.forEach(reports::putAll);
+            return reports;
+        });
     }
 
-    /** What the clients at an address have of each configuration to which they listen. */
+    /** What the clients at an address have of each configuration to which they listen by its name. */
     public Map<ConfigKey, ListeningClient> at(String address) {
         Map<ConfigKey, ListeningClient> found = new HashMap<>();
-        for (Source source : sources) {
-            for (ConfigKey key : source.keys()) {
-                source.forEach(key, client -> {
-                    if (client.address().equals(address)) {
-                        found.put(key, client);
-                    }
-                });
-            }
+        for (ConfigKey key : byKey.keySet()) {
+            of(key).stream()
+                    .filter(client -> client.address().equals(address))
+                    .forEach(client -> found.put(key, client));
         }
         return found;
     }

@@ -72,15 +72,19 @@ public interface CommandLog extends AutoCloseable {
          *
          * @throws IOException if this server could not apply it
          */
-        void check(byte[] command) throws IOException;
+        default void check(byte[] command) throws IOException {
+            CommandBytes.check(command);
+        }
 
         /** The same for a command that a leader has written, which may also come from a backup. */
         default void checkWritten(byte[] command) throws IOException {
-            check(command);
+            CommandBytes.checkWritten(command);
         }
 
         /** The lowest version of servers that can apply a command. */
-        int version(byte[] command);
+        default int version(byte[] command) {
+            return CommandBytes.version(command);
+        }
 
         /** A digest of the effect of all commands until now. Called between two commands. */
         long digest();

@@ -11,12 +11,10 @@ import io.roster.proto.storage.v1.StoredInstances;
 import io.roster.proto.storage.v1.StoredKey;
 import io.roster.proto.storage.v1.StoredKeys;
 import io.roster.proto.storage.v1.StoredMetadataEdit;
-import io.roster.proto.storage.v1.StoredNamespace;
 import io.roster.proto.storage.v1.StoredNamespaceChange;
 import io.roster.proto.storage.v1.StoredOverride;
 import io.roster.proto.storage.v1.StoredOverrides;
 import io.roster.proto.storage.v1.StoredRemoval;
-import io.roster.proto.storage.v1.StoredServiceName;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.HistoryLimits;
 import io.roster.server.core.command.DurableCommand;
@@ -34,14 +32,14 @@ import io.roster.server.core.command.DurableCommand.SetOverride;
 import io.roster.server.core.command.InstanceMatch;
 import io.roster.server.core.command.NamespaceCommand;
 import io.roster.server.core.model.InstanceKey;
-import io.roster.server.core.model.Namespace;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.security.AccountCommand;
 import io.roster.server.storage.AccountMapper;
 import io.roster.server.storage.ConfigMapper;
 import io.roster.server.storage.StoredMapper;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -52,12 +50,7 @@ final class CommandMapper {
 
     /** An entry without its origin and number. */
     static StoredCommand.Builder stored(DurableCommand<?> command) {
-        ServiceName service = command.service();
-        StoredCommand.Builder stored = StoredCommand.newBuilder()
-                .setService(StoredServiceName.newBuilder()
-                        .setNamespace(service.namespace())
-                        .setGroup(service.group())
-                        .setName(service.name()));
+        StoredCommand.Builder stored = StoredCommand.newBuilder().setService(StoredMapper.name(command.service()));
         if (command instanceof RegisterPersistentInstances register) {
             StoredInstances.Builder instances =
                     StoredInstances.newBuilder().setByAddress(register.match() == InstanceMatch.ADDRESS);
@@ -96,15 +89,14 @@ final class CommandMapper {
         } else if (command instanceof DeclareService declare) {
             stored.setDeclare(stored(declare));
         } else if (command instanceof RemoveService remove) {
-            stored.setRemoveService(stored(remove));
+            StoredRemoval.Builder removal = stored.getRemoveServiceBuilder();
+            Optional.ofNullable(remove.expectedRevision()).ifPresent(removal::setExpectedRevision);
         }
         return stored;
     }
 
-    private static List<StoredKey> stored(Iterable<InstanceKey> keys) {
-        List<StoredKey> stored = new ArrayList<>();
-        keys.forEach(key -> stored.add(StoredMapper.key(key)));
-        return stored;
+    private static List<StoredKey> stored(Collection<InstanceKey> keys) {
+        return keys.stream().map(StoredMapper::key).toList();
     }
 
     private static StoredMetadataEdit stored(EditMetadata edit) {
@@ -118,18 +110,9 @@ final class CommandMapper {
 
     private static StoredConfiguration stored(ConfigureService configure) {
         StoredConfiguration.Builder stored = StoredConfiguration.newBuilder();
-        Double threshold = configure.protectionThreshold();
-        Boolean healthChecked = configure.healthChecked();
-        Long expected = configure.expectedRevision();
-        if (threshold != null) {
-            stored.setProtectionThreshold(threshold);
-        }
-        if (healthChecked != null) {
-            stored.setHealthChecked(healthChecked);
-        }
-        if (expected != null) {
-            stored.setExpectedRevision(expected);
-        }
+        Optional.ofNullable(configure.protectionThreshold()).ifPresent(stored::setProtectionThreshold);
+        Optional.ofNullable(configure.healthChecked()).ifPresent(stored::setHealthChecked);
+        Optional.ofNullable(configure.expectedRevision()).ifPresent(stored::setExpectedRevision);
         if (configure.declared() != null) {
             stored.setDeclared(StoredMapper.metadata(configure.declared()))
                     .setSelector(StoredMapper.metadata(configure.selector()));
@@ -141,19 +124,7 @@ final class CommandMapper {
         StoredClusterConfiguration.Builder stored = StoredClusterConfiguration.newBuilder()
                 .setCluster(configure.cluster())
                 .setSettings(StoredMapper.cluster(configure.settings()));
-        Long expected = configure.expectedRevision();
-        if (expected != null) {
-            stored.setExpectedRevision(expected);
-        }
-        return stored.build();
-    }
-
-    private static StoredRemoval stored(RemoveService remove) {
-        StoredRemoval.Builder stored = StoredRemoval.newBuilder();
-        Long expected = remove.expectedRevision();
-        if (expected != null) {
-            stored.setExpectedRevision(expected);
-        }
+        Optional.ofNullable(configure.expectedRevision()).ifPresent(stored::setExpectedRevision);
         return stored.build();
     }
 
@@ -163,10 +134,7 @@ final class CommandMapper {
                 .putAllSelector(declare.selector())
                 .setProtectionThreshold(declare.protectionThreshold())
                 .setCondition(stored(declare.condition()));
-        Long expected = declare.expectedRevision();
-        if (expected != null) {
-            stored.setExpectedRevision(expected);
-        }
+        Optional.ofNullable(declare.expectedRevision()).ifPresent(stored::setExpectedRevision);
         return stored.build();
     }
 
@@ -191,10 +159,7 @@ final class CommandMapper {
         StoredCommand.Builder stored = StoredCommand.newBuilder();
         if (command instanceof NamespaceCommand.Put put) {
             return stored.setPutNamespace(StoredNamespaceChange.newBuilder()
-                    .setNamespace(StoredNamespace.newBuilder()
-                            .setId(put.namespace().id())
-                            .setName(put.namespace().name())
-                            .setDescription(put.namespace().description()))
+                    .setNamespace(StoredMapper.namespace(put.namespace()))
                     .setCondition(stored(put.condition())));
         }
         return stored.setRemoveNamespace(command.id());
@@ -216,11 +181,9 @@ final class CommandMapper {
     static @Nullable StateChange stateChange(StoredCommand stored) {
         return switch (stored.getBodyCase()) {
             case PUT_NAMESPACE -> {
-                StoredNamespace namespace = stored.getPutNamespace().getNamespace();
-                NamespaceCommand put = new NamespaceCommand.Put(
-                        new Namespace(namespace.getId(), namespace.getName(), namespace.getDescription()),
-                        condition(stored.getPutNamespace().getCondition()));
-                yield change(put);
+                StoredNamespaceChange put = stored.getPutNamespace();
+                yield change(new NamespaceCommand.Put(
+                        StoredMapper.namespace(put.getNamespace()), condition(put.getCondition())));
             }
             case REMOVE_NAMESPACE -> change(new NamespaceCommand.Remove(stored.getRemoveNamespace()));
             case RESTORE ->
@@ -261,10 +224,7 @@ final class CommandMapper {
 
     /** The command about a service in an entry. */
     static DurableCommand<?> command(StoredCommand stored) {
-        ServiceName service = new ServiceName(
-                stored.getService().getNamespace(),
-                stored.getService().getGroup(),
-                stored.getService().getName());
+        ServiceName service = StoredMapper.name(stored.getService());
         return switch (stored.getBodyCase()) {
             case REGISTER ->
                 new RegisterPersistentInstances(

@@ -181,16 +181,6 @@ public final class DurableFiles {
         }
 
         @Override
-        public void check(byte[] command) throws IOException {
-            CommandBytes.check(command);
-        }
-
-        @Override
-        public int version(byte[] command) {
-            return CommandBytes.version(command);
-        }
-
-        @Override
         public long digest() {
             return state.digest();
         }

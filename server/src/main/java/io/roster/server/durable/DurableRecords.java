@@ -5,7 +5,6 @@ package io.roster.server.durable;
 import com.google.common.collect.FluentIterable;
 import com.google.protobuf.UnsafeByteOperations;
 import io.roster.proto.storage.v1.Record;
-import io.roster.proto.storage.v1.StoredNamespace;
 import io.roster.proto.storage.v1.StoredService;
 import io.roster.server.config.ConfigState;
 import io.roster.server.config.ContentDigest;
@@ -75,15 +74,12 @@ final class DurableRecords {
 
     static Record of(Namespace namespace) {
         return Record.newBuilder()
-                .setNamespace(StoredNamespace.newBuilder()
-                        .setId(namespace.id())
-                        .setName(namespace.name())
-                        .setDescription(namespace.description()))
+                .setNamespace(StoredMapper.namespace(namespace))
                 .build();
     }
 
     static Stream<Record> of(ServiceName name, ServiceData data) {
-        StoredService.Builder first = named(name);
+        StoredService.Builder first = StoredMapper.service(name);
         if (!data.settings.isDefault()) {
             first.setSettings(StoredMapper.settings(data.settings));
         }
@@ -95,7 +91,7 @@ final class DurableRecords {
         });
         List<List<Instance>> parts = parts(data);
         return IntStream.range(0, parts.size()).mapToObj(part -> {
-            StoredService.Builder stored = part == 0 ? first : named(name);
+            StoredService.Builder stored = part == 0 ? first : StoredMapper.service(name);
             for (Instance instance : parts.get(part)) {
                 stored.addClaims(StoredMapper.claim(instance, 0, 0));
                 KeptOverride override = overrides.get(instance.key());
@@ -125,12 +121,5 @@ final class DurableRecords {
         }
         parts.add(part);
         return parts;
-    }
-
-    private static StoredService.Builder named(ServiceName name) {
-        return StoredService.newBuilder()
-                .setNamespace(name.namespace())
-                .setGroup(name.group())
-                .setName(name.name());
     }
 }

@@ -26,7 +26,7 @@ final class DurableServices {
      * The limits for the merged metadata of overrides. They never change: the same log must always have the same effect. The
      * configured limits are checked before a command is written.
      */
-    private static final Limits LIMITS = Limits.DEFAULT.withMetadataLength(1 << 16);
+    private static final Limits LIMITS = Limits.DEFAULT.withLengths(1 << 16);
 
     private final Map<ServiceName, ServiceData> services = new HashMap<>();
 
@@ -149,16 +149,13 @@ final class DurableServices {
 
     /** Adds to a service what a record has of it. */
     synchronized void restore(StoredService stored) {
-        ServiceName name = new ServiceName(stored.getNamespace(), stored.getGroup(), stored.getName());
+        ServiceName name = StoredMapper.name(stored);
         ServiceData data = services.computeIfAbsent(name, unused -> new ServiceData());
         count(name, data, -1);
         if (stored.hasSettings()) {
             data.settings = StoredMapper.settings(stored.getSettings());
         }
-        stored.getClaimsList().forEach(claim -> {
-            Instance instance = StoredMapper.persistentInstance(claim);
-            data.put(instance);
-        });
+        stored.getClaimsList().forEach(claim -> data.put(StoredMapper.persistentInstance(claim)));
         stored.getOverridesList()
                 .forEach(override -> data.putOverride(StoredMapper.key(override.getKey()), KeptOverride.of(override)));
         count(name, data, 1);

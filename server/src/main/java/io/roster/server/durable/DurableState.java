@@ -5,7 +5,6 @@ package io.roster.server.durable;
 import com.google.common.collect.Iterators;
 import io.roster.proto.storage.v1.Record;
 import io.roster.proto.storage.v1.StoredCommand;
-import io.roster.proto.storage.v1.StoredNamespace;
 import io.roster.proto.storage.v1.StoredRequests;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigKey;
@@ -22,6 +21,7 @@ import io.roster.server.security.Accounts;
 import io.roster.server.storage.AccountMapper;
 import io.roster.server.storage.ConfigMapper;
 import io.roster.server.storage.RecordFile;
+import io.roster.server.storage.StoredMapper;
 import io.roster.server.storage.UnusableRecordsException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -196,49 +196,24 @@ final class DurableState {
     /** Replaces a namespace or an account, or adds to a service what a record has of it. */
     synchronized void restore(Record record) {
         othersDigest = null;
-        if (record.hasClient()) {
-            throw new IllegalArgumentException("it is the saved state of a server (expected: a backup)");
+        switch (record.getKindCase()) {
+            case CLIENT -> throw new IllegalArgumentException("it is the saved state of a server (expected: a backup)");
+            case NAMESPACE ->
+                namespaces.put(record.getNamespace().getId(), StoredMapper.namespace(record.getNamespace()));
+            case ACCOUNT -> accounts = accounts.with(AccountMapper.account(record.getAccount()));
+            case ROLE -> accounts = accounts.with(AccountMapper.role(record.getRole()));
+            case REQUESTS -> requests.restore(record.getRequests());
+            case CONTENT ->
+                configs.contents()
+                        .restore(
+                                record.getContentSha256().toByteArray(),
+                                record.getContent().toByteArray());
+            case CONFIG -> configs.restore(ConfigMapper.entry(record.getConfig()));
+            case CONFIG_QUOTA -> configs.restore(ConfigMapper.quota(record.getConfigQuota()));
+            case CONFIG_REVISION -> configs.restoreRevision(record.getConfigRevision());
+            case SERVICE -> services.restore(record.getService());
+            default -> throw new IllegalArgumentException("a record of an unknown kind");
         }
-        if (record.hasNamespace()) {
-            StoredNamespace stored = record.getNamespace();
-            namespaces.put(stored.getId(), new Namespace(stored.getId(), stored.getName(), stored.getDescription()));
-            return;
-        }
-        if (record.hasAccount()) {
-            accounts = accounts.with(AccountMapper.account(record.getAccount()));
-            return;
-        }
-        if (record.hasRole()) {
-            accounts = accounts.with(AccountMapper.role(record.getRole()));
-            return;
-        }
-        if (record.hasRequests()) {
-            requests.restore(record.getRequests());
-            return;
-        }
-        if (record.hasContent()) {
-            configs.contents()
-                    .restore(
-                            record.getContentSha256().toByteArray(),
-                            record.getContent().toByteArray());
-            return;
-        }
-        if (record.hasConfig()) {
-            configs.restore(ConfigMapper.entry(record.getConfig()));
-            return;
-        }
-        if (record.hasConfigQuota()) {
-            configs.restore(ConfigMapper.quota(record.getConfigQuota()));
-            return;
-        }
-        if (record.hasConfigRevision()) {
-            configs.restoreRevision(record.getConfigRevision());
-            return;
-        }
-        if (!record.hasService()) {
-            throw new IllegalArgumentException("a record of an unknown kind");
-        }
-        services.restore(record.getService());
     }
 
     /** Writes a backup. */

@@ -280,7 +280,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         try {
             reserved = configs().reserve(command, configHistory);
         } catch (RegistryException refusal) {
-            LogApplier.answer(ack, Outcome.refused(refusal));
+            ack.doneSafely(Outcome.refused(refusal));
             return;
         }
         submit(

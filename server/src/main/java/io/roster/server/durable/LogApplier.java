@@ -15,16 +15,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Receives the commands of the log: those of this run, those of other servers, and at the start those of earlier runs. It owns the {@link
  * DurableState}. Its monitor keeps commands back while two states are exchanged.
  */
 final class LogApplier implements CommandLog.Applier {
-
-    private static final Logger log = LoggerFactory.getLogger(LogApplier.class);
 
     private final Supplier<DurableState> newState;
     private final RegistryUpdater registry;
@@ -120,21 +116,6 @@ final class LogApplier implements CommandLog.Applier {
     }
 
     @Override
-    public void check(byte[] command) throws IOException {
-        CommandBytes.check(command);
-    }
-
-    @Override
-    public void checkWritten(byte[] command) throws IOException {
-        CommandBytes.checkWritten(command);
-    }
-
-    @Override
-    public int version(byte[] command) {
-        return CommandBytes.version(command);
-    }
-
-    @Override
     public long digest() {
         DurableState target = restored;
         return (target == null ? state : target).digest();
@@ -191,9 +172,9 @@ final class LogApplier implements CommandLog.Applier {
             long revision = earlier == null ? change.applyTo(state, index) : earlier;
             state.requests().add(requestKey, revision);
             listeners.show(state);
-            answer(ack, Outcome.applied(revision, null));
+            ack.doneSafely(Outcome.applied(revision, null));
         } catch (RegistryException refusal) {
-            answer(ack, Outcome.refused(refusal));
+            ack.doneSafely(Outcome.refused(refusal));
         }
         return CompletableFuture.completedFuture(null);
     }
@@ -208,26 +189,16 @@ final class LogApplier implements CommandLog.Applier {
                     : new DurableServices.Applied<>(new ServiceChange(), null);
             state.requests().add(requestKey, 0);
         } catch (RegistryException refusal) {
-            answer(ack, Outcome.refused(refusal));
+            ack.doneSafely(Outcome.refused(refusal));
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<@Nullable Void> visible = new CompletableFuture<>();
         registry.update(command.service(), applied.change(), outcome -> {
             RegistryException refusal = outcome.refusal();
-            answer(
-                    ack,
+            ack.doneSafely(
                     refusal == null ? Outcome.applied(outcome.revision(), applied.value()) : Outcome.refused(refusal));
             visible.complete(null);
         });
         return visible;
-    }
-
-    /** An error in the answer to one client must not stop the log. */
-    static <T extends @Nullable Object> void answer(Ack<T> ack, Outcome<T> outcome) {
-        try {
-            ack.done(outcome);
-        } catch (RuntimeException failure) {
-            log.error("a client received no answer to its change of durable data", failure);
-        }
     }
 }

@@ -20,20 +20,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Makes changes of durable data visible in the registry. Thread: any. */
-final class RegistryUpdater {
+record RegistryUpdater(Registry registry, ClientManager clients) {
 
     private static final Logger log = LoggerFactory.getLogger(RegistryUpdater.class);
 
     /** Changes that are made visible at once after a restart: enough to keep the loops busy. */
     private static final int RUNNING = 64;
-
-    private final Registry registry;
-    private final ClientManager clients;
-
-    RegistryUpdater(Registry registry, ClientManager clients) {
-        this.registry = registry;
-        this.clients = clients;
-    }
 
     /** Makes a change of one service visible. */
     void update(ServiceName service, ServiceChange change, Ack<@Nullable Void> ack) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
+import com.google.common.collect.Sets;
 import io.roster.server.core.model.Digest;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
@@ -11,11 +12,9 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 
 /** The durable data of one service. Guarded by its {@link DurableServices}. */
 final class ServiceData {
@@ -131,19 +130,13 @@ final class ServiceData {
                 change.registered.put(key, instance);
             }
         });
-        change.deregistered.addAll(missing(instances.keySet(), next.instances.keySet()));
+        change.deregistered.addAll(Sets.difference(instances.keySet(), next.instances.keySet()));
         next.overrides.forEach((key, override) -> {
             if (!Objects.equals(override, overrides.get(key))) {
                 change.overrides.put(key, override.values());
             }
         });
-        change.removedOverrides.addAll(missing(overrides.keySet(), next.overrides.keySet()));
+        change.removedOverrides.addAll(Sets.difference(overrides.keySet(), next.overrides.keySet()));
         return change;
-    }
-
-    private static Set<InstanceKey> missing(Set<InstanceKey> before, Set<InstanceKey> after) {
-        Set<InstanceKey> missing = new HashSet<>(before);
-        missing.removeAll(after);
-        return missing;
     }
 }

@@ -54,7 +54,7 @@ final class WaitingCommands {
     record Waiting(BiFunction<Long, Long, CompletableFuture<?>> effect, Ack<?> ack) {
 
         void refuse(RegistryException refusal) {
-            LogApplier.answer(ack, Outcome.refused(refusal));
+            ack.doneSafely(Outcome.refused(refusal));
         }
     }
 

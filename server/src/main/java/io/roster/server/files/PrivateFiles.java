@@ -63,8 +63,9 @@ public final class PrivateFiles {
     }
 
     /** Creates a file or replaces its content. */
-    public static void write(Path file, byte[] content) throws IOException {
-        try (FileChannel channel = open(file, StandardOpenOption.TRUNCATE_EXISTING)) {
+    public static void write(Path file, byte[] content, OpenOption... more) throws IOException {
+        try (FileChannel channel = open(file, more)) {
+            channel.truncate(0);
             ByteBuffer rest = ByteBuffer.wrap(content);
             while (rest.hasRemaining()) {
                 channel.write(rest);

@@ -3,6 +3,7 @@
 package io.roster.server.loop;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -11,6 +12,7 @@ import java.util.concurrent.RejectedExecutionHandler;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** The threads beside the event loops, which may wait. Stateless; thread: any. */
 public final class Threads {
@@ -49,18 +51,20 @@ public final class Threads {
         }
     }
 
-    /**
-     * Waits for a result, but never on an event loop.
-     *
-     * @param activity for the error, such as {@code joining the cluster}
-     * @throws IOException if the future has failed, or if the thread is interrupted
-     */
+    /** The result of a future; its failure is thrown as an {@link IOException}. */
     public static <T> T await(Future<T> future, String activity) throws IOException {
+        return await(future, Long.MAX_VALUE, activity);
+    }
+
+    /** The same within a time. */
+    public static <T> T await(Future<T> future, long timeoutMs, String activity) throws IOException {
         try {
-            return future.get();
+            return future.get(timeoutMs, TimeUnit.MILLISECONDS);
         } catch (InterruptedException interruption) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while " + activity, interruption);
+            throw new InterruptedIOException("interrupted while " + activity);
+        } catch (TimeoutException late) {
+            throw new IOException(activity + " took more than " + timeoutMs + " ms", late);
         } catch (ExecutionException failure) {
             throw failure.getCause() instanceof IOException cause ? cause : new IOException(failure.getCause());
         }

@@ -86,6 +86,7 @@ public final class ConfigOperations {
         this.access = access;
         this.clients = clients;
         this.members = members;
+        store.listen(clients);
     }
 
     /**
@@ -144,18 +145,15 @@ public final class ConfigOperations {
     /** The namespaces that have configurations, sorted. */
     List<String> namespaces(int most) {
         List<String> found = new ArrayList<>();
-        ConfigKey last = new ConfigKey("", "", "");
-        for (ConfigEntry next = first(last); next != null && found.size() < most; next = first(last)) {
-            found.add(next.key().namespace());
-            // No key of a namespace comes after this one.
-            last = new ConfigKey(next.key().namespace() + '\0', "", "");
+        Iterator<ConfigEntry> rest = store.configs().all().iterator();
+        while (rest.hasNext() && found.size() < most) {
+            String namespace = rest.next().key().namespace();
+            found.add(namespace);
+            rest = store.configs()
+                    .after(new ConfigKey(namespace + '\0', "", ""))
+                    .iterator();
         }
         return found;
-    }
-
-    private @Nullable ConfigEntry first(ConfigKey after) {
-        Iterator<ConfigEntry> entries = store.configs().after(after).iterator();
-        return entries.hasNext() ? entries.next() : null;
     }
 
     /** How many configurations a namespace has. */

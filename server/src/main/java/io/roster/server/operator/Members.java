@@ -16,57 +16,7 @@ import org.jspecify.annotations.Nullable;
 public interface Members {
 
     /** A server without a cluster. */
-    Members NONE = new Members() {
-        @Override
-        public List<MemberView> all() {
-            return List.of();
-        }
-
-        @Override
-        public String problem() {
-            return "";
-        }
-
-        @Override
-        public CompletableFuture<SubscriberReport> awaitSubscribers(ServiceName service, long timeoutMs) {
-            return CompletableFuture.completedFuture(SubscriberReport.EMPTY);
-        }
-
-        @Override
-        public CompletableFuture<Map<String, List<ListeningClient>>> listening(ConfigKey key) {
-            return CompletableFuture.completedFuture(Map.of());
-        }
-
-        @Override
-        public CompletableFuture<Map<String, String>> reports(String address, @Nullable ConfigKey key) {
-            return CompletableFuture.completedFuture(Map.of());
-        }
-
-        @Override
-        public CompletableFuture<Boolean> catchUp() {
-            return CompletableFuture.completedFuture(true);
-        }
-
-        @Override
-        public CompletableFuture<Void> forget(String member) {
-            return noCluster();
-        }
-
-        @Override
-        public CompletableFuture<List<String>> change(String member, boolean isAdded) {
-            return noCluster();
-        }
-
-        @Override
-        public CompletableFuture<Void> lead(String member) {
-            return noCluster();
-        }
-
-        private <T> CompletableFuture<T> noCluster() {
-            return CompletableFuture.failedFuture(RegistryException.precondition(
-                    "this server belongs to no cluster (expected: cluster-members is set)"));
-        }
-    };
+    Members NONE = new Members() {};
 
     /** The time of day in milliseconds since 1970: that of the other servers, if the clock of this one is far from theirs. */
     default long wallClockMs() {
@@ -78,19 +28,25 @@ public interface Members {
      *
      * @param timeoutMs when the report is made at the latest
      */
-    CompletableFuture<SubscriberReport> awaitSubscribers(ServiceName service, long timeoutMs);
+    default CompletableFuture<SubscriberReport> awaitSubscribers(ServiceName service, long timeoutMs) {
+        return CompletableFuture.completedFuture(SubscriberReport.EMPTY);
+    }
 
     /**
      * The clients of the other connected servers that listen to a configuration, by the names of the servers. Each server first
      * applies all changes of configurations that this one has applied.
      */
-    CompletableFuture<Map<String, List<ListeningClient>>> listening(ConfigKey key);
+    default CompletableFuture<Map<String, List<ListeningClient>>> listening(ConfigKey key) {
+        return CompletableFuture.completedFuture(Map.of());
+    }
 
     /**
      * What clients of the other connected servers report about themselves; see {@link
      * io.roster.server.config.ListeningClients#reports}.
      */
-    CompletableFuture<Map<String, String>> reports(String address, @Nullable ConfigKey key);
+    default CompletableFuture<Map<String, String>> reports(String address, @Nullable ConfigKey key) {
+        return CompletableFuture.completedFuture(Map.of());
+    }
 
     /**
      * Completes when this server lists everything that the connected servers list now, or after half a second. A client that comes
@@ -98,31 +54,48 @@ public interface Members {
      *
      * @return whether this server knows everything that all others list
      */
-    CompletableFuture<Boolean> catchUp();
+    default CompletableFuture<Boolean> catchUp() {
+        return CompletableFuture.completedFuture(true);
+    }
 
     /**
      * Why this server does not know what the whole cluster knows, or what it cannot do therefore; empty if there is no problem, or no
      * cluster.
      */
-    String problem();
+    default String problem() {
+        return "";
+    }
 
     /** All servers, this one first, as they were up to half a second ago; empty without a cluster. */
-    List<MemberView> all();
+    default List<MemberView> all() {
+        return List.of();
+    }
 
     /**
      * A server has ended and will not return: its clients' instances are removed at once, and it does not count for the majority
      * until it connects again. Fails with a RegistryException if it is connected or unknown.
      */
-    CompletableFuture<Void> forget(String member);
+    default CompletableFuture<Void> forget(String member) {
+        return noCluster();
+    }
 
     /**
      * Lets a server lead the durable log. Fails with a RegistryException if it does not.
      */
-    CompletableFuture<Void> lead(String member);
+    default CompletableFuture<Void> lead(String member) {
+        return noCluster();
+    }
 
     /**
      * Adds an address to the files with the members, or removes it. Completes with the servers whose files could not be changed;
      * fails with a RegistryException if this server's own file could not.
      */
-    CompletableFuture<List<String>> change(String member, boolean isAdded);
+    default CompletableFuture<List<String>> change(String member, boolean isAdded) {
+        return noCluster();
+    }
+
+    private static <T> CompletableFuture<T> noCluster() {
+        return CompletableFuture.failedFuture(
+                RegistryException.precondition("this server belongs to no cluster (expected: cluster-members is set)"));
+    }
 }

@@ -3,6 +3,7 @@
 package io.roster.server.outcome;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Receives the outcome of one command, once. Called on the loop that owns the service, after every reader can see the
@@ -33,20 +34,7 @@ public interface Ack<T extends @Nullable Object> {
 
     /** The same acknowledgement at a level. */
     static <T extends @Nullable Object> Ack<T> at(Level level, Ack<T> ack) {
-        if (level == ack.level()) {
-            return ack;
-        }
-        return new Ack<>() {
-            @Override
-            public void done(Outcome<T> outcome) {
-                ack.done(outcome);
-            }
-
-            @Override
-            public Level level() {
-                return level;
-            }
-        };
+        return level == ack.level() ? ack : with(level, 0, ack);
     }
 
     /** Identifies a request for durable data, so that it takes effect once although its client repeats it; 0 if there is none. */
@@ -56,7 +44,16 @@ public interface Ack<T extends @Nullable Object> {
 
     /** The same acknowledgement for the request with this key. */
     static <T extends @Nullable Object> Ack<T> keyed(long requestKey, Ack<T> ack) {
+        return with(Level.DEFAULT, requestKey, ack);
+    }
+
+    private static <T extends @Nullable Object> Ack<T> with(Level level, long requestKey, Ack<T> ack) {
         return new Ack<>() {
+            @Override
+            public Level level() {
+                return level;
+            }
+
             @Override
             public void done(Outcome<T> outcome) {
                 ack.done(outcome);
@@ -72,5 +69,14 @@ public interface Ack<T extends @Nullable Object> {
     /** Ignores the outcome. */
     static <T extends @Nullable Object> Ack<T> ignored() {
         return outcome -> {};
+    }
+
+    /** Like {@link #done}, for a caller that must go on if the receiver fails. */
+    default void doneSafely(Outcome<T> outcome) {
+        try {
+            done(outcome);
+        } catch (RuntimeException | Error failure) {
+            LoggerFactory.getLogger(Ack.class).error("the receiver of an acknowledgement failed", failure);
+        }
     }
 }

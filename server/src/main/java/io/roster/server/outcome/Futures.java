@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,5 +42,15 @@ public final class Futures {
         if (failure != null) {
             throw cause(failure) instanceof RegistryException refusal ? refusal : new CompletionException(failure);
         }
+    }
+
+    /** A task that runs another one when it is called for the last time. */
+    public static Runnable afterCalls(int count, Runnable last) {
+        AtomicInteger missing = new AtomicInteger(count);
+        return () -> {
+            if (missing.decrementAndGet() == 0) {
+                last.run();
+            }
+        };
     }
 }

@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol;
 
+import io.roster.server.client.ClientInfo;
 import io.roster.server.client.ClientManager;
+import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.PauseDetector;
 import io.roster.server.client.StartupGrace;
 import io.roster.server.core.command.RegistryCommand;
@@ -10,6 +12,7 @@ import io.roster.server.core.model.Budget;
 import io.roster.server.core.state.Registry;
 import io.roster.server.operator.OperatorService;
 import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.Fanouts;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.AuthorizedRegistry;
@@ -57,5 +60,18 @@ public record ProtocolContext(
     /** The server's monotonic clock. */
     public long nowMs() {
         return registry().nowMs();
+    }
+
+    /**
+     * Opens a client that only subscribes.
+     *
+     * @throws RegistryException RESOURCE_EXHAUSTED if there are too many clients
+     */
+    public ConnectionBasedClient openSubscriber(String id, ClientInfo info) {
+        ConnectionBasedClient client = new ConnectionBasedClient(id, info, nowMs());
+        if (!clients.open(client)) {
+            throw clients.tooMany(info.principal());
+        }
+        return client;
     }
 }

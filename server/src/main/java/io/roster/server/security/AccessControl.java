@@ -273,9 +273,14 @@ public final class AccessControl implements AutoCloseable {
                 isKnown ? RegistryException.Code.PERMISSION_DENIED : RegistryException.Code.UNAUTHENTICATED, reason);
     }
 
-    /** Records unknown or expired credentials in the audit log. */
-    public void auditUnknownCredentials(String from, String action, RegistryException refusal) {
-        audit.refused(Principal.ANONYMOUS.name(), from, action, "the server", String.valueOf(refusal.getMessage()));
+    /** Like {@link #authenticateToken(String)}; an invalid token is noted in the audit log. */
+    public Principal authenticateToken(String token, String from, String action) {
+        try {
+            return authenticateToken(token);
+        } catch (RegistryException refusal) {
+            audit.refused(Principal.ANONYMOUS.name(), from, action, "the server", refusal.text());
+            throw refusal;
+        }
     }
 
     /**

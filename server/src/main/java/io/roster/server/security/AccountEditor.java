@@ -52,7 +52,7 @@ public final class AccountEditor {
      * @param host the address of the client without the port
      */
     public CompletableFuture<Void> changePassword(String user, String oldPassword, String newPassword, String host) {
-        return file.verify(user, oldPassword, host).thenCompose(known -> {
+        return file.logins().verify(user, oldPassword, host).thenCompose(known -> {
             if (newPassword.isEmpty() || Passwords.isTooLong(newPassword)) {
                 throw RegistryException.invalid("new_password", "unusable", "1 to " + Passwords.MAX_BYTES + " bytes");
             }
@@ -114,9 +114,9 @@ public final class AccountEditor {
 
     /** Removes a user; NOT_FOUND if there is none with this name in the durable data. */
     public CompletableFuture<Void> deleteUser(String name) {
-        return guarded(() -> {
+        return retried(() -> {
             existing(name, PrincipalView.Kind.USER);
-            return execute(new AccountCommand.RemoveAccount(name));
+            return new AccountCommand.RemoveAccount(name);
         });
     }
 
@@ -126,10 +126,10 @@ public final class AccountEditor {
             return file.createToken(name, grants);
         }
         ApiToken token = ApiToken.random();
-        return guarded(() -> {
+        return retried(() -> {
                     checkNew(name);
-                    return execute(new AccountCommand.PutAccount(new Account(
-                            name, PrincipalView.Kind.TOKEN, token.sha256(), checked(grants), List.of(), 0)));
+                    return new AccountCommand.PutAccount(
+                            new Account(name, PrincipalView.Kind.TOKEN, token.sha256(), checked(grants), List.of(), 0));
                 })
                 .thenApply(done -> token);
     }
@@ -139,9 +139,9 @@ public final class AccountEditor {
         if (find(name) == null) {
             return file.deleteToken(name);
         }
-        return guarded(() -> {
+        return retried(() -> {
             existing(name, PrincipalView.Kind.TOKEN);
-            return execute(new AccountCommand.RemoveAccount(name));
+            return new AccountCommand.RemoveAccount(name);
         });
     }
 
@@ -216,21 +216,16 @@ public final class AccountEditor {
     }
 
     private CompletableFuture<Void> retried(Supplier<AccountCommand> command, int attempts) {
-        return guarded(() -> execute(command.get())).exceptionallyCompose(failure -> {
-            Throwable cause = Futures.cause(failure);
-            boolean isOutdated =
-                    cause instanceof RegistryException refusal && refusal.code() == RegistryException.Code.ABORTED;
-            return isOutdated && attempts > 1 ? retried(command, attempts - 1) : CompletableFuture.failedFuture(cause);
-        });
-    }
-
-    /** What a task throws becomes the failure of its future. */
-    private static <T> CompletableFuture<T> guarded(Supplier<CompletableFuture<T>> task) {
-        try {
-            return task.get();
-        } catch (RegistryException refusal) {
-            return CompletableFuture.failedFuture(refusal);
-        }
+        return CompletableFuture.completedFuture(command)
+                .thenCompose(next -> execute(next.get()))
+                .exceptionallyCompose(failure -> {
+                    Throwable cause = Futures.cause(failure);
+                    boolean isOutdated = cause instanceof RegistryException refusal
+                            && refusal.code() == RegistryException.Code.ABORTED;
+                    return isOutdated && attempts > 1
+                            ? retried(command, attempts - 1)
+                            : CompletableFuture.failedFuture(cause);
+                });
     }
 
     private CompletableFuture<Void> execute(AccountCommand command) {

@@ -2,12 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security;
 
+import com.google.common.collect.EvictingQueue;
+import com.google.common.collect.Lists;
 import io.roster.server.client.ClientNetwork;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.List;
+import java.util.Queue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,31 +30,28 @@ public final class AuditLog {
     private static final int KEPT = 500;
 
     /** Guarded by itself, as {@link #refused}. An attack must not push the changes of operators out. */
-    private final Deque<AuditEvent> done = new ArrayDeque<>();
+    private final Queue<AuditEvent> done = EvictingQueue.create(KEPT);
 
-    private final Deque<AuditEvent> refused = new ArrayDeque<>();
+    private final Queue<AuditEvent> refused = EvictingQueue.create(KEPT);
 
     AuditLog() {}
 
-    private static void keep(Deque<AuditEvent> events, AuditEvent event) {
+    private static void keep(Queue<AuditEvent> events, AuditEvent event) {
         synchronized (events) {
-            if (events.size() == KEPT) {
-                events.removeLast();
-            }
-            events.addFirst(event);
+            events.add(event);
         }
     }
 
     /** The last events, the newest first. */
     List<AuditEvent> recent() {
         List<AuditEvent> all = new ArrayList<>();
-        for (Deque<AuditEvent> events : List.of(done, refused)) {
+        for (Queue<AuditEvent> events : List.of(done, refused)) {
             synchronized (events) {
                 all.addAll(events);
             }
         }
-        all.sort(Comparator.comparingLong(AuditEvent::atMs).reversed());
-        return all;
+        all.sort(Comparator.comparingLong(AuditEvent::atMs));
+        return Lists.reverse(all);
     }
 
     /**

@@ -2,11 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security;
 
+import com.google.common.base.Ticker;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.roster.server.client.ClientNetwork;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
@@ -55,7 +59,11 @@ public final class LoginService implements AutoCloseable {
     private final Map<String, Check> checks = new HashMap<>();
 
     private final LoginQueue<Check> waiting = new LoginQueue<>(QUEUE);
-    private final CheckedPasswords checked;
+    /**
+     * Whether recent passwords were correct, so that the same one costs no second bcrypt check. The key is the digest of
+     * the password, followed by the hash that it was compared with.
+     */
+    private final Cache<String, Boolean> checked;
 
     private final LongAdder accepted = new LongAdder();
     private final LongAdder refused = new LongAdder();
@@ -95,7 +103,16 @@ public final class LoginService implements AutoCloseable {
         this.audit = audit;
         this.byUser = new LoginLimiter(FAILURES_OF_USER, REFILL_MS, MAX_SOURCES, nowMs);
         this.byAddress = new LoginLimiter(FAILURES_OF_ADDRESS, REFILL_MS, MAX_SOURCES, nowMs);
-        this.checked = new CheckedPasswords(CACHE_SIZE, CACHE_MS, nowMs);
+        this.checked = CacheBuilder.newBuilder()
+                .maximumSize(CACHE_SIZE)
+                .expireAfterWrite(Duration.ofMillis(CACHE_MS))
+                .ticker(new Ticker() {
+                    @Override
+                    public long read() {
+                        return TimeUnit.MILLISECONDS.toNanos(nowMs.getAsLong());
+                    }
+                })
+                .build();
         byte[] random = new byte[16];
         new SecureRandom().nextBytes(random);
         this.salt = HexFormat.of().formatHex(random);
@@ -198,7 +215,7 @@ public final class LoginService implements AutoCloseable {
         Check check;
         Check removed;
         synchronized (this) {
-            Boolean isCorrect = checked.find(digest, hashOf(user));
+            Boolean isCorrect = checked.getIfPresent(digest + hashOf(user));
             if (Boolean.FALSE.equals(isCorrect)) {
                 return refused(wrongPassword());
             }
@@ -289,7 +306,7 @@ public final class LoginService implements AutoCloseable {
         boolean isCorrect = Passwords.match(check.password(), hash) && user != null;
         synchronized (this) {
             checks.remove(check.digest());
-            checked.add(check.digest(), hashOf(user), isCorrect);
+            checked.put(check.digest() + hashOf(user), isCorrect);
             if (isCorrect) {
                 giveBackAttempt(check.source());
             }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security;
 
+import com.google.common.cache.CacheBuilder;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
@@ -11,10 +12,12 @@ import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.security.VerifiedTokenCache.Claims;
 import java.text.ParseException;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Date;
+import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -52,10 +55,23 @@ final class LoginTokens {
     private final long lifetimeMs;
     private final LongSupplier wallMs;
 
-    /** Replaced when a key does not count any more. */
-    private volatile VerifiedTokenCache verified = new VerifiedTokenCache(CACHE_SIZE);
+    /**
+     * The claims of tokens with a verified signature, so that it is not verified for each request. The keys are digests:
+     * the cache does not contain the tokens, and the time of a lookup does not leak them.
+     */
+    private volatile Map<String, Claims> verified = newCache();
 
-    private final EndedLogins ended = new EndedLogins();
+    /** The logins that people have ended before their tokens expired. */
+    private final Set<String> ended = Collections.newSetFromMap(newCache());
+
+    /**
+     * The claims of a signed token.
+     *
+     * @param login identifies the login; the tokens that replace each other have the same one
+     * @param fingerprint the fingerprint of the user's password hash when the token was issued
+     * @param expiresMs the time of expiry, milliseconds since 1970
+     */
+    private record Claims(String subject, String login, String fingerprint, long expiresMs) {}
 
     /**
      * @param wallMs the time of day, milliseconds since 1970
@@ -97,7 +113,7 @@ final class LoginTokens {
     /** Refuses the tokens of another server from now on. */
     void refuse(String server) {
         if (others.remove(server) != null) {
-            verified = new VerifiedTokenCache(CACHE_SIZE);
+            verified = newCache();
         }
     }
 
@@ -160,8 +176,8 @@ final class LoginTokens {
     Principal verify(String token, UserDirectory directory) {
         String sha256 = ApiToken.sha256Of(token);
         // A key that is refused meanwhile must not leave its tokens in the next cache.
-        VerifiedTokenCache cache = verified;
-        Claims known = cache.find(sha256);
+        Map<String, Claims> cache = verified;
+        Claims known = cache.get(sha256);
         Claims claims = known == null ? check(token) : known;
         User user = directory.user(claims.subject());
         if (user == null || !user.fingerprint().equals(claims.fingerprint()) || ended.contains(claims.login())) {
@@ -171,7 +187,7 @@ final class LoginTokens {
             throw RegistryException.of(RegistryException.Code.UNAUTHENTICATED, "the token has expired; log in again");
         }
         if (known == null) {
-            cache.add(sha256, claims);
+            cache.put(sha256, claims);
         }
         return user.principal();
     }
@@ -241,5 +257,14 @@ final class LoginTokens {
         return RegistryException.of(
                 RegistryException.Code.UNAUTHENTICATED,
                 "the token is not valid (expected: a login token of this server or its cluster)");
+    }
+
+    /** A map that drops its oldest entry when it is full. */
+    private static <V> Map<String, V> newCache() {
+        return CacheBuilder.newBuilder()
+                .concurrencyLevel(1)
+                .maximumSize(CACHE_SIZE)
+                .<String, V>build()
+                .asMap();
     }
 }

@@ -4,7 +4,6 @@ package io.roster.server.security;
 
 import io.roster.server.files.PrivateFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -88,11 +87,8 @@ public final class TokenKey {
         PrivateFiles.createDirectories(directory);
         Path incomplete = Files.createTempFile(directory, FILE, ".new", PrivateFiles.attributes());
         try {
-            try (FileChannel channel = FileChannel.open(incomplete, StandardOpenOption.WRITE)) {
-                channel.write(
-                        StandardCharsets.US_ASCII.encode(Base64.getEncoder().encodeToString(key) + '\n'));
-                channel.force(true);
-            }
+            String text = Base64.getEncoder().encodeToString(key) + '\n';
+            PrivateFiles.write(incomplete, text.getBytes(StandardCharsets.US_ASCII), StandardOpenOption.SYNC);
             Files.move(incomplete, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (FileAlreadyExistsException another) {
             log.debug("another server has just created {}", file);

@@ -11,8 +11,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.outcome.RegistryException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -20,7 +18,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -28,35 +25,17 @@ import java.util.function.Consumer;
 /**
  * Changes the users file: passwords and tokens. Each change replaces the whole file at once, and only if the server can read the
  * new one. The file must belong to this server alone; one that is mounted, as in Kubernetes, is not changed. Thread: any.
+ *
+ * @param thread may wait for the disk; runs one task at a time
+ * @param reload reads the file again
  */
-final class UsersEditor {
+record UsersEditor(Path file, Executor thread, LoginService logins, FileWatcher.Reload reload) {
 
     private static final JsonMapper JSON =
             JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
 
     private static final String NAME = "name";
     private static final String TOKENS = "tokens";
-
-    private final Path file;
-    private final Executor thread;
-    private final LoginService logins;
-    private final FileWatcher.Reload reload;
-
-    /**
-     * @param thread may wait for the disk; runs one task at a time
-     * @param reload reads the file again
-     */
-    UsersEditor(Path file, Executor thread, LoginService logins, FileWatcher.Reload reload) {
-        this.file = file;
-        this.thread = thread;
-        this.logins = logins;
-        this.reload = reload;
-    }
-
-    /** Checks the password of a user. Fails as {@link LoginService#login}. */
-    CompletableFuture<Principal> verify(String user, String password, String host) {
-        return logins.verify(user, password, host);
-    }
 
     /** Changes the password of a user. All login tokens of the user end. */
     CompletableFuture<Void> setPassword(String user, String password) {
@@ -134,18 +113,6 @@ final class UsersEditor {
                 thread);
     }
 
-    /** Creates a file. It is on the disk when this returns, so a power failure cannot leave an empty one. */
-    private static void write(Path file, byte[] content) throws IOException {
-        Set<StandardOpenOption> create = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-        try (FileChannel channel = FileChannel.open(file, create, PrivateFiles.attributes())) {
-            ByteBuffer rest = ByteBuffer.wrap(content);
-            while (rest.hasRemaining()) {
-                channel.write(rest);
-            }
-            channel.force(true);
-        }
-    }
-
     private void replace(Consumer<ObjectNode> change) throws IOException {
         if (Files.isSymbolicLink(file)) {
             throw new IOException("it is a link, so another program manages it");
@@ -155,7 +122,8 @@ final class UsersEditor {
         Path next = file.resolveSibling(file.getFileName() + ".new");
         Files.deleteIfExists(next);
         try {
-            write(next, JSON.writeValueAsBytes(users));
+            PrivateFiles.write(
+                    next, JSON.writeValueAsBytes(users), StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
             new UsersFile(next).read();
             Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } finally {

@@ -11,7 +11,6 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the users file: JSON with {@code users}, {@code tokens} and {@code certificates}, each with a name and grants.
  * Unknown keys are refused, so that a typing error cannot grant more than intended. Thread: any.
  */
-final class UsersFile {
+record UsersFile(Path path) {
 
     private static final String SETTING = "users";
     private static final int MAX_BYTES = 16 << 20;
@@ -41,12 +40,6 @@ final class UsersFile {
             .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
-
-    private final Path path;
-
-    UsersFile(Path path) {
-        this.path = path;
-    }
 
     private record Content(
             @Nullable List<@Nullable UserEntry> users,
@@ -107,25 +100,22 @@ final class UsersFile {
     }
 
     private Content content() throws UnusableFileException {
+        byte[] json = UnusableFileException.read(SETTING, path, MAX_BYTES, EXPECTED);
+        Content content;
         try {
-            if (Files.size(path) > MAX_BYTES) {
-                throw unusable("is longer than " + MAX_BYTES + " bytes", EXPECTED);
-            }
-            Content content = JSON.readValue(Files.readAllBytes(path), Content.class);
-            if (content == null) {
-                throw unusable("is null", EXPECTED);
-            }
-            return content;
+            content = JSON.readValue(json, Content.class);
         } catch (UnrecognizedPropertyException unknown) {
             throw unusable("has the unknown key " + unknown.getPropertyName() + at(unknown), EXPECTED);
         } catch (JsonProcessingException unreadable) {
             // Jackson's message may quote the file, and so a password that stands in the place of its hash.
             throw unusable("is not valid JSON of this format" + at(unreadable), EXPECTED);
-        } catch (UnusableFileException unusable) {
-            throw unusable;
         } catch (IOException failure) {
             throw UnusableFileException.unreadable(SETTING, path, failure, EXPECTED);
         }
+        if (content == null) {
+            throw unusable("is null", EXPECTED);
+        }
+        return content;
     }
 
     private static String at(JsonProcessingException problem) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.settings;
 
+import com.google.common.base.Throwables;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 
@@ -12,17 +13,13 @@ public final class BindFailedException extends IOException {
 
     public BindFailedException(InetSocketAddress address, Setting setting, Exception failure) {
         super(
-                "cannot listen on " + address.getHostString() + " port " + address.getPort() + ": " + reason(failure)
+                "cannot listen on " + address.getHostString() + " port " + address.getPort() + ": "
+                        + reason(Throwables.getRootCause(failure))
                         + " (expected: a free port of this machine; see --bind and --" + setting.key() + ")",
                 failure);
     }
 
-    /** The message of the innermost cause is the most precise one, such as "Address already in use". */
-    private static String reason(Throwable failure) {
-        Throwable cause = failure;
-        while (cause.getCause() != null) {
-            cause = cause.getCause();
-        }
+    private static String reason(Throwable cause) {
         return cause.getMessage() == null ? cause.toString() : cause.getMessage();
     }
 }

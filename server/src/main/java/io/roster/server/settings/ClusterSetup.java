@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.settings;
 
+import com.google.common.hash.Hashing;
 import io.roster.server.cluster.member.ClusterConfig;
 import io.roster.server.cluster.member.Member;
 import io.roster.server.cluster.member.MemberSource;
@@ -12,11 +13,9 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The settings about the cluster. Immutable. */
@@ -107,10 +106,10 @@ public final class ClusterSetup {
                     Setting.USERS.key(),
                     users == null
                             ? ""
-                            : HexFormat.of()
-                                    .formatHex(
-                                            MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(users))));
-        } catch (IOException | NoSuchAlgorithmException unreadable) {
+                            : Hashing.sha256()
+                                    .hashBytes(Files.readAllBytes(users))
+                                    .toString());
+        } catch (IOException unreadable) {
             throw ConfigException.of(Setting.USERS, String.valueOf(users), "a readable file");
         }
         return Map.copyOf(equal);
@@ -137,12 +136,7 @@ public final class ClusterSetup {
 
     static boolean isLoopback(String bind) {
         try {
-            for (InetAddress address : InetAddress.getAllByName(bind)) {
-                if (!address.isLoopbackAddress()) {
-                    return false;
-                }
-            }
-            return true;
+            return Stream.of(InetAddress.getAllByName(bind)).allMatch(InetAddress::isLoopbackAddress);
         } catch (UnknownHostException unknown) {
             // Binding the port will fail, with a better message.
             return true;

@@ -41,7 +41,7 @@ public final class ServerConfig {
         this.tls = new TlsSettings(values);
         this.cluster = new ClusterSetup(this, values, tls);
         for (Setting setting : Setting.values()) {
-            if (setting.isNumber()
+            if (setting.type().isNumber()
                     && !(values.text(setting).isEmpty()
                             && setting.defaultValue().isEmpty())) {
                 values.number(setting);
@@ -144,9 +144,7 @@ public final class ServerConfig {
      * @throws ConfigException if the value is invalid
      */
     public ServerConfig with(Setting setting, Object value) {
-        Map<Setting, String> changed = values.texts();
-        changed.put(setting, String.valueOf(value));
-        return of(changed);
+        return with(Map.of(setting, String.valueOf(value)));
     }
 
     /**

@@ -526,26 +526,6 @@ public enum Setting {
         return defaultText;
     }
 
-    /** The smallest accepted number. */
-    long min() {
-        return type.min();
-    }
-
-    /** The largest accepted number. */
-    long max() {
-        return type.max();
-    }
-
-    /** The kind of value or its unit, in capital letters, for the help text. */
-    public String label() {
-        return type.label();
-    }
-
-    /** Whether the value is a whole number. */
-    public boolean isNumber() {
-        return type.isNumber();
-    }
-
     /** The accepted values, for people: {@code 0 to 65535}. */
     public String range() {
         return type.range();
@@ -569,5 +549,10 @@ public enum Setting {
     /** The name of the environment variable for a present or former key. */
     public static String variable(String key) {
         return "ROSTER_" + key.toUpperCase(Locale.ROOT).replace('-', '_');
+    }
+
+    /** The values that the setting accepts. */
+    public ValueType type() {
+        return type;
     }
 }

@@ -48,7 +48,7 @@ final class SettingValues {
         String expected = "a number from " + setting.range();
         try {
             long number = Long.parseLong(value);
-            if (number < setting.min() || number > setting.max()) {
+            if (number < setting.type().min() || number > setting.type().max()) {
                 throw ConfigException.of(setting, value, expected);
             }
             return number;

@@ -6,13 +6,7 @@ import io.roster.server.security.tls.TlsFiles;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of TLS: which files a server uses for its clients, and which for the other servers of its cluster. */
-final class TlsSettings {
-
-    private final SettingValues values;
-
-    TlsSettings(SettingValues values) {
-        this.values = values;
-    }
+record TlsSettings(SettingValues values) {
 
     /**
      * The files of certificates and keys; null if TLS is off.

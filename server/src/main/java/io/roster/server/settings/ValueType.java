@@ -11,7 +11,7 @@ package io.roster.server.settings;
  * @param max the largest accepted number; unused unless the value is a whole number
  * @param isNumber whether the value is a whole number
  */
-record ValueType(String label, String range, long min, long max, boolean isNumber) {
+public record ValueType(String label, String range, long min, long max, boolean isNumber) {
 
     static final ValueType BOOLEAN = text("BOOLEAN", "true or false");
     static final ValueType SHARE = text("SHARE", "0 to 1");

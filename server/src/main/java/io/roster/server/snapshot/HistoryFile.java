@@ -5,24 +5,19 @@ package io.roster.server.snapshot;
 import io.roster.proto.storage.v1.Record;
 import io.roster.proto.storage.v1.StoredChange;
 import io.roster.proto.storage.v1.StoredHistory;
-import io.roster.proto.storage.v1.StoredServiceName;
 import io.roster.server.client.ClientInfo;
-import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.ChangeReason;
 import io.roster.server.core.state.ListChange;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.ServiceHistory;
+import io.roster.server.loop.Threads;
 import io.roster.server.storage.RecordFile;
 import io.roster.server.storage.StoredMapper;
-import io.roster.server.storage.UnusableRecordsException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,7 +53,7 @@ final class HistoryFile {
             });
         } catch (NoSuchFileException none) {
             // The first start.
-        } catch (IOException | UnusableRecordsException | IllegalArgumentException unusable) {
+        } catch (IOException | IllegalArgumentException unusable) {
             log.warn("{} cannot be used ({}); earlier changes are not shown", file.path(), unusable.getMessage());
         }
     }
@@ -70,26 +65,21 @@ final class HistoryFile {
             return;
         }
         try {
-            List<ServiceHistory> histories = registry.histories().all().get(COLLECT_MS, TimeUnit.MILLISECONDS);
+            List<ServiceHistory> histories =
+                    Threads.await(registry.histories().all(), COLLECT_MS, "collecting the changes");
             file.write(histories.stream()
                     .map(history ->
                             Record.newBuilder().setHistory(stored(history)).build())
                     .iterator());
             writtenChanges = changes;
-        } catch (InterruptedException interruption) {
-            Thread.currentThread().interrupt();
-        } catch (IOException | ExecutionException | TimeoutException failure) {
+        } catch (IOException failure) {
             log.warn("the recent changes cannot be saved in {}: {}", file.path(), failure.toString());
         }
     }
 
     private static StoredHistory stored(ServiceHistory history) {
-        ServiceName service = history.service();
         StoredHistory.Builder stored = StoredHistory.newBuilder()
-                .setService(StoredServiceName.newBuilder()
-                        .setNamespace(service.namespace())
-                        .setGroup(service.group())
-                        .setName(service.name()))
+                .setService(StoredMapper.name(history.service()))
                 .setKnownSinceMs(history.knownSinceMs());
         history.changes().forEach(change -> stored.addChanges(stored(change)));
         return stored.build();
@@ -115,9 +105,9 @@ final class HistoryFile {
     }
 
     private static ServiceHistory history(StoredHistory stored) {
-        StoredServiceName service = stored.getService();
+
         return new ServiceHistory(
-                new ServiceName(service.getNamespace(), service.getGroup(), service.getName()),
+                StoredMapper.name(stored.getService()),
                 stored.getChangesList().stream().map(HistoryFile::change).toList(),
                 stored.getKnownSinceMs());
     }

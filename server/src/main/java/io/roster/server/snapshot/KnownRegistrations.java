@@ -7,7 +7,8 @@ import io.roster.proto.storage.v1.StoredClaim;
 import io.roster.proto.storage.v1.StoredClient;
 import io.roster.proto.storage.v1.StoredKey;
 import io.roster.proto.storage.v1.StoredService;
-import io.roster.proto.storage.v1.StoredServiceName;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.storage.StoredMapper;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -27,12 +28,12 @@ final class KnownRegistrations {
     private final Map<Integer, String> idsInFile = new HashMap<>();
 
     /** The registrations that were not found in the file yet. */
-    private final Map<StoredServiceName, Map<Key, Known>> missing = new LinkedHashMap<>();
+    private final Map<ServiceName, Map<Key, Known>> missing = new LinkedHashMap<>();
 
     private final List<LeftOut> leftOut = new ArrayList<>();
 
     /** An instance of the file that was not restored. */
-    record LeftOut(StoredServiceName service, StoredKey instance) {}
+    record LeftOut(ServiceName service, StoredKey instance) {}
 
     private record Key(String clientId, StoredKey instance) {}
 
@@ -50,7 +51,8 @@ final class KnownRegistrations {
                 clients.put(record.getClient().getIndex(), record.getClient());
             } else {
                 StoredService service = record.getService();
-                Map<Key, Known> claims = missing.computeIfAbsent(name(service), unused -> new LinkedHashMap<>());
+                Map<Key, Known> claims =
+                        missing.computeIfAbsent(StoredMapper.name(service), unused -> new LinkedHashMap<>());
                 for (StoredClaim claim : service.getClaimsList()) {
                     StoredClient client = clients.get(claim.getClient());
                     if (client != null) {
@@ -59,14 +61,6 @@ final class KnownRegistrations {
                 }
             }
         }
-    }
-
-    private static StoredServiceName name(StoredService service) {
-        return StoredServiceName.newBuilder()
-                .setNamespace(service.getNamespace())
-                .setGroup(service.getGroup())
-                .setName(service.getName())
-                .build();
     }
 
     /** Corrects a record of the file. */
@@ -83,12 +77,12 @@ final class KnownRegistrations {
     }
 
     private StoredService corrected(StoredService service) {
-        Map<Key, Known> known = missing.getOrDefault(name(service), new HashMap<>());
+        Map<Key, Known> known = missing.getOrDefault(StoredMapper.name(service), new HashMap<>());
         StoredService.Builder corrected = service.toBuilder().clearClaims();
         for (StoredClaim claim : service.getClaimsList()) {
             Known present = known.remove(new Key(idsInFile.getOrDefault(claim.getClient(), ""), claim.getKey()));
             if (present == null) {
-                leftOut.add(new LeftOut(name(service), claim.getKey()));
+                leftOut.add(new LeftOut(StoredMapper.name(service), claim.getKey()));
             } else {
                 corrected.addClaims(present.claim().toBuilder().setClient(claim.getClient()));
             }
@@ -107,11 +101,8 @@ final class KnownRegistrations {
         idsInFile.forEach((index, id) -> indexes.put(id, index));
         int next = idsInFile.keySet().stream().mapToInt(Integer::intValue).max().orElse(-1) + 1;
         List<Record> services = new ArrayList<>();
-        for (Map.Entry<StoredServiceName, Map<Key, Known>> service : missing.entrySet()) {
-            StoredService.Builder added = StoredService.newBuilder()
-                    .setNamespace(service.getKey().getNamespace())
-                    .setGroup(service.getKey().getGroup())
-                    .setName(service.getKey().getName());
+        for (Map.Entry<ServiceName, Map<Key, Known>> service : missing.entrySet()) {
+            StoredService.Builder added = StoredMapper.service(service.getKey());
             for (Known known : service.getValue().values()) {
                 StoredClient client = known.client();
                 Integer index = indexes.get(client.getClientId());

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.snapshot;
 
+import com.google.common.collect.Lists;
 import io.roster.proto.storage.v1.Record;
 import io.roster.proto.storage.v1.StoredClient;
 import io.roster.proto.storage.v1.StoredService;
@@ -72,21 +73,13 @@ final class RecordWriter {
     }
 
     private Stream<Record> parts(ServiceRecord service) {
-        int parts = (service.claims().size() + CLAIMS_PER_RECORD - 1) / CLAIMS_PER_RECORD;
-        return IntStream.range(0, parts).mapToObj(part -> part(service, part));
-    }
-
-    private Record part(ServiceRecord service, int part) {
-        StoredService.Builder stored = StoredService.newBuilder()
-                .setNamespace(service.name().namespace())
-                .setGroup(service.name().group())
-                .setName(service.name().name());
-        int from = part * CLAIMS_PER_RECORD;
-        int until = Math.min(from + CLAIMS_PER_RECORD, service.claims().size());
-        service.claims()
-                .subList(from, until)
-                .forEach(claim -> stored.addClaims(
-                        StoredMapper.claim(claim.instance(), indices.getOrDefault(claim.client(), 0), claim.stamp())));
-        return Record.newBuilder().setService(stored).build();
+        return Lists.partition(service.claims(), CLAIMS_PER_RECORD).stream().map(claims -> {
+            StoredService.Builder stored = StoredMapper.service(service.name());
+            for (Registration claim : claims) {
+                stored.addClaims(
+                        StoredMapper.claim(claim.instance(), indices.getOrDefault(claim.client(), 0), claim.stamp()));
+            }
+            return Record.newBuilder().setService(stored).build();
+        });
     }
 }

@@ -2,51 +2,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.snapshot;
 
-import io.roster.proto.storage.v1.Record;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.storage.RecordFile;
-import io.roster.server.storage.UnusableRecordsException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Iterator;
-import java.util.function.Consumer;
 
 /**
  * The file {@code registry.snapshot}. While the registry has changes that the file lacks, the empty file
  * {@code registry.snapshot.outdated} exists next to it. It remains if the process is killed, so the next start knows that
  * instances may be missing. Used by one thread at a time.
  */
-final class SnapshotFile {
+final class SnapshotFile extends RecordFile {
 
     static final String NAME = "registry.snapshot";
 
-    private final RecordFile records;
     private final Path outdated;
 
     SnapshotFile(Path directory) {
-        this.records = new RecordFile(directory.resolve(NAME));
+        super(directory.resolve(NAME));
         this.outdated = directory.resolve(NAME + ".outdated");
-    }
-
-    Path path() {
-        return records.path();
-    }
-
-    /** See {@link RecordFile#write}. */
-    void write(Iterator<Record> content) throws IOException {
-        records.write(content);
-    }
-
-    /** See {@link RecordFile#read}. */
-    void read(Consumer<Record> reader) throws IOException, UnusableRecordsException {
-        records.read(reader);
-    }
-
-    /** See {@link RecordFile#check}. */
-    void check() throws IOException, UnusableRecordsException {
-        records.check();
     }
 
     /** Whether the registry had changes that the file lacks. */
@@ -58,7 +34,7 @@ final class SnapshotFile {
     void setOutdated(boolean isOutdated) throws IOException {
         if (isOutdated) {
             PrivateFiles.write(outdated, new byte[0]);
-            records.forceDirectory();
+            forceDirectory();
         } else {
             Files.deleteIfExists(outdated);
         }

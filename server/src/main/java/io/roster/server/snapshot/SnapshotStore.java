@@ -6,7 +6,6 @@ import com.google.common.collect.Iterators;
 import io.roster.proto.storage.v1.Record;
 import io.roster.server.client.ClientManager;
 import io.roster.server.client.EarlierState;
-import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.ServiceRecord;
 import io.roster.server.durable.DurableCommands;
@@ -14,18 +13,15 @@ import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.loop.Threads;
 import io.roster.server.storage.StoredMapper;
-import io.roster.server.storage.UnusableRecordsException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -114,11 +110,6 @@ public final class SnapshotStore implements AutoCloseable {
         }
     }
 
-    /** Restores the registry of a server without others; see {@link #restore(ClientManager, EventLoop, Optional)}. */
-    public EarlierState restore(ClientManager clients, EventLoop loop) {
-        return restore(clients, loop, Optional.empty());
-    }
-
     /**
      * Restores the registry from the file. An invalid file is renamed, and the server starts empty.
      *
@@ -149,12 +140,7 @@ public final class SnapshotStore implements AutoCloseable {
         List<KnownRegistrations.LeftOut> instances = leftOut;
         leftOut = List.of();
         return instances.stream()
-                .allMatch(each -> registry.snapshot(new ServiceName(
-                                        each.service().getNamespace(),
-                                        each.service().getGroup(),
-                                        each.service().getName()))
-                                .find(StoredMapper.key(each.instance()))
-                        != null);
+                .allMatch(each -> registry.snapshot(each.service()).find(StoredMapper.key(each.instance())) != null);
     }
 
     /** Passes on the records of the file; returns whether instances can be missing in it. */
@@ -164,13 +150,13 @@ public final class SnapshotStore implements AutoCloseable {
         } catch (NoSuchFileException none) {
             log.info("warm start: {} does not exist yet", file.path());
             return isOutdated ? EarlierState.UNKNOWN : EarlierState.NONE;
-        } catch (IOException | UnusableRecordsException unusable) {
+        } catch (IOException unusable) {
             setAside(unusable, "empty");
             return EarlierState.UNKNOWN;
         }
         try {
             file.read(removals == null ? records : removals.without(records));
-        } catch (IOException | UnusableRecordsException unusable) {
+        } catch (IOException unusable) {
             setAside(unusable, "with the records before the error");
             return EarlierState.UNKNOWN;
         }
@@ -262,7 +248,7 @@ public final class SnapshotStore implements AutoCloseable {
                 // Writing may take long; this thread could not note a change meanwhile.
                 noteChange();
                 long removed = removals == null ? 0 : removals.count();
-                List<ServiceRecord> records = registry.records().get(COLLECT_MS, TimeUnit.MILLISECONDS);
+                List<ServiceRecord> records = Threads.await(registry.records(), COLLECT_MS, "collecting the state");
                 file.write(Iterators.concat(RecordWriter.records(records), durable.unsaved()));
                 if (removals != null) {
                     removals.clear(removed);
@@ -272,10 +258,7 @@ public final class SnapshotStore implements AutoCloseable {
             }
             noteIfComplete();
             return true;
-        } catch (InterruptedException interruption) {
-            Thread.currentThread().interrupt();
-            return false;
-        } catch (IOException | ExecutionException | TimeoutException | RuntimeException | Error failure) {
+        } catch (IOException | RuntimeException | Error failure) {
             // Not thrown again: the executor would never save the state again.
             failures.failed(failure);
             return false;
@@ -291,11 +274,9 @@ public final class SnapshotStore implements AutoCloseable {
     @Override
     public void close() {
         try {
-            thread.submit(this::saveIfChanged).get(LAST_WRITE_MS, TimeUnit.MILLISECONDS);
-            thread.submit(history::save).get(LAST_WRITE_MS, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException interruption) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException failure) {
+            Threads.await(thread.submit(this::saveIfChanged), LAST_WRITE_MS, "saving");
+            Threads.await(thread.submit(history::save), LAST_WRITE_MS, "saving");
+        } catch (IOException failure) {
             log.warn("cannot save the state at shutdown", failure);
         } finally {
             thread.shutdownNow();

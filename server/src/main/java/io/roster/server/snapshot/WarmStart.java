@@ -33,6 +33,7 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.durable.DurableCommands;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.storage.StoredMapper;
@@ -81,7 +82,7 @@ final class WarmStart {
         this.registry = registry;
         this.durable = durable;
         this.limits = registry.limits();
-        this.savedLimits = limits.ofSavedData();
+        this.savedLimits = limits.withLengths(Integer.MAX_VALUE);
         this.restored = new RestoredClients(clients);
         this.loop = loop;
     }
@@ -190,14 +191,8 @@ final class WarmStart {
                 running.release();
                 return;
             }
-            AtomicInteger left = new AtomicInteger(requests.size());
-            for (RegistrationRequest request : requests) {
-                restore(new RegisterInstances(name, List.of(request)), () -> {
-                    if (left.decrementAndGet() == 0) {
-                        running.release();
-                    }
-                });
-            }
+            Runnable oneIsDone = Futures.afterCalls(requests.size(), running::release);
+            requests.forEach(request -> restore(new RegisterInstances(name, List.of(request)), oneIsDone));
         });
     }
 

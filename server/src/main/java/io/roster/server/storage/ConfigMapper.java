@@ -29,6 +29,7 @@ import io.roster.server.config.GrayRule;
 import io.roster.server.config.GrayVersion;
 import io.roster.server.config.HistoryLimits;
 import java.util.List;
+import java.util.Optional;
 
 /** Converts between configurations and their stored messages, without checks. Stateless; thread: any. */
 public final class ConfigMapper {
@@ -79,13 +80,8 @@ public final class ConfigMapper {
 
     private static StoredConfigCondition stored(ConfigCommand.Condition condition) {
         StoredConfigCondition.Builder stored = StoredConfigCondition.newBuilder();
-        Long revision = condition.revision();
-        if (revision != null) {
-            stored.setRevision(revision);
-        }
-        if (condition.md5() != null) {
-            stored.setMd5(condition.md5());
-        }
+        Optional.ofNullable(condition.revision()).ifPresent(stored::setRevision);
+        Optional.ofNullable(condition.md5()).ifPresent(stored::setMd5);
         return stored.build();
     }
 
@@ -146,27 +142,13 @@ public final class ConfigMapper {
         if (publish.rule() != null) {
             stored.setRule(stored(publish.rule()));
         }
-        if (patch.type() != null) {
-            stored.setType(patch.type());
-        }
-        if (patch.app() != null) {
-            stored.setApp(patch.app());
-        }
-        if (patch.tags() != null) {
-            stored.setTags(patch.tags());
-        }
-        if (patch.description() != null) {
-            stored.setDescription(patch.description());
-        }
-        if (patch.use() != null) {
-            stored.setUse(patch.use());
-        }
-        if (patch.effect() != null) {
-            stored.setEffect(patch.effect());
-        }
-        if (patch.schema() != null) {
-            stored.setSchema(patch.schema());
-        }
+        Optional.ofNullable(patch.type()).ifPresent(stored::setType);
+        Optional.ofNullable(patch.app()).ifPresent(stored::setApp);
+        Optional.ofNullable(patch.tags()).ifPresent(stored::setTags);
+        Optional.ofNullable(patch.description()).ifPresent(stored::setDescription);
+        Optional.ofNullable(patch.use()).ifPresent(stored::setUse);
+        Optional.ofNullable(patch.effect()).ifPresent(stored::setEffect);
+        Optional.ofNullable(patch.schema()).ifPresent(stored::setSchema);
         return stored.build();
     }
 

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 
 /**
@@ -33,7 +34,7 @@ import java.util.zip.CheckedOutputStream;
  * next to it, forced to the disk and then renamed. Only its owner can read it, because it contains the metadata of
  * instances. Used by one thread at a time.
  */
-public final class RecordFile {
+public class RecordFile {
 
     /** Contains a line end, as in PNG, to detect a transfer that has converted line ends. */
     private static final byte[] MAGIC = "ROSTER\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -117,7 +118,7 @@ public final class RecordFile {
      * @param reader receives each record
      * @throws UnusableRecordsException if a record is invalid; the reader has received the ones before it
      */
-    public void read(Consumer<Record> reader) throws IOException, UnusableRecordsException {
+    public void read(Consumer<Record> reader) throws IOException {
         read(kind -> true, reader);
     }
 
@@ -126,7 +127,7 @@ public final class RecordFile {
      *
      * @param isWanted receives the kind of each record: the number of the field in {@code Record.kind}
      */
-    public void read(IntPredicate isWanted, Consumer<Record> reader) throws IOException, UnusableRecordsException {
+    public void read(IntPredicate isWanted, Consumer<Record> reader) throws IOException {
         long size = Files.size(path);
         try (InputStream input = open()) {
             input.skipNBytes(HEADER);
@@ -166,7 +167,7 @@ public final class RecordFile {
      * @throws UnusableRecordsException if the file is damaged or has another format
      * @throws NewerVersionException if a newer server has written it
      */
-    public void check() throws IOException, UnusableRecordsException {
+    public void check() throws IOException {
         try (InputStream input = open()) {
             byte[] head = input.readNBytes(HEADER);
             if (head.length < HEADER) {
@@ -181,12 +182,7 @@ public final class RecordFile {
             int version = header.getInt();
             long length = header.getLong();
             CRC32C crc = new CRC32C();
-            long read = 0;
-            byte[] buffer = new byte[BUFFER];
-            for (int count = input.read(buffer); count >= 0; count = input.read(buffer)) {
-                crc.update(buffer, 0, count);
-                read += count;
-            }
+            long read = new CheckedInputStream(input, crc).transferTo(OutputStream.nullOutputStream());
             if (read != length) {
                 throw new UnusableRecordsException(read + " bytes after its header (expected: " + length + ")");
             }

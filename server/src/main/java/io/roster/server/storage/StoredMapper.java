@@ -8,16 +8,22 @@ import io.roster.proto.storage.v1.StoredClaim;
 import io.roster.proto.storage.v1.StoredCluster;
 import io.roster.proto.storage.v1.StoredKey;
 import io.roster.proto.storage.v1.StoredMetadata;
+import io.roster.proto.storage.v1.StoredNamespace;
 import io.roster.proto.storage.v1.StoredOverride;
+import io.roster.proto.storage.v1.StoredService;
+import io.roster.proto.storage.v1.StoredServiceName;
 import io.roster.proto.storage.v1.StoredSettings;
 import io.roster.server.core.model.ClusterSettings;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
+import io.roster.server.core.model.Namespace;
+import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** Converts between the values of the registry and their stored messages, without checks. Stateless; thread: any. */
 public final class StoredMapper {
@@ -111,15 +117,9 @@ public final class StoredMapper {
 
     public static StoredOverride override(InstanceKey key, InstanceOverride override) {
         StoredOverride.Builder stored = StoredOverride.newBuilder().setKey(key(key));
-        Boolean enabled = override.enabled();
-        Double weight = override.weight();
         Map<String, String> metadata = override.metadata();
-        if (enabled != null) {
-            stored.setEnabled(enabled);
-        }
-        if (weight != null) {
-            stored.setWeight(weight);
-        }
+        Optional.ofNullable(override.enabled()).ifPresent(stored::setEnabled);
+        Optional.ofNullable(override.weight()).ifPresent(stored::setWeight);
         if (metadata != null) {
             stored.setMetadata(metadata(metadata));
         }
@@ -154,5 +154,41 @@ public final class StoredMapper {
         CodedInputStream input = UnsafeByteOperations.unsafeWrap(unchanging).newCodedInput();
         input.enableAliasing(true);
         return input;
+    }
+
+    public static StoredServiceName name(ServiceName name) {
+        return StoredServiceName.newBuilder()
+                .setNamespace(name.namespace())
+                .setGroup(name.group())
+                .setName(name.name())
+                .build();
+    }
+
+    public static ServiceName name(StoredServiceName stored) {
+        return new ServiceName(stored.getNamespace(), stored.getGroup(), stored.getName());
+    }
+
+    /** The beginning of a record of a service. */
+    public static StoredService.Builder service(ServiceName name) {
+        return StoredService.newBuilder()
+                .setNamespace(name.namespace())
+                .setGroup(name.group())
+                .setName(name.name());
+    }
+
+    public static ServiceName name(StoredService stored) {
+        return new ServiceName(stored.getNamespace(), stored.getGroup(), stored.getName());
+    }
+
+    public static StoredNamespace namespace(Namespace namespace) {
+        return StoredNamespace.newBuilder()
+                .setId(namespace.id())
+                .setName(namespace.name())
+                .setDescription(namespace.description())
+                .build();
+    }
+
+    public static Namespace namespace(StoredNamespace stored) {
+        return new Namespace(stored.getId(), stored.getName(), stored.getDescription());
     }
 }

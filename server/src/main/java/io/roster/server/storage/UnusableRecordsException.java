@@ -2,10 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.storage;
 
+import java.io.IOException;
 import java.io.Serial;
 
 /** A file of records that is damaged or has another format. */
-public final class UnusableRecordsException extends Exception {
+public final class UnusableRecordsException extends IOException {
 
     @Serial
     private static final long serialVersionUID = 1;

@@ -7,7 +7,6 @@ import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.roster.server.client.PauseDetector;
 import io.roster.server.core.state.RegistryStats;
@@ -72,27 +71,28 @@ public final class Metrics {
      * @param accept the header Accept of the request, or null
      */
     public Page all(@Nullable String accept) {
-        MetricSnapshots.Builder all = MetricSnapshots.builder();
+        Series all = new Series();
         ServerStats stats = operator.stats();
-        changes(stats.registry()).forEach(all::metricSnapshot);
-        server(stats).forEach(all::metricSnapshot);
-        configs().forEach(all::metricSnapshot);
-        jvm.scrape().forEach(all::metricSnapshot);
-        return page(accept, all.build());
+        changes(all, stats.registry());
+        server(all, stats);
+        configs(all);
+        return page(accept, all.and(jvm.scrape()));
     }
 
     /** The metrics under the names of Nacos, so that its dashboards work. */
     public Page ofNacos(@Nullable String accept) {
         ServerStats stats = operator.stats();
-        Series monitor = Series.gauge("nacos_monitor", "The registry, as Nacos names it");
+        Series all = new Series();
+        var monitor = all.gauge("nacos_monitor", "The registry, as Nacos names it");
         monitor.add(stats.registry().services(), "module", "naming", "name", "serviceCount");
         monitor.add(stats.registry().claims(), "module", "naming", "name", "ipCount");
         monitor.add(stats.subscriptions(), "module", "naming", "name", "subscriberCount");
-        DelaySum pushDelays = new DelaySum(
-                Arrays.stream(PushProtocol.values()).flatMap(this::pushDelays).toList());
-        long pushes = pushDelays.count();
+        List<DelayHistogram> delays =
+                Arrays.stream(PushProtocol.values()).flatMap(this::pushDelays).toList();
+        long pushes = Arrays.stream(Series.counts(delays)).sum();
         monitor.add(pushes, "module", "naming", "name", "totalPush");
-        monitor.add(pushes == 0 ? -1 : (double) pushDelays.sumMs() / pushes, "module", "naming", "name", "avgPushCost");
+        monitor.add(
+                pushes == 0 ? -1 : (double) Series.sumMs(delays) / pushes, "module", "naming", "name", "avgPushCost");
         monitor.add(stats.slowConsumers(), "module", "naming", "name", "failedPush");
         monitor.add(stats.checks().run(), "module", "naming", "name", "tcpHealthCheck");
         monitor.add(stats.streams(), "module", "core", "name", "longConnection");
@@ -102,13 +102,10 @@ public final class Metrics {
         monitor.add(configs.reads(), "module", "config", "name", "getConfig");
         monitor.add(configs.changes(), "module", "config", "name", "publish");
         monitor.add(polls, "module", "config", "name", "longPolling");
-        Series subscribers = Series.gauge("nacos_config_subscriber", "Configurations that clients listen to")
+        all.gauge("nacos_config_subscriber", "Configurations that clients listen to")
                 .add(polls, "version", "v1")
                 .add(configs.listened().getOrDefault("nacos-grpc", 0L), "version", "v2");
-        MetricSnapshots.Builder all =
-                MetricSnapshots.builder().metricSnapshot(monitor.build()).metricSnapshot(subscribers.build());
-        jvm.scrape().forEach(all::metricSnapshot);
-        return page(accept, all.build());
+        return page(accept, all.and(jvm.scrape()));
     }
 
     private Page page(@Nullable String accept, MetricSnapshots metrics) {
@@ -134,47 +131,42 @@ public final class Metrics {
     }
 
     /** The metrics of changes to the registry and of pushes to subscribers. */
-    private List<MetricSnapshot> changes(RegistryStats stats) {
-        Series commands = Series.counter("roster_commands", "Executed changes of the registry");
+    private void changes(Series all, RegistryStats stats) {
+        var commands = all.counter("roster_commands", "Executed changes of the registry");
         stats.commands().forEach(each -> {
             commands.add(each.applied(), "command", each.command(), "outcome", "applied");
             commands.add(each.refused(), "command", each.command(), "outcome", "refused");
         });
-        Series removed = Series.counter("roster_removed_registrations", "Registrations that were removed");
+        var removed = all.counter("roster_removed_registrations", "Registrations that were removed");
         stats.removed().forEach((reason, count) -> removed.add(count, "reason", label(reason)));
-        Series.Delays pushes = Series.delays(
+        var pushes = all.delays(
                 "roster_push_delay_seconds", "Time from a change of a list until it was written to a subscriber");
         for (PushProtocol protocol : PushProtocol.values()) {
-            pushes.add(new DelaySum(pushDelays(protocol).toList()), "protocol", label(protocol));
+            pushes.add(pushDelays(protocol).toList(), "protocol", label(protocol));
         }
-        return Series.built(
-                commands,
-                Series.counter("roster_added_registrations", "New registrations by clients of this server")
-                        .add(stats.added()),
-                removed,
-                Series.counter("roster_published_lists", "Changed lists of instances that were published")
-                        .add(stats.published()),
-                pushes,
-                Series.counter("roster_queried_lists", "Lists that clients have asked for")
-                        .add(queries.overRoster().sum(), "protocol", "roster")
-                        .add(queries.overNacosGrpc().sum(), "protocol", "nacos-grpc")
-                        .add(queries.overHttp().sum(), "protocol", "http")
-                        .add(queries.overDns().sum(), "protocol", "dns"),
-                Series.delays("roster_loop_delay_seconds", "How late the timers of event loops run")
-                        .add(new DelaySum(pauses.delays())));
+        all.counter("roster_added_registrations", "New registrations by clients of this server")
+                .add(stats.added());
+        all.counter("roster_published_lists", "Changed lists of instances that were published")
+                .add(stats.published());
+        all.counter("roster_queried_lists", "Lists that clients have asked for")
+                .add(queries.overRoster().sum(), "protocol", "roster")
+                .add(queries.overNacosGrpc().sum(), "protocol", "nacos-grpc")
+                .add(queries.overHttp().sum(), "protocol", "http")
+                .add(queries.overDns().sum(), "protocol", "dns");
+        all.delays("roster_loop_delay_seconds", "How late the timers of event loops run")
+                .add(pauses.delays());
     }
 
-    private List<MetricSnapshot> server(ServerStats stats) {
+    private void server(Series all, ServerStats stats) {
         LoginService logins = access.logins();
-        Series lag = Series.gauge(
-                "roster_member_lag_seconds", "Time until a change on this server is visible on another one");
-        Series connected =
-                Series.gauge("roster_member_connected", "Whether another server of the cluster is connected");
-        Series instances = Series.gauge("roster_member_instances", "Registrations that clients of a server have made");
-        Series waiting = Series.gauge(
+        var lag =
+                all.gauge("roster_member_lag_seconds", "Time until a change on this server is visible on another one");
+        var connected = all.gauge("roster_member_connected", "Whether another server of the cluster is connected");
+        var instances = all.gauge("roster_member_instances", "Registrations that clients of a server have made");
+        var waiting = all.gauge(
                 "roster_member_waiting_services", "Services with changes that were not sent to another server yet");
-        Series repairs = Series.counter(
-                "roster_member_repairs", "How often the registrations of another server were copied again");
+        var repairs =
+                all.counter("roster_member_repairs", "How often the registrations of another server were copied again");
         for (MemberView member : operator.server().members().all()) {
             instances.add(member.instances(), "member", member.name());
             if (member.state() != MemberView.State.SELF) {
@@ -187,97 +179,81 @@ public final class Metrics {
             }
         }
         DurableLogView log = operator.server().durableLog().get();
-        return Series.built(
-                Series.gauge("roster_info", "The version of the server")
-                        .add(1, "version", operator.server().identity().version()),
-                Series.gauge("roster_uptime_seconds", "Time since the start").add(stats.uptimeMs() / 1e3),
-                Series.gauge("roster_services", "Services that exist")
-                        .add(stats.registry().services()),
-                Series.gauge("roster_registrations", "Registrations, visible to consumers or not")
-                        .add(stats.registry().claims()),
-                Series.gauge("roster_listed_instances", "Instances that consumers get")
-                        .add(stats.registry().healthy(), "health", "healthy")
-                        .add(stats.registry().listed() - stats.registry().healthy(), "health", "unhealthy"),
-                Series.gauge("roster_registry_bytes", "Memory of services and registrations, by estimate")
-                        .add(stats.registry().bytes()),
-                Series.gauge("roster_clients", "Clients that are connected, send heartbeats or may still return")
-                        .add(stats.clients()),
-                Series.gauge("roster_subscriptions", "Subscriptions of all streams")
-                        .add(stats.subscriptions()),
-                Series.gauge("roster_streams", "Open gRPC streams").add(stats.streams()),
-                Series.gauge("roster_connections", "Open connections of all ports")
-                        .add(stats.connections()),
-                Series.gauge("roster_waiting_streams", "Streams for which lists wait because their clients do not read")
-                        .add(fanouts.slowConsumers()),
-                Series.counter("roster_logins", "Names and passwords that were checked")
-                        .add(logins == null ? 0 : logins.accepted(), "outcome", "accepted")
-                        .add(logins == null ? 0 : logins.refused(), "outcome", "refused"),
-                Series.gauge("roster_held_removals", "Registrations whose removal self-preservation holds back")
-                        .add(stats.registry().heldRemovals()),
-                Series.counter(
-                                "roster_self_preservation_activations",
-                                "How often self-preservation began for a service")
-                        .add(stats.registry().selfPreservationActivations()),
-                Series.gauge("roster_startup_grace_seconds", "How long the startup grace still lasts; 0 if it is over")
-                        .add(stats.startupGraceMs() / 1e3),
-                Series.counter("roster_refusals", "What was refused because of a limit")
-                        .add(stats.registry().rejectedCommands(), "of", "command")
-                        .add(stats.rejectedStreams(), "of", "stream")
-                        .add(stats.rejectedConnections(), "of", "connection"),
-                Series.counter("roster_slow_consumers", "Clients that were disconnected because they did not read")
-                        .add(stats.slowConsumers(), "of", "stream")
-                        .add(stats.slowConsumerConnections(), "of", "connection"),
-                Series.gauge("roster_unread_bytes", "Memory of long responses that clients have not read")
-                        .add(stats.unreadBytes()),
-                Series.gauge("roster_partial_message_bytes", "Memory of requests that are not answered")
-                        .add(stats.partialMessageBytes()),
-                Series.counter("roster_internal_failures", "Failures that the server has recovered from")
-                        .add(stats.registry().failures()),
-                Series.gauge("roster_checked_instances", "Instances with a health check on this server")
-                        .add(stats.checks().instances()),
-                Series.counter("roster_probes", "Connections for health checks")
-                        .add(stats.checks().run() - stats.checks().failed(), "outcome", "passed")
-                        .add(stats.checks().failed(), "outcome", "failed"),
-                Series.counter("roster_late_probes", "Health checks that began more than 500 ms late")
-                        .add(stats.checks().late()),
-                Series.gauge("roster_durable_writable", "Whether durable data can be written; 1 also if there is none")
-                        .add(log.problem().isEmpty() ? 1 : 0),
-                Series.counter(
-                                "roster_durable_failed_changes",
-                                "Changes of durable data through this server that failed")
-                        .add(log.failedChanges()),
-                Series.gauge(
-                                "roster_durable_silent_voters",
-                                "Servers that count for the majority of the durable log, but do not follow it; known"
-                                        + " to its leader")
-                        .add(log.silentVoters().size()),
-                Series.counter("roster_durable_entries", "Entries of the durable log that are visible on this server")
-                        .add(Math.max(0, log.applied())),
-                Series.gauge("roster_durable_term", "Grows with each election of the leader of the durable log")
-                        .add(log.term()),
-                Series.gauge("roster_durable_bytes", "Data that a start of this server would read")
-                        .add(log.bytes()),
-                lag,
-                connected,
-                instances,
-                waiting,
-                repairs);
+        all.gauge("roster_info", "The version of the server")
+                .add(1, "version", operator.server().identity().version());
+        all.gauge("roster_uptime_seconds", "Time since the start").add(stats.uptimeMs() / 1e3);
+        all.gauge("roster_services", "Services that exist").add(stats.registry().services());
+        all.gauge("roster_registrations", "Registrations, visible to consumers or not")
+                .add(stats.registry().claims());
+        all.gauge("roster_listed_instances", "Instances that consumers get")
+                .add(stats.registry().healthy(), "health", "healthy")
+                .add(stats.registry().listed() - stats.registry().healthy(), "health", "unhealthy");
+        all.gauge("roster_registry_bytes", "Memory of services and registrations, by estimate")
+                .add(stats.registry().bytes());
+        all.gauge("roster_clients", "Clients that are connected, send heartbeats or may still return")
+                .add(stats.clients());
+        all.gauge("roster_subscriptions", "Subscriptions of all streams").add(stats.subscriptions());
+        all.gauge("roster_streams", "Open gRPC streams").add(stats.streams());
+        all.gauge("roster_connections", "Open connections of all ports").add(stats.connections());
+        all.gauge("roster_waiting_streams", "Streams for which lists wait because their clients do not read")
+                .add(fanouts.slowConsumers());
+        all.counter("roster_logins", "Names and passwords that were checked")
+                .add(logins == null ? 0 : logins.accepted(), "outcome", "accepted")
+                .add(logins == null ? 0 : logins.refused(), "outcome", "refused");
+        all.gauge("roster_held_removals", "Registrations whose removal self-preservation holds back")
+                .add(stats.registry().heldRemovals());
+        all.counter("roster_self_preservation_activations", "How often self-preservation began for a service")
+                .add(stats.registry().selfPreservationActivations());
+        all.gauge("roster_startup_grace_seconds", "How long the startup grace still lasts; 0 if it is over")
+                .add(stats.startupGraceMs() / 1e3);
+        all.counter("roster_refusals", "What was refused because of a limit")
+                .add(stats.registry().rejectedCommands(), "of", "command")
+                .add(stats.rejectedStreams(), "of", "stream")
+                .add(stats.rejectedConnections(), "of", "connection");
+        all.counter("roster_slow_consumers", "Clients that were disconnected because they did not read")
+                .add(stats.slowConsumers(), "of", "stream")
+                .add(stats.slowConsumerConnections(), "of", "connection");
+        all.gauge("roster_unread_bytes", "Memory of long responses that clients have not read")
+                .add(stats.unreadBytes());
+        all.gauge("roster_partial_message_bytes", "Memory of requests that are not answered")
+                .add(stats.partialMessageBytes());
+        all.counter("roster_internal_failures", "Failures that the server has recovered from")
+                .add(stats.registry().failures());
+        all.gauge("roster_checked_instances", "Instances with a health check on this server")
+                .add(stats.checks().instances());
+        all.counter("roster_probes", "Connections for health checks")
+                .add(stats.checks().run() - stats.checks().failed(), "outcome", "passed")
+                .add(stats.checks().failed(), "outcome", "failed");
+        all.counter("roster_late_probes", "Health checks that began more than 500 ms late")
+                .add(stats.checks().late());
+        all.gauge("roster_durable_writable", "Whether durable data can be written; 1 also if there is none")
+                .add(log.problem().isEmpty() ? 1 : 0);
+        all.counter("roster_durable_failed_changes", "Changes of durable data through this server that failed")
+                .add(log.failedChanges());
+        all.gauge(
+                        "roster_durable_silent_voters",
+                        "Servers that count for the majority of the durable log, but do not follow it; known"
+                                + " to its leader")
+                .add(log.silentVoters().size());
+        all.counter("roster_durable_entries", "Entries of the durable log that are visible on this server")
+                .add(Math.max(0, log.applied()));
+        all.gauge("roster_durable_term", "Grows with each election of the leader of the durable log")
+                .add(log.term());
+        all.gauge("roster_durable_bytes", "Data that a start of this server would read")
+                .add(log.bytes());
     }
 
-    private List<MetricSnapshot> configs() {
+    private void configs(Series all) {
         ConfigStats stats = operator.configs().stats();
-        Series listened =
-                Series.gauge("roster_listened_configs", "Configurations that clients of this server listen to");
+        var listened = all.gauge("roster_listened_configs", "Configurations that clients of this server listen to");
         stats.listened().forEach((protocol, count) -> listened.add(count, "protocol", protocol));
-        return Series.built(
-                Series.gauge("roster_configs", "Configurations that exist").add(stats.count()),
-                Series.counter("roster_config_changes", "Configurations that were changed on this server")
-                        .add(stats.changes()),
-                Series.counter("roster_config_reads", "Contents of configurations that this server has read")
-                        .add(stats.reads()),
-                Series.gauge("roster_held_bytes", "Memory that max-held-bytes limits, by estimate")
-                        .add(operator.configs().all().memory().used(), "of", "configurations")
-                        .add(operator.server().listening().used(), "of", "listeners"),
-                listened);
+        all.gauge("roster_configs", "Configurations that exist").add(stats.count());
+        all.counter("roster_config_changes", "Configurations that were changed on this server")
+                .add(stats.changes());
+        all.counter("roster_config_reads", "Contents of configurations that this server has read")
+                .add(stats.reads());
+        all.gauge("roster_held_bytes", "Memory that max-held-bytes limits, by estimate")
+                .add(operator.configs().all().memory().used(), "of", "configurations")
+                .add(operator.server().listening().used(), "of", "listeners");
     }
 }

@@ -4,102 +4,83 @@ package io.roster.server.telemetry;
 
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.roster.server.loop.DelayHistogram;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
 
-/** One metric with its values, as they are now. Used by one thread. */
-final class Series implements MetricSource {
+/** The metrics of one response. Used by one thread. */
+final class Series {
 
-    private final Supplier<MetricSnapshot> snapshot;
-    private final List<Value> values;
+    private final List<Supplier<MetricSnapshot>> all = new ArrayList<>();
 
-    private record Value(double number, Labels labels) {}
+    /** One metric. */
+    @FunctionalInterface
+    interface Metric<T> {
 
-    private Series(List<Value> values, Supplier<MetricSnapshot> snapshot) {
-        this.values = values;
-        this.snapshot = snapshot;
-    }
+        void put(T value, Labels labels);
 
-    /** A number that goes up and down. */
-    static Series gauge(String name, String help) {
-        List<Value> values = new ArrayList<>(1);
-        return new Series(values, () -> {
-            GaugeSnapshot.Builder metric = GaugeSnapshot.builder().name(name).help(help);
-            values.forEach(value -> metric.dataPoint(GaugeSnapshot.GaugeDataPointSnapshot.builder()
-                    .value(value.number())
-                    .labels(value.labels())
-                    .build()));
-            return metric.build();
-        });
-    }
-
-    /**
-     * A number that only grows.
-     *
-     * @param name without the ending {@code _total}
-     */
-    static Series counter(String name, String help) {
-        List<Value> values = new ArrayList<>(1);
-        return new Series(values, () -> {
-            CounterSnapshot.Builder metric =
-                    CounterSnapshot.builder().name(name).help(help);
-            values.forEach(value -> metric.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
-                    .value(value.number())
-                    .labels(value.labels())
-                    .build()));
-            return metric.build();
-        });
-    }
-
-    /** A histogram of delays: add each {@link DelaySum} with its labels. */
-    static Delays delays(String name, String help) {
-        return new Delays(HistogramSnapshot.builder().name(name).help(help));
-    }
-
-    /** See {@link #delays}. */
-    record Delays(HistogramSnapshot.Builder metric) implements MetricSource {
-
-        Delays add(DelaySum delays, String... labels) {
-            long[] counts = delays.counts();
-            double[] bounds = Arrays.copyOf(
-                    Arrays.stream(DelayHistogram.boundsMs())
-                            .mapToDouble(ms -> ms / 1e3)
-                            .toArray(),
-                    counts.length);
-            bounds[bounds.length - 1] = Double.POSITIVE_INFINITY;
-            metric.dataPoint(HistogramSnapshot.HistogramDataPointSnapshot.builder()
-                    .classicHistogramBuckets(ClassicHistogramBuckets.of(bounds, counts))
-                    .sum(delays.sumMs() / 1e3)
-                    .labels(Labels.of(labels))
-                    .build());
+        /** Adds a value; the labels are names and values in turn. */
+        default Metric<T> add(T value, String... labels) {
+            put(value, Labels.of(labels));
             return this;
         }
-
-        @Override
-        public MetricSnapshot build() {
-            return metric.build();
-        }
     }
 
-    /** Adds a value with labels: name, value, name, value. */
-    Series add(Number number, String... labels) {
-        values.add(new Value(number.doubleValue(), Labels.of(labels)));
-        return this;
+    Metric<Number> gauge(String name, String help) {
+        GaugeSnapshot.Builder metric = GaugeSnapshot.builder().name(name).help(help);
+        all.add(metric::build);
+        return (value, labels) -> metric.dataPoint(new GaugeDataPointSnapshot(value.doubleValue(), labels, null));
     }
 
-    @Override
-    public MetricSnapshot build() {
-        return snapshot.get();
+    /** @param name without {@code _total} */
+    Metric<Number> counter(String name, String help) {
+        CounterSnapshot.Builder metric = CounterSnapshot.builder().name(name).help(help);
+        all.add(metric::build);
+        return (value, labels) -> metric.dataPoint(new CounterDataPointSnapshot(value.doubleValue(), labels, null, 0));
     }
 
-    static List<MetricSnapshot> built(MetricSource... all) {
-        return Arrays.stream(all).map(MetricSource::build).toList();
+    /** A histogram in seconds. Each value is the sum of those of several loops. */
+    Metric<List<DelayHistogram>> delays(String name, String help) {
+        HistogramSnapshot.Builder metric =
+                HistogramSnapshot.builder().name(name).help(help);
+        all.add(metric::build);
+        double[] bounds = DoubleStream.concat(
+                        Arrays.stream(DelayHistogram.boundsMs()).mapToDouble(ms -> ms / 1e3),
+                        DoubleStream.of(Double.POSITIVE_INFINITY))
+                .toArray();
+        return (delays, labels) -> metric.dataPoint(HistogramDataPointSnapshot.builder()
+                .classicHistogramBuckets(ClassicHistogramBuckets.of(bounds, counts(delays)))
+                .sum(sumMs(delays) / 1e3)
+                .labels(labels)
+                .build());
+    }
+
+    /** How many delays lie within each bound; the last number counts the longer ones. */
+    static long[] counts(List<DelayHistogram> delays) {
+        long[] counts = new long[DelayHistogram.boundsMs().length + 1];
+        delays.forEach(each -> each.addTo(counts));
+        return counts;
+    }
+
+    static long sumMs(List<DelayHistogram> delays) {
+        return delays.stream().mapToLong(DelayHistogram::sumMs).sum();
+    }
+
+    /** These metrics, and others. */
+    MetricSnapshots and(MetricSnapshots others) {
+        return new MetricSnapshots(
+                Stream.concat(all.stream().map(Supplier::get), others.stream()).toList());
     }
 }

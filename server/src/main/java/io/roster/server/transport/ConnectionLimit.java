@@ -60,11 +60,6 @@ public final class ConnectionLimit {
         return true;
     }
 
-    /** Counts a connection; see {@link #enter(InetAddress, BooleanSupplier)}. No other connection is closed for it. */
-    public boolean enter(InetAddress from) {
-        return enter(from, () -> false);
-    }
-
     private void reject(InetAddress from, String reached, int limit) {
         rejections.add(from.getHostAddress(), reached + ": " + limit + " reached");
     }

@@ -104,8 +104,4 @@ public final class PartialMessageBudget {
     public long usedBytes() {
         return used.get();
     }
-
-    public long maxBytes() {
-        return maxBytes;
-    }
 }

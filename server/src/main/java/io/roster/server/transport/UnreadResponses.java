@@ -88,10 +88,6 @@ public final class UnreadResponses {
         return used.get();
     }
 
-    public long maxBytes() {
-        return maxBytes;
-    }
-
     /** How many connections were closed, since the start. */
     public long disconnectedCount() {
         return disconnected.count();

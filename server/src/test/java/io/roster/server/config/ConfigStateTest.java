@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.roster.server.core.model.Budget;
 import io.roster.server.outcome.RegistryException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +37,7 @@ class ConfigStateTest {
 
     @BeforeEach
     void create() {
-        configs = new ConfigState(new ContentStore(directory));
+        configs = new ConfigState(new ContentStore(directory), Budget.unlimited());
     }
 
     @Test
@@ -62,7 +63,7 @@ class ConfigStateTest {
         publish(PRICES, "one");
         nowMs += 60_000;
 
-        ConfigState restarted = new ConfigState(configs.contents());
+        ConfigState restarted = new ConfigState(configs.contents(), Budget.unlimited());
         configs.all().forEach(restarted::restore);
         ConfigCommand command = command(PRICES, "two", null);
         configs.apply(command, HistoryLimits.DEFAULT);

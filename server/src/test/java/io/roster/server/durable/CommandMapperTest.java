@@ -83,7 +83,7 @@ class CommandMapperTest {
                     SERVICE, "blue", new ClusterSettings(1, false, Map.of("type", "NONE"), Map.of("a", "b"))),
             new DeclareService(
                     SERVICE, Map.of("a", "b"), Map.of("type", "label"), 0.3, DeclareService.Condition.EXISTING, 7L),
-            new RemoveService(SERVICE));
+            new RemoveService(SERVICE, null));
 
     @Test
     void everyCommandIsReadAsItWasWritten() throws IOException {
@@ -183,7 +183,8 @@ class CommandMapperTest {
                                 .addLengthDelimited(ByteString.EMPTY)
                                 .build())
                 .build();
-        assertIsOfANewerServer(CommandMapper.stored(new RemoveService(SERVICE)).setVersion(3));
+        assertIsOfANewerServer(
+                CommandMapper.stored(new RemoveService(SERVICE, null)).setVersion(3));
         assertIsOfANewerServer(StoredCommand.newBuilder().setUnknownFields(unknown));
         StoredConfigCommand kind =
                 StoredConfigCommand.newBuilder().setUnknownFields(unknown).build();
@@ -195,7 +196,7 @@ class CommandMapperTest {
 
     @Test
     void changesOfOverridesThatNeedNoPersistentInstanceHaveVersion2() throws IOException {
-        InstanceOverride disabled = new InstanceOverride(false, null);
+        InstanceOverride disabled = new InstanceOverride(false, null, null);
         for (DurableCommand<?> command : List.of(
                 new SetOverride(SERVICE, KEY, disabled, SetOverride.Condition.ALWAYS),
                 new SetOverride(SERVICE, KEY, disabled, SetOverride.Condition.LASTING),

@@ -98,7 +98,7 @@ class DurableFuzzTest {
                 gray,
                 rule,
                 "a: 1".getBytes(StandardCharsets.UTF_8),
-                ConfigAttributes.Patch.ofType("yaml"),
+                new ConfigAttributes.Patch("yaml", null, null, null, null, null, null, ""),
                 ConfigCommand.Condition.NONE,
                 CHANGE);
     }

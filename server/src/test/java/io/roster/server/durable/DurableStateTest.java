@@ -87,9 +87,9 @@ class DurableStateTest {
             case 8 -> new ConfigureService(service, random.nextInt(3) / 2.0, null);
             case 9 ->
                 random.nextBoolean()
-                        ? new DeclareService(service, metadata, 0.5, DeclareService.Condition.ALWAYS)
+                        ? new DeclareService(service, metadata, Map.of(), 0.5, DeclareService.Condition.ALWAYS, null)
                         : new ConfigureCluster(service, "a", ClusterSettings.DEFAULT);
-            default -> new RemoveService(service);
+            default -> new RemoveService(service, null);
         };
     }
 
@@ -188,7 +188,7 @@ class DurableStateTest {
                                 "",
                                 null,
                                 new byte[] {1},
-                                ConfigAttributes.Patch.ofType("yaml"),
+                                new ConfigAttributes.Patch("yaml", null, null, null, null, null, null, ""),
                                 ConfigCommand.Condition.NONE,
                                 change),
                         HistoryLimits.DEFAULT));

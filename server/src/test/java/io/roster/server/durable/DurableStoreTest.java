@@ -117,13 +117,13 @@ class DurableStoreTest {
     @Test
     void anOverrideThatIsSetAgainDoesNotEndWithTheFormerOne() throws Exception {
         commands.expireOverrides(60_000, () -> true);
-        commands.write(override(new InstanceOverride(false, null)), Ack.ignored());
+        commands.write(override(new InstanceOverride(false, null, null)), Ack.ignored());
         log.applyNext();
-        commands.write(override(new InstanceOverride(false, null)), Ack.ignored());
+        commands.write(override(new InstanceOverride(false, null, null)), Ack.ignored());
         node.advance(60_000);
         log.applyNext();
         assertThat(CommandBytes.parse(log.applyNext()).hasEndOverride()).isTrue();
-        assertThat(overrides()).containsExactly(new InstanceOverride(false, null));
+        assertThat(overrides()).containsExactly(new InstanceOverride(false, null, null));
 
         node.advance(60_000);
         log.applyNext();
@@ -134,8 +134,8 @@ class DurableStoreTest {
     void changesOfOneOverrideThatAreWrittenAtTheSameTimeAreAllKept() throws Exception {
         node.provider("a").registers("db", ADDRESS);
         node.settle();
-        commands.write(override(new InstanceOverride(false, null)), Ack.ignored());
-        commands.write(override(new InstanceOverride(null, 7.0)), Ack.ignored());
+        commands.write(override(new InstanceOverride(false, null, null)), Ack.ignored());
+        commands.write(override(new InstanceOverride(null, 7.0, null)), Ack.ignored());
         commands.write(new EditMetadata(SERVICE, null, EditMetadata.Edit.PUT, Map.of("a", "1")), Ack.ignored());
         commands.write(new EditMetadata(SERVICE, null, EditMetadata.Edit.PUT, Map.of("b", "2")), Ack.ignored());
         node.settle();
@@ -149,11 +149,11 @@ class DurableStoreTest {
     void overridesAreSetAndEndBesideAServerOfVersion1() throws Exception {
         log.version = 1;
         commands.expireOverrides(60_000, () -> true);
-        commands.write(override(new InstanceOverride(false, null)), Ack.ignored());
+        commands.write(override(new InstanceOverride(false, null, null)), Ack.ignored());
         log.applyNext();
-        commands.write(override(new InstanceOverride(null, 7.0)), Ack.ignored());
+        commands.write(override(new InstanceOverride(null, 7.0, null)), Ack.ignored());
         log.applyNext();
-        assertThat(overrides()).containsExactly(new InstanceOverride(false, 7.0));
+        assertThat(overrides()).containsExactly(new InstanceOverride(false, 7.0, null));
 
         node.advance(60_000);
         log.applyNext();
@@ -162,7 +162,7 @@ class DurableStoreTest {
 
     @Test
     void aLastingOverrideWaitsForThirtyDaysAlsoAfterAChange() throws Exception {
-        InstanceOverride disabled = new InstanceOverride(false, null);
+        InstanceOverride disabled = new InstanceOverride(false, null, null);
         commands.write(
                 new SetOverride(SERVICE, InstanceText.key(ADDRESS), disabled, SetOverride.Condition.LASTING),
                 Ack.ignored());
@@ -185,7 +185,7 @@ class DurableStoreTest {
 
     @Test
     void theCallerDoesNotWaitForTheLog() throws Exception {
-        commands.write(override(new InstanceOverride(false, null)), Ack.ignored());
+        commands.write(override(new InstanceOverride(false, null, null)), Ack.ignored());
         log.applyNext();
         assertThat(log.writer).isEqualTo("roster-durable-write");
     }

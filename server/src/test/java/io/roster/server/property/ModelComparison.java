@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
-import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.OverrideLimits;
 import io.roster.server.core.model.View;
@@ -15,6 +14,7 @@ import io.roster.server.fixture.HeartbeatClient;
 import io.roster.server.fixture.InstanceText;
 import io.roster.server.fixture.RecordedAck;
 import io.roster.server.fixture.StreamClient;
+import io.roster.server.fixture.TestLimits;
 import io.roster.server.fixture.TestNode;
 import io.roster.server.property.Model.Place;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ final class ModelComparison {
 
     ModelComparison(int loops, long seed) {
         // In the model, overrides do not expire.
-        node = new TestNode(loops, Limits.DEFAULT.with(new OverrideLimits(10_000, Long.MAX_VALUE), MemoryLimits.NONE));
+        node = new TestNode(loops, TestLimits.with(new OverrideLimits(10_000, Long.MAX_VALUE), MemoryLimits.NONE));
         timersAtFirst = node.timers();
         random = new Random(seed);
         invariants = new InvariantChecker(node, SERVICES);
@@ -123,7 +123,7 @@ final class ModelComparison {
     void override(String service, String address, boolean enabled) {
         Place place = new Place(service, InstanceText.key(address));
         invariants.touch(place);
-        model.override(place, new InstanceOverride(enabled, null));
+        model.override(place, new InstanceOverride(enabled, null, null));
         if (enabled) {
             node.operator().enables(service, address);
         } else {

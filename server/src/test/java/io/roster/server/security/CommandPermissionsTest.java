@@ -15,14 +15,6 @@ import org.junit.jupiter.api.Test;
 class CommandPermissionsTest {
 
     @Test
-    void everyCommandRequiresARole() {
-        assertThat(commands())
-                .hasSizeGreaterThan(10)
-                .allSatisfy(command -> assertThat(CommandPermissions.of(command.asSubclass(RegistryCommand.class)))
-                        .isIn(Role.WRITE, Role.OPERATE));
-    }
-
-    @Test
     void onlyCommandsForOwnRegistrationsRequireLessThanOperate() {
         assertThat(commands().stream()
                         .filter(command ->

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.security.VerifiedTokenCache.Claims;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The tokens of logins, on their first and on later uses. */
@@ -62,14 +62,12 @@ class LoginTokensTest {
 
     @Test
     void theNumberOfEndedLoginsIsLimited() {
-        EndedLogins ended = new EndedLogins();
-        for (int i = 0; i <= EndedLogins.MAX; i++) {
-            ended.add("login " + i);
-            ended.add("login " + i);
-        }
-        assertThat(ended.contains("login 0")).isFalse();
-        assertThat(ended.contains("login 1")).isTrue();
-        assertThat(ended.contains("login " + EndedLogins.MAX)).isTrue();
+        List<String> ended =
+                Stream.generate(() -> tokens.issue(alice)).limit(10_001).toList();
+        ended.forEach(tokens::end);
+        assertThat(tokens.verify(ended.get(0), with(alice)).name()).isEqualTo("alice");
+        refused(ended.get(1), with(alice), "not valid");
+        refused(ended.get(10_000), with(alice), "not valid");
     }
 
     @Test
@@ -135,17 +133,6 @@ class LoginTokensTest {
             refused(other, with(alice), "not valid");
         }
         assertThat(tokens.verify(token, with(alice)).name()).isEqualTo("alice");
-    }
-
-    @Test
-    void theCacheOfVerifiedTokensIsLimited() {
-        VerifiedTokenCache checked = new VerifiedTokenCache(3);
-        Claims claims = new Claims("alice", "", "", 0);
-        for (int i = 0; i < 100; i++) {
-            checked.add("digest " + i, claims);
-            assertThat(checked.find("digest " + i)).isEqualTo(claims);
-            assertThat(checked.size()).isLessThanOrEqualTo(3);
-        }
     }
 
     private void refused(String token, UserDirectory directory, String reason) {

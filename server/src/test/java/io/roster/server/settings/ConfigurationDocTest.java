@@ -85,8 +85,8 @@ class ConfigurationDocTest {
     }
 
     private static String unit(Setting setting) {
-        return switch (setting.label()) {
-            case "MS", "BYTES", "CHARACTERS" -> ' ' + setting.label().toLowerCase(Locale.ROOT);
+        return switch (setting.type().label()) {
+            case "MS", "BYTES", "CHARACTERS" -> ' ' + setting.type().label().toLowerCase(Locale.ROOT);
             default -> "";
         };
     }

@@ -159,7 +159,7 @@ final class RestartableServer {
     /** Returns the state that a restart keeps, as text by service. */
     Map<String, List<String>> savedState() {
         Map<String, List<String>> words = new TreeMap<>();
-        for (ServiceName name : registry.services(null, Integer.MAX_VALUE)) {
+        for (ServiceName name : (Iterable<ServiceName>) () -> registry.names(null, null, null)) {
             List<String> lines = new ArrayList<>();
             lines.add(registry.settings(name).withRevision(0).toString());
             registry.overrides().join().stream()

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterAll;
@@ -125,7 +126,8 @@ class SnapshotFuzzTest {
     private static boolean startFrom(byte[] file) throws IOException {
         Files.write(folder.resolve(SnapshotFile.NAME), file);
         RestartableServer server = new RestartableServer();
-        new SnapshotStore(folder, server.registry, () -> false, server.commands).restore(server.clients, server.loop);
+        new SnapshotStore(folder, server.registry, () -> false, server.commands)
+                .restore(server.clients, server.loop, Optional.empty());
         long restored = server.registry.stats().claims();
         assertThat(restored).isLessThan(MAX_CLAIMS);
         server.registers(server.stream("new"), "work", Instance.of("10.0.0.9", 80));
@@ -133,8 +135,8 @@ class SnapshotFuzzTest {
         // A mutated setting may have switched the health checks of a service off. Then heartbeats may be missing for
         // ever.
         server.registry
-                .services(null, Integer.MAX_VALUE)
-                .forEach(service -> server.execute(new ConfigureService(service, null, true)));
+                .names(null, null, null)
+                .forEachRemaining(service -> server.execute(new ConfigureService(service, null, true)));
         server.loop.advance(RestartableServer.RETURN_MS + 120_000);
         assertThat(server.registry.stats().claims())
                 .as("claims after the grace period")

@@ -12,6 +12,7 @@ import io.roster.server.core.model.Instance;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,8 @@ class SnapshotStoreTest {
         SnapshotStore keeper = new SnapshotStore(deep, first.registry, () -> false, first.commands);
         first.registers(first.stream("p/1"), "orders", Instance.of("10.0.0.1", 80));
         keeper.close();
-        new SnapshotStore(deep, second.registry, () -> false, second.commands).restore(second.clients, second.loop);
+        new SnapshotStore(deep, second.registry, () -> false, second.commands)
+                .restore(second.clients, second.loop, Optional.empty());
         assertThat(second.savedState()).isEqualTo(first.savedState()).isNotEmpty();
     }
 
@@ -122,6 +124,6 @@ class SnapshotStoreTest {
 
     private EarlierState restore() throws IOException {
         SnapshotStore keeper = new SnapshotStore(folder, second.registry, () -> false, second.commands);
-        return keeper.restore(second.clients, second.loop);
+        return keeper.restore(second.clients, second.loop, Optional.empty());
     }
 }

@@ -55,7 +55,12 @@ class WarmStartTest {
                 SetOverride.Condition.ALWAYS));
         before.execute(new ConfigureService(RestartableServer.service("orders"), 0.5, false));
         before.execute(new DeclareService(
-                RestartableServer.service("empty"), Map.of("owner", "me"), 0, DeclareService.Condition.ALWAYS));
+                RestartableServer.service("empty"),
+                Map.of("owner", "me"),
+                Map.of(),
+                0,
+                DeclareService.Condition.ALWAYS,
+                null));
         RestartableServer restarted = before.restart();
         assertThat(restarted.savedState()).isEqualTo(before.savedState()).hasSize(2);
         restarted.loop.advance(3_600_000);
@@ -68,12 +73,12 @@ class WarmStartTest {
         before.execute(new SetOverride(
                 RestartableServer.service("orders"),
                 A.key(),
-                new InstanceOverride(false, null),
+                new InstanceOverride(false, null, null),
                 SetOverride.Condition.LASTING));
         before.execute(new SetOverride(
                 RestartableServer.service("orders"),
                 B.key(),
-                new InstanceOverride(false, null),
+                new InstanceOverride(false, null, null),
                 SetOverride.Condition.ALWAYS));
         RestartableServer restarted = before.restart();
         restarted.loop.advance(3_600_000);
@@ -165,7 +170,12 @@ class WarmStartTest {
                 new InstanceOverride(true, 2.0, Map.of("owner", "me")),
                 SetOverride.Condition.ALWAYS));
         before.execute(new DeclareService(
-                RestartableServer.service("empty"), Map.of("owner", "me"), 0, DeclareService.Condition.ALWAYS));
+                RestartableServer.service("empty"),
+                Map.of("owner", "me"),
+                Map.of(),
+                0,
+                DeclareService.Condition.ALWAYS,
+                null));
         Limits low = new Limits(
                 2,
                 2,
@@ -262,8 +272,10 @@ class WarmStartTest {
                 server.execute(new DeclareService(
                         RestartableServer.service(service),
                         Map.of("owner", service),
+                        Map.of(),
                         0,
-                        DeclareService.Condition.ALWAYS));
+                        DeclareService.Condition.ALWAYS,
+                        null));
         }
     }
 }

@@ -26,12 +26,16 @@ class ConnectionLimitTest {
 
     @Test
     void connectionsAreLimitedPerAddressAndInTotal() {
-        assertThat(limit.enter(ANN)).isTrue();
-        assertThat(limit.enter(ANN)).isTrue();
-        assertThat(limit.enter(ANN)).as("third connection of one address").isFalse();
+        assertThat(limit.enter(ANN, () -> false)).isTrue();
+        assertThat(limit.enter(ANN, () -> false)).isTrue();
+        assertThat(limit.enter(ANN, () -> false))
+                .as("third connection of one address")
+                .isFalse();
         limit.leave(ANN);
-        assertThat(limit.enter(BOB)).isTrue();
-        assertThat(limit.enter(BOB)).as("fourth connection in total").isFalse();
+        assertThat(limit.enter(BOB, () -> false)).isTrue();
+        assertThat(limit.enter(BOB, () -> false))
+                .as("fourth connection in total")
+                .isFalse();
         limit.leave(BOB);
         assertThat(limit.count()).isEqualTo(3);
     }
@@ -39,9 +43,9 @@ class ConnectionLimitTest {
     @Test
     void aClosedConnectionMakesRoomForAnother() {
         for (int i = 0; i < 100; i++) {
-            assertThat(limit.enter(ANN)).isTrue();
-            assertThat(limit.enter(ANN)).isTrue();
-            assertThat(limit.enter(BOB)).isTrue();
+            assertThat(limit.enter(ANN, () -> false)).isTrue();
+            assertThat(limit.enter(ANN, () -> false)).isTrue();
+            assertThat(limit.enter(BOB, () -> false)).isTrue();
             limit.leave(ANN);
             limit.leave(BOB);
             limit.leave(ANN);

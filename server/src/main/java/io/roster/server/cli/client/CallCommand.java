@@ -16,10 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** The command {@code call}. */
-@Command(
-        name = "call",
-        description = "Makes any unary call of the gRPC API and prints the answer as JSON.",
-        mixinStandardHelpOptions = true)
+@Command(name = "call", description = "Makes any unary call of the gRPC API and prints the answer as JSON.")
 final class CallCommand extends ServerCommand {
 
     @Parameters(

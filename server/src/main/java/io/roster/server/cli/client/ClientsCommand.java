@@ -11,10 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** The command {@code clients}. */
-@Command(
-        name = "clients",
-        description = "Lists the clients of the server, or shows one of them.",
-        mixinStandardHelpOptions = true)
+@Command(name = "clients", description = "Lists the clients of the server, or shows one of them.")
 final class ClientsCommand extends ServerCommand {
 
     @Parameters(arity = "0..1", paramLabel = "ID", description = "The id of one client.")

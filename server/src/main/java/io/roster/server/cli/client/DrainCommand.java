@@ -12,8 +12,7 @@ import picocli.CommandLine.Option;
 /** The command {@code drain}. */
 @Command(
         name = "drain",
-        description = "Takes an instance out of traffic, and waits until every subscriber has the new list.",
-        mixinStandardHelpOptions = true)
+        description = "Takes an instance out of traffic, and waits until every subscriber has the new list.")
 final class DrainCommand extends ServerCommand {
 
     @Mixin

@@ -11,10 +11,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The command {@code explain}. */
-@Command(
-        name = "explain",
-        description = "Explains why consumers get an instance, or why they do not.",
-        mixinStandardHelpOptions = true)
+@Command(name = "explain", description = "Explains why consumers get an instance, or why they do not.")
 final class ExplainCommand extends ServerCommand {
 
     @Mixin

@@ -16,8 +16,7 @@ import picocli.CommandLine.Parameters;
 /** The command {@code held}. */
 @Command(
         name = "held",
-        description = "Lists the removals that self-preservation holds back, or decides about those of one service.",
-        mixinStandardHelpOptions = true)
+        description = "Lists the removals that self-preservation holds back, or decides about those of one service.")
 final class HeldCommand extends ServerCommand {
 
     @Parameters(arity = "0..1", paramLabel = "SERVICE", description = "The name of a service. Default: all.")

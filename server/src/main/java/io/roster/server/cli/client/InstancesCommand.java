@@ -15,10 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** The command {@code instances}. */
-@Command(
-        name = "instances",
-        description = "Lists the instances of a service, also those that consumers do not get.",
-        mixinStandardHelpOptions = true)
+@Command(name = "instances", description = "Lists the instances of a service, also those that consumers do not get.")
 final class InstancesCommand extends ServerCommand {
 
     @Mixin

@@ -10,7 +10,7 @@ import java.util.Locale;
 import picocli.CommandLine.Command;
 
 /** The command {@code members}. */
-@Command(name = "members", description = "Lists the servers of the cluster.", mixinStandardHelpOptions = true)
+@Command(name = "members", description = "Lists the servers of the cluster.")
 final class MembersCommand extends ServerCommand {
 
     @Override

@@ -6,6 +6,7 @@ import io.roster.proto.v1.RemoveOverrideRequest;
 import io.roster.proto.v1.SetOverrideRequest;
 import java.io.PrintWriter;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -13,10 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The command {@code override}. */
-@Command(
-        name = "override",
-        description = "Overrides registered values of an instance, or removes the override.",
-        mixinStandardHelpOptions = true)
+@Command(name = "override", description = "Overrides registered values of an instance, or removes the override.")
 final class OverrideCommand extends ServerCommand {
 
     @Mixin
@@ -53,12 +51,8 @@ final class OverrideCommand extends ServerCommand {
                 .setService(instance.service())
                 .setInstance(instance.key())
                 .putAllMetadata(metadata);
-        if (isEnabled != null) {
-            request.setEnabled(isEnabled);
-        }
-        if (weight != null) {
-            request.setWeight(weight);
-        }
+        Optional.ofNullable(isEnabled).ifPresent(request::setEnabled);
+        Optional.ofNullable(weight).ifPresent(request::setWeight);
         out.println(json(server.operator().setOverride(request.build()), false));
     }
 }

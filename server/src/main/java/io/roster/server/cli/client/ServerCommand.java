@@ -10,10 +10,12 @@ import io.grpc.StatusRuntimeException;
 import java.io.PrintWriter;
 import java.util.HexFormat;
 import java.util.Locale;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** A command that asks a running server. Used by one thread. */
+@Command(mixinStandardHelpOptions = true)
 public abstract class ServerCommand {
 
     /** The exit code if the server has refused the command or cannot be reached. */

@@ -10,10 +10,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The command {@code services}. */
-@Command(
-        name = "services",
-        description = "Lists the services with their numbers of instances.",
-        mixinStandardHelpOptions = true)
+@Command(name = "services", description = "Lists the services with their numbers of instances.")
 final class ServicesCommand extends ServerCommand {
 
     @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Only services whose names begin with this text.")

@@ -11,8 +11,7 @@ import picocli.CommandLine.Mixin;
 /** The command {@code subscribers}. */
 @Command(
         name = "subscribers",
-        description = "Lists the subscribers of a service, and shows whether they have the current list.",
-        mixinStandardHelpOptions = true)
+        description = "Lists the subscribers of a service, and shows whether they have the current list.")
 final class SubscribersCommand extends ServerCommand {
 
     @Mixin

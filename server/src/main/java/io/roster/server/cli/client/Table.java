@@ -4,6 +4,7 @@ package io.roster.server.cli.client;
 
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** Prints rows in columns. Used by one thread. */
@@ -17,13 +18,10 @@ final class Table {
         rows.add(List.of(header));
     }
 
-    Table row(Object... cells) {
-        List<String> row = new ArrayList<>();
-        for (Object cell : cells) {
-            row.add(printable(String.valueOf(cell)));
-        }
-        rows.add(row);
-        return this;
+    void row(Object... cells) {
+        rows.add(Arrays.stream(cells)
+                .map(cell -> printable(String.valueOf(cell)))
+                .toList());
     }
 
     /** The text without characters that could control the terminal. Clients can register such texts. */

@@ -16,10 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** The command {@code watch}. */
-@Command(
-        name = "watch",
-        description = "Prints the list of a service and then each change, until it is interrupted.",
-        mixinStandardHelpOptions = true)
+@Command(name = "watch", description = "Prints the list of a service and then each change, until it is interrupted.")
 final class WatchCommand extends ServerCommand {
 
     @Mixin

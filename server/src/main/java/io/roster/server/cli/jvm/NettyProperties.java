@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.jvm;
 
-import java.util.Map;
-
 /** Properties of Netty whose defaults do not suit the server. Stateless; thread: any. */
 public final class NettyProperties {
 
@@ -18,17 +16,11 @@ public final class NettyProperties {
     /** The events of Netty's memory pools would load the Flight Recorder at the first connection. This takes 80 ms. */
     private static final String RECORDS_EVENTS = "false";
 
-    private static final Map<String, String> VALUES =
-            Map.of("leakDetection.samplingInterval", LEAK_SAMPLING, "jfr.enabled", RECORDS_EVENTS);
-
     private NettyProperties() {}
 
     /** Sets the properties that the command line of the JVM does not set. Must be called before Netty is used. */
     public static void set() {
-        VALUES.forEach((name, value) -> {
-            if (System.getProperty(PREFIX + name) == null) {
-                System.setProperty(PREFIX + name, value);
-            }
-        });
+        System.getProperties().putIfAbsent(PREFIX + "leakDetection.samplingInterval", LEAK_SAMPLING);
+        System.getProperties().putIfAbsent(PREFIX + "jfr.enabled", RECORDS_EVENTS);
     }
 }

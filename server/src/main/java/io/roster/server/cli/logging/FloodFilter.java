@@ -9,7 +9,6 @@ import ch.qos.logback.core.spi.FilterReply;
 import io.roster.server.security.AuditLog;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -127,19 +126,14 @@ final class FloodFilter extends TurboFilter {
     synchronized List<String> report() {
         long now = nowMs.getAsLong();
         List<String> report = new ArrayList<>();
-        Iterator<Map.Entry<Kind, Budget>> entries = budgets.entrySet().iterator();
-        while (entries.hasNext()) {
-            Map.Entry<Kind, Budget> entry = entries.next();
-            Budget budget = entry.getValue();
+        budgets.forEach((kind, budget) -> {
             if (budget.suppressed > 0) {
-                report.add(describe(entry.getKey(), budget.suppressed));
+                report.add(describe(kind, budget.suppressed));
                 budget.suppressed = 0;
             }
             budget.refill(now);
-            if (budget.left == budget.burst) {
-                entries.remove();
-            }
-        }
+        });
+        budgets.values().removeIf(budget -> budget.left == budget.burst);
         return report;
     }
 

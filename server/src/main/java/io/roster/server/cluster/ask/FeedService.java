@@ -7,6 +7,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.roster.proto.cluster.v1.Answer;
 import io.roster.proto.cluster.v1.AwaitSubscribersRequest;
+import io.roster.proto.cluster.v1.CheckResult;
 import io.roster.proto.cluster.v1.ClientReportsRequest;
 import io.roster.proto.cluster.v1.ClientReportsResult;
 import io.roster.proto.cluster.v1.ClusterGrpc;
@@ -33,7 +34,9 @@ import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.state.Registry;
 import io.roster.server.health.probe.ActiveChecks;
+import io.roster.server.health.probe.ProbeResult;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.storage.StoredMapper;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -86,7 +89,16 @@ public final class FeedService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void ask(Question question, StreamObserver<Answer> response) {
-        answerInParts(membership.answers().answer(question, slow), response);
+        if (question.hasCheckResult()) {
+            CheckResult result = question.getCheckResult();
+            checks.onShared(
+                    StoredMapper.name(result.getService()),
+                    StoredMapper.key(result.getInstance()),
+                    result.getFailing());
+            response.onCompleted();
+        } else {
+            answerInParts(membership.answers().answer(question, slow), response);
+        }
     }
 
     /** The next part is made when the caller has read the last one. */
@@ -117,21 +129,15 @@ public final class FeedService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void probe(ProbeRequest request, StreamObserver<ProbeAnswer> response) {
-        InstanceKey instance;
-        HealthCheck check;
         try {
-            instance = registry.limits().key(request.getIp(), request.getPort(), "");
-            check = HealthCheck.parse("check", request.getCheck());
+            InstanceKey instance = registry.limits().key(request.getIp(), request.getPort(), "");
+            CompletableFuture<ProbeResult> result = new CompletableFuture<>();
+            checks.probe(instance, HealthCheck.parse("check", request.getCheck()), result::complete);
+            answerWhen(result.thenApply(SharedChecks::answer), response);
         } catch (RegistryException invalid) {
-            response.onError(Status.INVALID_ARGUMENT
-                    .withDescription(invalid.getMessage())
-                    .asRuntimeException());
-            return;
+            response.onError(
+                    Status.INVALID_ARGUMENT.withDescription(invalid.text()).asRuntimeException());
         }
-        checks.probe(instance, check, result -> {
-            response.onNext(SharedChecks.answer(result));
-            response.onCompleted();
-        });
     }
 
     @Override

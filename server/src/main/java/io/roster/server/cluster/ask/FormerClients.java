@@ -13,6 +13,7 @@ import io.roster.server.client.ClientIdentity;
 import io.roster.server.cluster.copy.ClaimMapper;
 import io.roster.server.cluster.copy.MemberCopy;
 import io.roster.server.core.command.RemoteClaim;
+import io.roster.server.loop.Threads;
 import io.roster.server.storage.StoredMapper;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -23,9 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -101,11 +100,8 @@ public final class FormerClients {
 
     private static List<FormerClaims> joined(CompletableFuture<List<FormerClaims>> answer, long untilNs) {
         try {
-            return answer.get(Math.max(0, untilNs - System.nanoTime()), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException interruption) {
-            Thread.currentThread().interrupt();
-            return List.of();
-        } catch (ExecutionException | TimeoutException notReached) {
+            return Threads.await(answer, TimeUnit.NANOSECONDS.toMillis(untilNs - System.nanoTime()), "asking a member");
+        } catch (IOException notReached) {
             return List.of();
         }
     }
@@ -123,10 +119,7 @@ public final class FormerClients {
         Map<String, StoredClient> clients = new LinkedHashMap<>();
         List<Record> services = new ArrayList<>();
         parts.stream().flatMap(part -> part.getServicesList().stream()).forEach(part -> {
-            StoredService.Builder service = StoredService.newBuilder()
-                    .setNamespace(part.getService().getNamespace())
-                    .setGroup(part.getService().getGroup())
-                    .setName(part.getService().getName());
+            StoredService.Builder service = StoredMapper.service(StoredMapper.name(part.getService()));
             for (RemoteClaim claim : ClaimMapper.claims(part).values().stream()
                     .flatMap(List::stream)
                     .toList()) {

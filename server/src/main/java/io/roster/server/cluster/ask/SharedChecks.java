@@ -2,9 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.ask;
 
+import io.grpc.Status;
+import io.roster.proto.cluster.v1.CheckResult;
 import io.roster.proto.cluster.v1.ClusterGrpc;
 import io.roster.proto.cluster.v1.ProbeAnswer;
 import io.roster.proto.cluster.v1.ProbeRequest;
+import io.roster.proto.cluster.v1.Question;
 import io.roster.server.core.model.Digest;
 import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.InstanceKey;
@@ -13,6 +16,7 @@ import io.roster.server.health.probe.CheckPeers;
 import io.roster.server.health.probe.ProbeResult;
 import io.roster.server.health.probe.ProbeResult.Outcome;
 import io.roster.server.operator.MemberView;
+import io.roster.server.storage.StoredMapper;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -25,6 +29,8 @@ public final class SharedChecks implements CheckPeers {
 
     /** What the call may take longer than the connection to the instance. */
     private static final long CALL_MS = 500;
+
+    private static final long SHARE_MS = 3_000;
 
     private final Supplier<List<MemberView>> members;
     private final MemberCalls calls;
@@ -59,6 +65,23 @@ public final class SharedChecks implements CheckPeers {
                         failure == null ? result(answer) : ProbeResult.notRun("server " + other + " did not answer")));
     }
 
+    @Override
+    public void share(ServiceName service, InstanceKey instance, boolean isFailing, Runnable ifNotUnderstood) {
+        Question result = Question.newBuilder()
+                .setCheckResult(CheckResult.newBuilder()
+                        .setService(StoredMapper.name(service))
+                        .setInstance(StoredMapper.key(instance))
+                        .setFailing(isFailing))
+                .build();
+        for (GrpcTransport member : calls.all().values()) {
+            var unused = member.ask(result, SHARE_MS).whenComplete((done, failure) -> {
+                if (failure != null && Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED) {
+                    ifNotUnderstood.run();
+                }
+            });
+        }
+    }
+
     /** The connected member with the highest number; empty for this server, or if there is none. */
     private String highest(long hash, boolean isSelfIncluded) {
         String chosen = "";
@@ -91,14 +114,7 @@ public final class SharedChecks implements CheckPeers {
     /** The answer to another member. */
     static ProbeAnswer answer(ProbeResult result) {
         return ProbeAnswer.newBuilder()
-                .setOutcome(
-                        switch (result.outcome()) {
-                            case PASSED -> ProbeAnswer.Outcome.OUTCOME_PASSED;
-                            case FAILED -> ProbeAnswer.Outcome.OUTCOME_FAILED;
-                            case REFUSED -> ProbeAnswer.Outcome.OUTCOME_REFUSED;
-                            case NO_ANSWER -> ProbeAnswer.Outcome.OUTCOME_NO_ANSWER;
-                            case NOT_RUN -> ProbeAnswer.Outcome.OUTCOME_NOT_RUN;
-                        })
+                .setOutcome(ProbeAnswer.Outcome.valueOf("OUTCOME_" + result.outcome()))
                 .setDetail(result.detail())
                 .build();
     }

@@ -5,7 +5,6 @@ package io.roster.server.cluster.ask;
 import io.roster.proto.cluster.v1.ClusterGrpc;
 import io.roster.proto.cluster.v1.HeldRemovalsRequest;
 import io.roster.proto.cluster.v1.HeldRemovalsResult;
-import io.roster.server.cluster.copy.ClaimMapper;
 import io.roster.server.cluster.copy.Membership;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.command.EphemeralCommand.ResolveHeldRemovals;
@@ -15,6 +14,7 @@ import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.storage.StoredMapper;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +48,7 @@ public final class SharedDecisions {
             return;
         }
         HeldRemovalsRequest request = HeldRemovalsRequest.newBuilder()
-                .setService(ClaimMapper.stored(decision.service()))
+                .setService(StoredMapper.name(decision.service()))
                 .setRemove(decision.decision() == HeldRemovalsDecision.REMOVE)
                 .build();
         var answers = calls.ask(
@@ -76,7 +76,7 @@ public final class SharedDecisions {
         CompletableFuture<HeldRemovalsResult> result = new CompletableFuture<>();
         registry.apply(
                 new ResolveHeldRemovals(
-                        ClaimMapper.service(request.getService()),
+                        StoredMapper.name(request.getService()),
                         request.getRemove() ? HeldRemovalsDecision.REMOVE : HeldRemovalsDecision.KEEP),
                 outcome -> result.complete(HeldRemovalsResult.newBuilder()
                         .setApplied(outcome.isApplied())

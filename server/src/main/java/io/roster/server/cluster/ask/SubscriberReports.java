@@ -7,7 +7,6 @@ import io.roster.proto.cluster.v1.ClusterGrpc;
 import io.roster.proto.cluster.v1.ConfirmChangesRequest;
 import io.roster.proto.cluster.v1.ConfirmChangesResult;
 import io.roster.proto.cluster.v1.SubscriberState;
-import io.roster.server.cluster.copy.ClaimMapper;
 import io.roster.server.cluster.copy.Membership;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
@@ -18,6 +17,7 @@ import io.roster.server.outcome.Futures;
 import io.roster.server.push.Propagation;
 import io.roster.server.push.SubscriberProgress;
 import io.roster.server.push.SubscriberReport;
+import io.roster.server.storage.StoredMapper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -82,7 +82,7 @@ public final class SubscriberReports {
             }
         }
         ConfirmChangesRequest confirm = ConfirmChangesRequest.newBuilder()
-                .setService(ClaimMapper.stored(service))
+                .setService(StoredMapper.name(service))
                 .build();
         CompletableFuture<String> confirmed = membership
                 .confirmed(service)
@@ -102,7 +102,7 @@ public final class SubscriberReports {
                                         name,
                                         ClusterGrpc.getAwaitSubscribersMethod(),
                                         AwaitSubscribersRequest.newBuilder()
-                                                .setService(ClaimMapper.stored(service))
+                                                .setService(StoredMapper.name(service))
                                                 .setLogIndex(index)
                                                 .setTimeoutMs(leftMs)
                                                 .build(),
@@ -141,12 +141,12 @@ public final class SubscriberReports {
 
     /** Completes with an empty text when the other members list what this server's clients have registered, or with a problem. */
     CompletableFuture<String> confirmed(ConfirmChangesRequest request) {
-        return membership.confirmed(ClaimMapper.service(request.getService()));
+        return membership.confirmed(StoredMapper.name(request.getService()));
     }
 
     /** Waits for the subscribers of this server on behalf of another member. */
     CompletableFuture<io.roster.proto.cluster.v1.SubscriberReport> ofThisServer(AwaitSubscribersRequest request) {
-        ServiceName service = ClaimMapper.service(request.getService());
+        ServiceName service = StoredMapper.name(request.getService());
         long deadlineMs = loop.nowMs() + request.getTimeoutMs();
         return log.whenApplied(request.getLogIndex(), request.getTimeoutMs())
                 .thenCompose(isApplied -> {

@@ -9,6 +9,7 @@ import io.roster.server.core.command.Tombstone;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.RegistryShard;
+import io.roster.server.storage.StoredMapper;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -63,14 +64,14 @@ final class ChangesMessage {
      * @param removes whether to remove the added keys from their collection
      */
     void add(ServiceName service, Iterator<InstanceKey> keys, boolean removes) {
-        ServiceClaims.Builder claims = changes.addServicesBuilder().setService(ClaimMapper.stored(service));
+        ServiceClaims.Builder claims = changes.addServicesBuilder().setService(StoredMapper.name(service));
         addTo(claims, service, keys, removes);
     }
 
     /** Adds instances of a list that replaces all others of the service. */
     void addWhole(ServiceName service, Iterator<InstanceKey> keys) {
         ServiceClaims.Builder claims = changes.addServicesBuilder()
-                .setService(ClaimMapper.stored(service))
+                .setService(StoredMapper.name(service))
                 .setWhole(true);
         addTo(claims, service, keys, false);
         claims.setMore(keys.hasNext());

@@ -8,8 +8,6 @@ import io.roster.proto.cluster.v1.ReplicatedClaim;
 import io.roster.proto.cluster.v1.ReplicatedClient;
 import io.roster.proto.cluster.v1.ReplicatedTombstone;
 import io.roster.proto.cluster.v1.ServiceClaims;
-import io.roster.proto.storage.v1.StoredKey;
-import io.roster.proto.storage.v1.StoredServiceName;
 import io.roster.server.client.ClientIdentity;
 import io.roster.server.client.SessionHash;
 import io.roster.server.core.command.ClaimKey;
@@ -17,7 +15,6 @@ import io.roster.server.core.command.RemoteClaim;
 import io.roster.server.core.command.Tombstone;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
-import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registration;
 import io.roster.server.storage.StoredMapper;
 import java.util.ArrayList;
@@ -32,22 +29,6 @@ import org.jspecify.annotations.Nullable;
 public final class ClaimMapper {
 
     private ClaimMapper() {}
-
-    public static StoredServiceName stored(ServiceName service) {
-        return StoredServiceName.newBuilder()
-                .setNamespace(service.namespace())
-                .setGroup(service.group())
-                .setName(service.name())
-                .build();
-    }
-
-    public static ServiceName service(StoredServiceName stored) {
-        return new ServiceName(stored.getNamespace(), stored.getGroup(), stored.getName());
-    }
-
-    static StoredKey stored(InstanceKey key) {
-        return StoredMapper.key(key);
-    }
 
     /** The instances of a message that clients of other servers have registered, and the ids of these clients. */
     static Map<InstanceKey, Set<String>> moved(ServiceClaims message) {
@@ -150,7 +131,7 @@ public final class ClaimMapper {
 
     static ReplicatedTombstone replicated(Tombstone tombstone) {
         return ReplicatedTombstone.newBuilder()
-                .setKey(stored(tombstone.claim().key()))
+                .setKey(StoredMapper.key(tombstone.claim().key()))
                 .setClientId(tombstone.claim().clientId())
                 .setSessionNumber(tombstone.sessionNumber())
                 .setStamp(tombstone.stamp())
@@ -170,8 +151,8 @@ public final class ClaimMapper {
 
     static ClientReport report(Registration claim, boolean isRemoved) {
         return ClientReport.newBuilder()
-                .setService(stored(claim.service()))
-                .setKey(stored(claim.instance().key()))
+                .setService(StoredMapper.name(claim.service()))
+                .setKey(StoredMapper.key(claim.instance().key()))
                 .setClientId(claim.client().id())
                 .setStamp(claim.stamp())
                 .setRemoved(isRemoved)

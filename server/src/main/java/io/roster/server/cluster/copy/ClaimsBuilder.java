@@ -77,27 +77,18 @@ final class ClaimsBuilder {
     }
 
     private int metadata(Map<String, String> entries) {
-        if (entries.isEmpty()) {
-            return 0;
-        }
-        Integer known = metadata.get(entries);
-        if (known != null) {
-            return known;
-        }
-        message.addMetadata(StoredMapper.metadata(entries));
-        metadata.put(entries, message.getMetadataCount());
-        return message.getMetadataCount();
+        return entries.isEmpty()
+                ? 0
+                : metadata.computeIfAbsent(
+                        entries,
+                        added -> message.addMetadata(StoredMapper.metadata(added))
+                                .getMetadataCount());
     }
 
     private int client(Registration claim) {
-        Client client = claim.client();
-        Integer known = clients.get(client);
-        if (known != null) {
-            return known;
-        }
-        int position = message.getClientsCount();
-        message.addClients(ClaimMapper.replicated(ClientIdentity.of(client, claim.isLeased())));
-        clients.put(client, position);
-        return position;
+        return clients.computeIfAbsent(claim.client(), added -> {
+            message.addClients(ClaimMapper.replicated(ClientIdentity.of(added, claim.isLeased())));
+            return message.getClientsCount() - 1;
+        });
     }
 }

@@ -15,6 +15,7 @@ import io.roster.server.loop.EventLoop;
 import io.roster.server.storage.StoredMapper;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -112,18 +113,10 @@ public final class FeedServer {
                 relayed.send(message);
                 return;
             } else if (present != null && message.hasApplied()) {
-                loop(present).execute(() -> {
-                    if (follower != null) {
-                        present.onApplied(follower, message.getApplied());
-                    }
-                });
+                withFollower((own, open) -> own.onApplied(open, message.getApplied()));
                 return;
             } else if (present != null && message.hasCatchUp()) {
-                loop(present).execute(() -> {
-                    if (follower != null) {
-                        present.catchUp(follower, message.getCatchUp());
-                    }
-                });
+                withFollower((own, open) -> own.catchUp(open, message.getCatchUp()));
                 return;
             } else if (present != null) {
                 message.getReports().getReportsList().forEach(this::apply);
@@ -218,7 +211,7 @@ public final class FeedServer {
 
         private void apply(ClientReport report) {
             registry.applyReport(
-                    ClaimMapper.service(report.getService()),
+                    StoredMapper.name(report.getService()),
                     new ClaimKey(report.getClientId(), StoredMapper.key(report.getKey())),
                     report.getStamp(),
                     report.getRemoved());
@@ -227,25 +220,25 @@ public final class FeedServer {
         /** The member reads again. */
         public void onReady() {
             Optional.ofNullable(relay).ifPresent(Relay::onReady);
-            Feed present = feed;
-            if (present != null) {
-                loop(present).execute(() -> {
-                    if (follower != null) {
-                        follower.flush();
-                    }
-                });
-            }
+            withFollower((own, open) -> open.flush());
         }
 
         /** The call is over. */
         public void onEnd() {
             Optional.ofNullable(relay).ifPresent(Relay::close);
+            withFollower((own, open) -> {
+                own.remove(member, open);
+                follower = null;
+            });
+        }
+
+        /** Runs a task on the loop of the feed, if the call follows one by then. */
+        private void withFollower(BiConsumer<Feed, Follower> task) {
             Feed present = feed;
             if (present != null) {
                 loop(present).execute(() -> {
                     if (follower != null) {
-                        present.remove(member, follower);
-                        follower = null;
+                        task.accept(present, follower);
                     }
                 });
             }

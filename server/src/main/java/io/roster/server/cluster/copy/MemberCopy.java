@@ -2,16 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.copy;
 
+import com.google.common.collect.Lists;
 import io.roster.proto.cluster.v1.FormerClaims;
 import io.roster.proto.cluster.v1.ServiceClaims;
 import io.roster.server.client.RemoteClients;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registration;
+import io.roster.server.storage.StoredMapper;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -48,7 +49,7 @@ public record MemberCopy(FormerClaims head, List<RemoteClients> runs, List<Remot
                 .map(Registration.class::cast)
                 .collect(Collectors.groupingBy(Registration::service));
         Stream<FormerClaims> registrations = claims.entrySet().stream()
-                .flatMap(service -> parts(service.getValue())
+                .flatMap(service -> Lists.partition(service.getValue(), CLAIMS_PER_MESSAGE).stream()
                         .map(part -> FormerClaims.newBuilder()
                                 .addServices(message(service.getKey(), part))
                                 .build()));
@@ -59,13 +60,8 @@ public record MemberCopy(FormerClaims head, List<RemoteClients> runs, List<Remot
         return Stream.concat(runs.stream(), held.stream()).distinct();
     }
 
-    private static Stream<List<Registration>> parts(List<Registration> claims) {
-        return IntStream.iterate(0, from -> from < claims.size(), from -> from + CLAIMS_PER_MESSAGE)
-                .mapToObj(from -> claims.subList(from, Math.min(claims.size(), from + CLAIMS_PER_MESSAGE)));
-    }
-
     private static ServiceClaims message(ServiceName service, List<Registration> claims) {
-        ServiceClaims.Builder message = ServiceClaims.newBuilder().setService(ClaimMapper.stored(service));
+        ServiceClaims.Builder message = ServiceClaims.newBuilder().setService(StoredMapper.name(service));
         ClaimsBuilder builder = new ClaimsBuilder(message);
         claims.forEach(builder::add);
         return message.build();

@@ -12,15 +12,6 @@ final class MemberMapper {
 
     private MemberMapper() {}
 
-    static Beacon.Phase phase(MemberInfo.Phase phase) {
-        return switch (phase) {
-            case UNKNOWN -> Beacon.Phase.PHASE_UNSPECIFIED;
-            case JOINING -> Beacon.Phase.PHASE_JOINING;
-            case SERVING -> Beacon.Phase.PHASE_SERVING;
-            case LEAVING -> Beacon.Phase.PHASE_LEAVING;
-        };
-    }
-
     private static MemberInfo.Phase phase(Beacon.Phase phase) {
         return switch (phase) {
             case PHASE_JOINING -> MemberInfo.Phase.JOINING;

@@ -244,11 +244,7 @@ public final class Membership {
 
     /** See {@link CatchUp#await}. Any thread. */
     public CompletableFuture<Boolean> catchUp() {
-        CompletableFuture<Boolean> result = new CompletableFuture<>();
-        loop.run(() -> {
-            var unused = catchUp.await().thenAccept(result::complete);
-        });
-        return result;
+        return CompletableFuture.completedFuture(catchUp).thenComposeAsync(CatchUp::await, loop::run);
     }
 
     /** Waits until a change of a service is visible on all connected members; see {@link Feed#confirm}. */
@@ -294,7 +290,7 @@ public final class Membership {
                 .addAllForgotten(names(Link::isForgotten))
                 .setStreams(streams.getAsInt())
                 .setHasLog(hasLog.getAsBoolean())
-                .setPhase(MemberMapper.phase(phase))
+                .setPhase(Beacon.Phase.valueOf("PHASE_" + phase))
                 .build();
 
         int size =

@@ -17,13 +17,14 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.outcome.Futures;
+import io.roster.server.storage.StoredMapper;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -114,18 +115,12 @@ final class Mirror {
             applied.run();
             return;
         }
-        AtomicInteger missing = new AtomicInteger(message.getServicesCount());
-        for (ServiceClaims service : message.getServicesList()) {
-            apply(part, service, () -> {
-                if (missing.decrementAndGet() == 0) {
-                    applied.run();
-                }
-            });
-        }
+        Runnable serviceIsDone = Futures.afterCalls(message.getServicesCount(), applied);
+        message.getServicesList().forEach(service -> apply(part, service, serviceIsDone));
     }
 
     private void apply(int part, ServiceClaims message, Runnable applied) {
-        ServiceName service = ClaimMapper.service(message.getService());
+        ServiceName service = StoredMapper.name(message.getService());
         Map<InstanceKey, List<RemoteClaim>> claims = ClaimMapper.claims(message);
         Map<InstanceKey, List<RemoteClaim>> before = incomplete.remove(part);
         if (before != null) {
@@ -163,12 +158,8 @@ final class Mirror {
             return;
         }
         int ofCopy = copy;
-        AtomicInteger shards = new AtomicInteger(registry.shards().size());
-        Runnable shardIsDone = () -> {
-            if (shards.decrementAndGet() == 0) {
-                loop.execute(() -> finishCopy(ofCopy, complete));
-            }
-        };
+        Runnable shardIsDone =
+                Futures.afterCalls(registry.shards().size(), () -> loop.execute(() -> finishCopy(ofCopy, complete)));
         // The first task comes after all earlier messages were applied, the second one after their lists were
         // published.
         registry.shards()
@@ -185,7 +176,10 @@ final class Mirror {
     void apply(int part, Mark mark, EventLoop loop, Consumer<OptionalLong> done) {
         boolean isCompared = isComplete && mark.hasDigest();
         AtomicLong difference = new AtomicLong(isCompared ? mark.getDigest() : 0);
-        AtomicInteger missing = new AtomicInteger(registry.shards().size());
+        Runnable shardIsDone = Futures.afterCalls(
+                registry.shards().size(),
+                () -> loop.run(
+                        () -> done.accept(isCompared ? OptionalLong.of(difference.get()) : OptionalLong.empty())));
         for (int i = 0; i < registry.shards().size(); i++) {
             int shard = i;
             EventLoop of = registry.shards().get(i).loop();
@@ -196,12 +190,7 @@ final class Mirror {
                 if (isCompared) {
                     difference.addAndGet(-digest(part, shard));
                 }
-                of.execute(() -> {
-                    if (missing.decrementAndGet() == 0) {
-                        loop.run(() ->
-                                done.accept(isCompared ? OptionalLong.of(difference.get()) : OptionalLong.empty()));
-                    }
-                });
+                of.execute(shardIsDone);
             });
         }
     }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.copy;
 
+import com.google.common.collect.Iterables;
 import io.roster.proto.cluster.v1.ClientReport;
 import io.roster.proto.cluster.v1.ClientReports;
 import io.roster.proto.cluster.v1.FollowerMessage;
@@ -47,9 +48,8 @@ final class ReportSender {
 
     void sendHeartbeats() {
         if (call != null) {
-            List<ClientReport> reports = List.copyOf(heartbeats);
-            for (int from = 0; from < reports.size(); from += REPORTS_PER_MESSAGE) {
-                call.send(message(reports.subList(from, Math.min(reports.size(), from + REPORTS_PER_MESSAGE))));
+            for (List<ClientReport> part : Iterables.partition(heartbeats, REPORTS_PER_MESSAGE)) {
+                call.send(message(part));
             }
         }
         heartbeats.clear();

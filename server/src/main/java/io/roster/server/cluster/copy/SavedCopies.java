@@ -7,7 +7,6 @@ import io.roster.proto.cluster.v1.FormerClaims;
 import io.roster.proto.storage.v1.Record;
 import io.roster.server.loop.Threads;
 import io.roster.server.storage.RecordFile;
-import io.roster.server.storage.UnusableRecordsException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,7 +80,7 @@ public final class SavedCopies implements AutoCloseable {
                 parts.add(part);
             }
             return all;
-        } catch (IOException | UnusableRecordsException unusable) {
+        } catch (IOException unusable) {
             log.warn("warm start: {} cannot be used: {}", file.path(), unusable.getMessage());
             return Map.of();
         }

@@ -291,15 +291,6 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
             EXISTING
         }
 
-        /** Declares a service without a selector, whatever its revision. */
-        public DeclareService(
-                ServiceName service,
-                Map<String, String> metadata,
-                double protectionThreshold,
-                DeclareService.Condition condition) {
-            this(service, metadata, Map.of(), protectionThreshold, condition, null);
-        }
-
         @Override
         public ServiceSettings applyTo(DurablePart target) {
             if (condition == DeclareService.Condition.NEW && target.exists()) {
@@ -323,11 +314,6 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
      */
     record RemoveService(ServiceName service, @Nullable Long expectedRevision)
             implements DurableCommand<@Nullable Void> {
-
-        /** Removes a service, whatever its revision. */
-        public RemoveService(ServiceName service) {
-            this(service, null);
-        }
 
         @Override
         public @Nullable Void applyTo(DurablePart target) {

@@ -7,20 +7,14 @@ import io.roster.server.core.model.InstanceKey;
 /** Which persistent instances of a service are the same one. */
 public enum InstanceMatch {
     /** Those with the same IP address, port and cluster. */
-    KEY {
-        @Override
-        public boolean isSame(InstanceKey one, InstanceKey other) {
-            return one.equals(other);
-        }
-    },
+    KEY,
     /** Those with the same IP address and port, as in Nacos. */
-    ADDRESS {
-        @Override
-        public boolean isSame(InstanceKey one, InstanceKey other) {
-            return one.port() == other.port() && one.ip().equals(other.ip());
-        }
-    };
+    ADDRESS;
 
     /** Whether two keys mean the same instance. */
-    public abstract boolean isSame(InstanceKey one, InstanceKey other);
+    public boolean isSame(InstanceKey one, InstanceKey other) {
+        return this == KEY
+                ? one.equals(other)
+                : one.port() == other.port() && one.ip().equals(other.ip());
+    }
 }

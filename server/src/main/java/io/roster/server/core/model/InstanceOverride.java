@@ -22,10 +22,6 @@ public record InstanceOverride(
         metadata = metadata == null ? null : Map.copyOf(metadata);
     }
 
-    public InstanceOverride(@Nullable Boolean enabled, @Nullable Double weight) {
-        this(enabled, weight, null);
-    }
-
     /** The instance with these values in place of the registered ones. */
     public Instance applyTo(Instance instance) {
         Instance result = enabled == null ? instance : instance.withEnabled(enabled);

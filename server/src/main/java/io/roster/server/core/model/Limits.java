@@ -60,71 +60,14 @@ public record Limits(
             HeartbeatLimits.DEFAULT,
             CheckedNetworks.REMOTE);
 
-    /** These limits with other ones for overrides and memory. */
-    public Limits with(OverrideLimits newOverrides, MemoryLimits newMemory) {
+    /** These limits with one length for all texts: for saved data, which other limits have accepted. */
+    public Limits withLengths(int length) {
         return new Limits(
-                namespaceLength,
-                groupLength,
-                nameLength,
-                clusterLength,
-                metadataLength,
-                instancesPerClient,
-                subscriptionsPerClient,
-                services,
-                instances,
-                newOverrides,
-                newMemory,
-                selfPreservation,
-                heartbeats,
-                checked);
-    }
-
-    /** These limits with other values for self-preservation. */
-    public Limits with(SelfPreservationLimits newSelfPreservation) {
-        return new Limits(
-                namespaceLength,
-                groupLength,
-                nameLength,
-                clusterLength,
-                metadataLength,
-                instancesPerClient,
-                subscriptionsPerClient,
-                services,
-                instances,
-                overrides,
-                memory,
-                newSelfPreservation,
-                heartbeats,
-                checked);
-    }
-
-    /** These limits with another length of metadata. */
-    public Limits withMetadataLength(int newLength) {
-        return new Limits(
-                namespaceLength,
-                groupLength,
-                nameLength,
-                clusterLength,
-                newLength,
-                instancesPerClient,
-                subscriptionsPerClient,
-                services,
-                instances,
-                overrides,
-                memory,
-                selfPreservation,
-                heartbeats,
-                checked);
-    }
-
-    /** These limits for saved data: texts that were accepted before may have any length. */
-    public Limits ofSavedData() {
-        return new Limits(
-                Integer.MAX_VALUE,
-                Integer.MAX_VALUE,
-                Integer.MAX_VALUE,
-                Integer.MAX_VALUE,
-                Integer.MAX_VALUE,
+                length,
+                length,
+                length,
+                length,
+                length,
                 instancesPerClient,
                 subscriptionsPerClient,
                 services,

@@ -63,14 +63,12 @@ final class Batch implements ServiceObserver {
             ServiceState service, @Nullable T value, Ack<T> ack) {
 
         void complete() {
-            call(ack, Outcome.applied(service.list().snapshot().revision(), value));
+            ack.doneSafely(Outcome.applied(service.list().snapshot().revision(), value));
         }
 
         void refuse() {
-            call(
-                    ack,
-                    Outcome.refused(RegistryException.of(
-                            RegistryException.Code.INTERNAL, "the server failed to publish the list; see its log")));
+            ack.doneSafely(Outcome.refused(RegistryException.of(
+                    RegistryException.Code.INTERNAL, "the server failed to publish the list; see its log")));
         }
     }
 
@@ -190,7 +188,7 @@ final class Batch implements ServiceObserver {
         if (service.list().isChanged()) {
             acks.add(new PendingAck<>(service, value, ack));
         } else {
-            call(ack, Outcome.applied(service.list().snapshot().revision(), value));
+            ack.doneSafely(Outcome.applied(service.list().snapshot().revision(), value));
         }
     }
 
@@ -239,7 +237,7 @@ final class Batch implements ServiceObserver {
                 failed.add(service);
             }
         }
-        counters.addPublished(published.size());
+        counters.published.add(published.size());
         for (PendingAck<?> ack : waiting) {
             if (failed.contains(ack.service())) {
                 ack.refuse();
@@ -266,19 +264,10 @@ final class Batch implements ServiceObserver {
         try {
             return service.list().publish(service.list().isSubscribedSince(loggedSinceMs));
         } catch (RuntimeException | Error failure) {
-            counters.countFailure();
+            counters.failures.incrementAndGet();
             log.error("the changes of {} cannot be published; its list is built again", service.name(), failure);
             service.list().publishWhole();
             return true;
-        }
-    }
-
-    /** Calls an acknowledgement; a failure of its receiver is logged and ends here. */
-    static <T extends @Nullable Object> void call(Ack<T> ack, Outcome<T> outcome) {
-        try {
-            ack.done(outcome);
-        } catch (RuntimeException | Error failure) {
-            log.error("the receiver of an acknowledgement failed", failure);
         }
     }
 

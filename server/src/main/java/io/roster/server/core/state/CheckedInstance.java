@@ -42,6 +42,7 @@ public record CheckedInstance(Registration claim, @Nullable InstanceOverride ove
 
     /** Whether it counts as healthy as far as health checks decide. */
     public boolean isHealthy() {
-        return claim.instance().isPersistent() ? claim.instance().isHealthy() : !claim.isFailing();
+        return !claim.isFailing()
+                && (!claim.instance().isPersistent() || claim.instance().isHealthy());
     }
 }

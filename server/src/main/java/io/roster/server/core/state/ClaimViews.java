@@ -19,7 +19,7 @@ final class ClaimViews {
             return List.of();
         }
         List<ClaimView> views = new ArrayList<>(service.claimCount());
-        for (InstanceKey key : service.keys()) {
+        for (InstanceKey key : service.instances().sortedKeys()) {
             service.claims(key).forEach(claim -> views.add(view(service, claim, nowMs)));
         }
         return views;
@@ -27,18 +27,14 @@ final class ClaimViews {
 
     /** The newest claim of each instance with an address, sorted. */
     static List<ClaimView> at(@Nullable ServiceState service, String ip, int port, long nowMs) {
-        if (service == null) {
-            return List.of();
-        }
-        List<ClaimView> views = new ArrayList<>(1);
-        for (Registration claim : service.newest()) {
-            InstanceKey key = claim.instance().key();
-            if (key.port() == port && key.ip().equals(ip)) {
-                views.add(view(service, claim, nowMs));
-            }
-        }
-        views.sort(Comparator.comparing(view -> view.registration().instance().key()));
-        return views;
+        return service == null
+                ? List.of()
+                : service.instances().newest().stream()
+                        .filter(claim -> claim.instance().key().port() == port
+                                && claim.instance().key().ip().equals(ip))
+                        .sorted(Comparator.comparing(claim -> claim.instance().key()))
+                        .map(claim -> view(service, claim, nowMs))
+                        .toList();
     }
 
     private static ClaimView view(ServiceState service, Registration claim, long nowMs) {

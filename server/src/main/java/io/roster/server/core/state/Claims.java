@@ -58,8 +58,8 @@ final class Claims {
     /** Refuses requests that cannot all be accepted, before one of them takes effect. */
     void check(ServiceName name, @Nullable ServiceState service, List<RegistrationRequest> requests) {
         long mostBytes = requests.size() * maxBytes;
-        boolean isNearLimit = counters.claims() + requests.size() > limits.instances()
-                || counters.bytes() + mostBytes > limits.memory().registryBytes();
+        boolean isNearLimit = counters.claims.get() + requests.size() > limits.instances()
+                || counters.bytes.get() + mostBytes > limits.memory().registryBytes();
         for (RegistrationRequest request : requests) {
             Client client = request.client();
             isNearLimit |= client.registrationCount() + requests.size() > limits.instancesPerClient()
@@ -83,10 +83,10 @@ final class Claims {
      * @throws RegistryException RESOURCE_EXHAUSTED if there is no room for so many more instances or bytes
      */
     void checkRoom(int instances, long bytes) {
-        if (instances > 0 && counters.claims() + instances > limits.instances()) {
+        if (instances > 0 && counters.claims.get() + instances > limits.instances()) {
             throw RegistryException.exhausted("max-instances", limits.instances(), "raise the limit");
         }
-        checkBytes("max-registry-bytes", limits.memory().registryBytes(), counters.bytes(), bytes);
+        checkBytes("max-registry-bytes", limits.memory().registryBytes(), counters.bytes.get(), bytes);
     }
 
     /** Counts which of the requests are new registrations; only done when a limit is near. */
@@ -104,7 +104,7 @@ final class Claims {
             newInAll += isNew ? 1 : 0;
             long more = MemoryLimits.of(request.instance()) - (former == null ? 0 : former.bytes());
             bytesInAll += more;
-            checkBytes("max-registry-bytes", limits.memory().registryBytes(), counters.bytes(), bytesInAll);
+            checkBytes("max-registry-bytes", limits.memory().registryBytes(), counters.bytes.get(), bytesInAll);
             checkBytes(
                     "registry-bytes-per-client",
                     limits.memory().clientBytes(),
@@ -112,7 +112,7 @@ final class Claims {
                     bytesPerClient.merge(client, more, Long::sum));
             checkQuota(client.usage(), newInAll, bytesInAll);
             // A client may register again what it has, even if a limit was lowered.
-            if (isNew && counters.claims() + newInAll > limits.instances()) {
+            if (isNew && counters.claims.get() + newInAll > limits.instances()) {
                 throw RegistryException.exhausted("max-instances", limits.instances(), "raise the limit");
             }
             int added = newPerClient.merge(client, isNew ? 1 : 0, Integer::sum);
@@ -189,7 +189,7 @@ final class Claims {
         }
         replace(former, claim, bytes);
         if (former == null) {
-            counters.countAdded();
+            counters.added.increment();
         }
         return true;
     }
@@ -220,8 +220,8 @@ final class Claims {
             remove(former);
         }
         claim.state().add(claim);
-        counters.addClaims(1);
-        counters.addBytes(bytes);
+        counters.claims.addAndGet(1);
+        counters.bytes.addAndGet(bytes);
         if (claim.older != null && claim.older.isHeld()) {
             // Another client serves the address now: the registration that was held back is no longer needed.
             removeLost(claim.older, RemovalReason.REPLACED);
@@ -330,8 +330,8 @@ final class Claims {
             }
             long bytes = claim.bytes();
             claim.client().remove(claim, bytes);
-            counters.addClaims(-1);
-            counters.addBytes(-bytes);
+            counters.claims.addAndGet(-1);
+            counters.bytes.addAndGet(-bytes);
         }
         return wasThere;
     }
@@ -339,7 +339,7 @@ final class Claims {
     /** The registrations of one of this server's clients in a service. Looks through those of the client or of the service. */
     static List<Registration> of(Client client, ServiceState service) {
         if (client.registrationCount() > service.claimCount()) {
-            return service.claimsOf(client);
+            return service.instances().of(client);
         }
         List<Registration> claims = new ArrayList<>();
         for (ClientRegistration registration : client.registrations()) {

@@ -7,12 +7,12 @@ import io.roster.server.client.ClientRegistration;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Futures;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 
 /** An edit of each service in which a client has registered instances. Stateless; thread: any. */
@@ -24,12 +24,7 @@ final class ClientEdit {
     static void run(
             Registry registry, Client client, BiConsumer<ServiceEditor, List<InstanceKey>> work, Runnable done) {
         Map<RegistryShard, Map<ServiceName, List<InstanceKey>>> registered = registeredBy(registry, client);
-        AtomicInteger missing = new AtomicInteger(1 + registered.size());
-        Runnable shardIsDone = () -> {
-            if (missing.decrementAndGet() == 0) {
-                done.run();
-            }
-        };
+        Runnable shardIsDone = Futures.afterCalls(1 + registered.size(), done);
         registered.forEach((shard, services) -> shard.loop().run(() -> {
             services.forEach(
                     (service, keys) -> shard.edit(service, target -> work.accept(target, keys), Ack.ignored()));

@@ -17,18 +17,14 @@ final class EndedServices {
     /** Above this number, the oldest names are dropped. */
     private static final int MAX_NAMES = 1_000;
 
-    private final Map<ServiceName, Long> endedMs = new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<ServiceName, Long> eldest) {
-            return size() > MAX_NAMES;
-        }
-    };
+    private final Map<ServiceName, Long> endedMs = new LinkedHashMap<>();
 
     void add(ServiceName name, long nowMs) {
         endedMs.remove(name);
         endedMs.put(name, nowMs);
+        if (endedMs.size() > MAX_NAMES) {
+            endedMs.remove(endedMs.keySet().iterator().next());
+        }
     }
 
     /** Forgets a name; returns whether its service has ended within the last minute. */

@@ -43,13 +43,13 @@ final class Heartbeats {
     /** Looks at each registration: whether a heartbeat is missing, or something else must be decided. */
     boolean needsCheck(LeasedServices.Cursor leased) {
         ServiceState service = leased.service();
-        long dueMs = service.least(this::dueMs);
+        long dueMs = service.instances().least(this::dueMs);
         if (!service.hasLeases() || dueMs <= loop.nowMs()) {
             services.forget(service);
             return true;
         }
-        Lease shared = service.commonLease();
-        leased.learn(dueMs, shared, shared == null ? 0 : service.least(Heartbeats::timeoutMs));
+        Lease shared = service.instances().commonLease();
+        leased.learn(dueMs, shared, shared == null ? 0 : service.instances().least(Heartbeats::timeoutMs));
         return false;
     }
 

@@ -55,7 +55,7 @@ final class PublishedList {
     /** Describes a change of the last published list. */
     ListChange describe(VisibleInstance after, @Nullable Instance before) {
         UnpublishedChanges.Cause cause = unpublished == null ? null : unpublished.causeOf(after.key());
-        Registration claim = cause == null ? service.newest(after.key()) : cause.claim();
+        Registration claim = cause == null ? service.instances().newest(after.key()) : cause.claim();
         return ListChange.of(published, after, before, cause == null ? ChangeReason.REGISTERED : cause.reason(), claim);
     }
 

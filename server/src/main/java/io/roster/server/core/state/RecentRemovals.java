@@ -75,13 +75,13 @@ final class RecentRemovals {
 
     void hold(Registration claim) {
         if (held.add(claim)) {
-            counters.addHeldRemovals(1);
+            counters.heldRemovals.addAndGet(1);
         }
     }
 
     void release(Registration claim) {
         if (held.remove(claim)) {
-            counters.addHeldRemovals(-1);
+            counters.heldRemovals.addAndGet(-1);
             keptByOperator &= !held.isEmpty();
         }
     }

@@ -21,12 +21,16 @@ import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.NavigableSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -313,31 +317,14 @@ public final class Registry {
         nextChange.whenChanged(task);
     }
 
-    /**
-     * A page of the names of existing services, sorted.
-     *
-     * @param after the last name of the page before, or null for the first page
-     * @param most the size of the page
-     */
-    public List<ServiceName> services(@Nullable ServiceName after, int most) {
-        List<ServiceName> page = new ArrayList<>();
-        for (RegistryShard shard : shards) {
-            NavigableSet<ServiceName> names = after == null
-                    ? shard.services().names()
-                    : shard.services().names().tailSet(after, false);
-            names.stream().limit(most).forEach(page::add);
-        }
-        return page.stream().sorted().limit(most).toList();
-    }
-
     /** The namespaces that have a service, sorted. */
     public List<String> namespaces(int most) {
         List<String> found = new ArrayList<>();
-        List<ServiceName> next = services(null, 1);
-        while (!next.isEmpty() && found.size() < most) {
-            String namespace = next.get(0).namespace();
+        Iterator<ServiceName> rest = names(null, null, null);
+        while (rest.hasNext() && found.size() < most) {
+            String namespace = rest.next().namespace();
             found.add(namespace);
-            next = services(new ServiceName(namespace + '\0', "", ""), 1);
+            rest = names(null, null, new ServiceName(namespace + '\0', "", ""));
         }
         return found;
     }
@@ -351,7 +338,26 @@ public final class Registry {
      */
     public Iterator<ServiceName> names(
             @Nullable String namespace, @Nullable String group, @Nullable ServiceName after) {
-        return new ServiceNameIterator(this, namespace, group, after);
+        ServiceName start = after != null
+                ? after
+                : new ServiceName(Objects.toString(namespace, ""), Objects.toString(group, ""), "");
+        Queue<Map.Entry<ServiceName, Iterator<ServiceName>>> heads = new PriorityQueue<>(Map.Entry.comparingByKey());
+        Consumer<Iterator<ServiceName>> advance = rest -> {
+            if (rest.hasNext()) {
+                heads.add(Map.entry(rest.next(), rest));
+            }
+        };
+        shards.forEach(shard ->
+                advance.accept(shard.services().names().tailSet(start, false).iterator()));
+        // Names are sorted: no later one belongs to the namespace and group.
+        return Stream.iterate(heads.poll(), Objects::nonNull, head -> {
+                    advance.accept(head.getValue());
+                    return heads.poll();
+                })
+                .map(Map.Entry::getKey)
+                .takeWhile(name -> (namespace == null || name.namespace().equals(namespace))
+                        && (group == null || name.group().equals(group)))
+                .iterator();
     }
 
     /** The registry in numbers. */
@@ -360,19 +366,19 @@ public final class Registry {
                 shards.stream()
                         .mapToLong(shard -> shard.services().names().size())
                         .sum(),
-                counters.services(),
-                counters.claims(),
-                counters.heldRemovals(),
-                counters.selfPreservationActivations(),
+                counters.services.get(),
+                counters.claims.get(),
+                counters.heldRemovals.get(),
+                counters.selfPreservationActivations.get(),
                 rejected.get(),
-                counters.bytes(),
-                counters.added(),
+                counters.bytes.get(),
+                counters.added.sum(),
                 counters.removed(),
-                counters.published(),
-                counters.listed(),
-                counters.healthy(),
+                counters.published.sum(),
+                counters.listed.get(),
+                counters.healthy.get(),
                 counters.commands(),
-                counters.failures()
+                counters.failures.get()
                         + shards.stream()
                                 .mapToLong(shard -> shard.loop().failedTasks())
                                 .sum());

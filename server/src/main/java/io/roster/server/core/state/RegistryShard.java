@@ -113,7 +113,7 @@ public final class RegistryShard {
         }
         ServiceState changed = target.state();
         if (changed == null) {
-            Batch.call(ack, Outcome.applied(services().snapshot(name).revision(), value));
+            ack.doneSafely(Outcome.applied(services().snapshot(name).revision(), value));
         } else {
             batch.acknowledge(changed, value, ack);
             dropIfUnused(changed);
@@ -130,30 +130,30 @@ public final class RegistryShard {
         if (service != null) {
             dropIfUnused(service);
         }
-        Batch.call(ack, Outcome.refused(refusal));
+        ack.doneSafely(Outcome.refused(refusal));
     }
 
     /** A service, or null if it is not held. Any thread may read what {@link ServiceState} allows. */
     @Nullable
     ServiceState find(ServiceName name) {
-        return state.services().find(name);
+        return state.services.find(name);
     }
 
     /** Any thread may use what {@link ServiceDirectory} allows. */
     ServiceDirectory services() {
-        return state.services();
+        return state.services;
     }
 
     /** See {@link Registry#checkRoom}. Any thread. */
     void checkRoom(ServiceName name, int instances, long bytes) {
         services().checkRoom(name);
-        state.claims().checkRoom(instances, bytes);
+        state.claims.checkRoom(instances, bytes);
     }
 
     /** See {@link Registry#subscribe}. */
     void subscribe(ServiceName name, SnapshotListener listener) {
         assert loop.inLoop();
-        ServiceState service = state.services().hold(name);
+        ServiceState service = state.services.hold(name);
         service.list().listeners().add(listener);
         listener.onSnapshot(service.list().snapshot());
     }
@@ -171,7 +171,7 @@ public final class RegistryShard {
     /** Lets a policy decide on every registration that has a lease, in slices. */
     public void checkHeartbeats(HealthCheckPolicy policy) {
         assert loop.inLoop();
-        Heartbeats heartbeats = state.heartbeats();
+        Heartbeats heartbeats = state.heartbeats;
         long nowMs = loop.nowMs();
         loop.inSlices(
                 heartbeats.services().cursor(),
@@ -193,8 +193,8 @@ public final class RegistryShard {
     /** The server could not receive heartbeats until now: the time without heartbeats starts again for all leases. */
     public void forgiveSilence() {
         assert loop.inLoop();
-        state.heartbeats().restart();
-        for (ServiceState service : List.copyOf(state.selfPreservation().services())) {
+        state.heartbeats.restart();
+        for (ServiceState service : List.copyOf(state.selfPreservation.services())) {
             edit(service.name(), ServiceEditor::forgiveSilence, Ack.ignored());
         }
     }
@@ -207,7 +207,7 @@ public final class RegistryShard {
     public void expireHeldRemovals(long elapsedMs) {
         assert loop.inLoop();
         loop.inSlices(
-                List.copyOf(state.selfPreservation().services()).iterator(),
+                List.copyOf(state.selfPreservation.services()).iterator(),
                 CHECK_SLICE,
                 service -> {
                     edit(service.name(), target -> target.expireHeldRemovals(elapsedMs), Ack.ignored());
@@ -240,7 +240,7 @@ public final class RegistryShard {
     List<OverrideView> overrides() {
         assert loop.inLoop();
         List<OverrideView> views = new ArrayList<>();
-        for (ServiceState service : state.services().all()) {
+        for (ServiceState service : state.services.all()) {
             service.overrides().forEach((key, override) -> views.add(new OverrideView(service.name(), key, override)));
         }
         return views;
@@ -249,27 +249,27 @@ public final class RegistryShard {
     /** The services in which removals are held back. */
     List<HeldRemovals> heldRemovals() {
         assert loop.inLoop();
-        return state.selfPreservation().views();
+        return state.selfPreservation.views();
     }
 
     /** The server accepts clients from now on: their registrations are newer than all restored ones. */
     public void begin() {
         assert loop.inLoop();
-        state.claims().stamps().begin();
+        state.claims.stamps().begin();
         batch.history().start(System.currentTimeMillis());
     }
 
     /** Reports each changed claim of this server's clients to one listener from now on. */
     public void listen(ClaimListener listener) {
         assert loop.inLoop();
-        state.remoteClaims().listen(listener);
+        state.remoteClaims.listen(listener);
         batch.listen(listener);
     }
 
     /** Lets a listener find out from now on whether the programs of lost instances still run. */
     public void listen(SuspicionListener listener) {
         assert loop.inLoop();
-        state.selfPreservation().listen(listener);
+        state.selfPreservation.listen(listener);
     }
 
     /** Reports to a listener what it may have to check by connecting to it: first what there is, in slices, then changes. */
@@ -277,7 +277,7 @@ public final class RegistryShard {
         assert loop.inLoop();
         batch.listen(listener);
         loop.inSlices(
-                new ArrayList<>(state.services().all()).iterator(),
+                new ArrayList<>(state.services.all()).iterator(),
                 CHECK_SLICE,
                 service -> {
                     service.forEachClaim(claim -> {
@@ -294,7 +294,7 @@ public final class RegistryShard {
     public List<InstanceKey> keys(ServiceName name) {
         assert loop.inLoop();
         ServiceState service = find(name);
-        return service == null ? List.of() : service.keys();
+        return service == null ? List.of() : service.instances().sortedKeys();
     }
 
     /** An instance as health checks need it; null if it is not registered. */
@@ -327,13 +327,13 @@ public final class RegistryShard {
     /** Reports each claim that ends or gets other values after it was copied or restored, before the change is acknowledged. */
     public void onSavedClaimEnded(Consumer<Registration> listener) {
         assert loop.inLoop();
-        state.claims().onSavedEnded(listener);
+        state.claims.onSavedEnded(listener);
     }
 
     /** The recent deregistrations that other servers must know. */
     public Tombstones tombstones() {
         assert loop.inLoop();
-        return state.remoteClaims().tombstones();
+        return state.remoteClaims.tombstones();
     }
 
     /** The claims on an instance, the newest first. */
@@ -353,7 +353,7 @@ public final class RegistryShard {
         assert loop.inLoop();
         List<ServiceRecord> copied = new ArrayList<>();
         loop.inSlices(
-                state.services().all().iterator(),
+                state.services.all().iterator(),
                 COPY_SLICE,
                 service -> {
                     ServiceRecord copy = service.copy();

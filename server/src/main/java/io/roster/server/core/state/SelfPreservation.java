@@ -68,7 +68,7 @@ final class SelfPreservation {
         }
         RecentRemovals removals = service.recentRemovals();
         if (removals == null) {
-            if (service.keyCount() < limits.minInstances()) {
+            if (service.instances().size() < limits.minInstances()) {
                 return false;
             }
             removals = new RecentRemovals(counters, limits.windowMs(), service.countAlive());
@@ -108,7 +108,7 @@ final class SelfPreservation {
         if (!removals.isAnnounced) {
             removals.isAnnounced = true;
             removals.removedLater = 0;
-            counters.countSelfPreservationActivation();
+            counters.selfPreservationActivations.incrementAndGet();
             log.warn(
                     "self-preservation of {} begins: of {} instances {} are left and more would be removed; these stay"
                             + " listed until they return, an operator decides, or {} ms have passed",

@@ -87,9 +87,9 @@ final class ServiceDirectory {
      * @throws RegistryException RESOURCE_EXHAUSTED if there is none
      */
     void checkRoom(ServiceName name) {
-        boolean isFull = counters.services() >= limits.services();
+        boolean isFull = counters.services.get() >= limits.services();
         boolean isMemoryFull =
-                counters.bytes() + MemoryLimits.of(name) > limits.memory().registryBytes();
+                counters.bytes.get() + MemoryLimits.of(name) > limits.memory().registryBytes();
         if ((isFull || isMemoryFull) && !services.containsKey(name)) {
             throw isFull
                     ? RegistryException.exhausted("max-services", limits.services(), "raise the limit")
@@ -111,18 +111,19 @@ final class ServiceDirectory {
         checkRoom(name);
         long maxServices = Math.max(1, limits.services() / AWAITED_PART);
         long maxBytes = limits.memory().registryBytes() / AWAITED_PART;
-        if (counters.awaited() >= maxServices) {
+        if (counters.awaited.get() >= maxServices) {
             throw RegistryException.exhausted(
                     "subscribed services that do not exist", maxServices, "raise max-services");
         }
-        if (counters.awaitedBytes() + MemoryLimits.of(name) > maxBytes) {
+        if (counters.awaitedBytes.get() + MemoryLimits.of(name) > maxBytes) {
             throw RegistryException.exhausted(
                     "bytes of subscribed services that do not exist", maxBytes, "raise max-registry-bytes");
         }
     }
 
     private void countAwaited(ServiceState service, int more) {
-        counters.addAwaited(more, more * MemoryLimits.of(service.name()));
+        counters.awaited.addAndGet(more);
+        counters.awaitedBytes.addAndGet(more * MemoryLimits.of(service.name()));
     }
 
     /** Returns a service and adds it if it is not held. Does not check the limit; see {@link #checkRoom}. */
@@ -131,8 +132,8 @@ final class ServiceDirectory {
         if (service == null) {
             service = new ServiceState(name, empty(name), observer);
             services.put(name, service);
-            counters.addServices(1);
-            counters.addBytes(MemoryLimits.of(name));
+            counters.services.addAndGet(1);
+            counters.bytes.addAndGet(MemoryLimits.of(name));
             countAwaited(service, 1);
         }
         return service;
@@ -176,8 +177,8 @@ final class ServiceDirectory {
         publishedFloorMs = Math.max(publishedFloorMs, service.list().snapshot().publishedAtMs());
         boolean wasHeld = services.remove(service.name(), service);
         if (wasHeld) {
-            counters.addServices(-1);
-            counters.addBytes(-MemoryLimits.of(service.name()));
+            counters.services.addAndGet(-1);
+            counters.bytes.addAndGet(-MemoryLimits.of(service.name()));
             if (!service.listed) {
                 countAwaited(service, -1);
             }

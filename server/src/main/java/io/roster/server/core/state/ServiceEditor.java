@@ -63,9 +63,9 @@ final class ServiceEditor implements EditableService {
         ServiceState present = state;
         if (present == null) {
             if (isLimited) {
-                shard.services().checkRoom(name);
+                shard.services.checkRoom(name);
             }
-            present = shard.services().hold(name);
+            present = shard.services.hold(name);
             state = present;
         }
         return present;
@@ -74,24 +74,20 @@ final class ServiceEditor implements EditableService {
     @Override
     public void register(List<RegistrationRequest> requests) {
         if (isLimited) {
-            shard.claims().check(name, state, requests);
+            shard.claims.check(name, state, requests);
         }
         ServiceState service = held();
-        shard.remoteClaims().refuseIfLate(service, requests);
+        shard.remoteClaims.refuseIfLate(service, requests);
         for (RegistrationRequest request : requests) {
-            if (!shard.claims().register(service, request)) {
+            if (!shard.claims.register(service, request)) {
                 throw RegistryException.unavailable("client " + request.client().id() + " has just ended; try again");
             }
-            shard.remoteClaims().removeReplaced(service, request);
+            shard.remoteClaims.removeReplaced(service, request);
         }
         if (service.hasLeases()) {
-            shard.heartbeats().services().add(service);
+            shard.heartbeats.services().add(service);
         }
-        shard.services().list(service);
-    }
-
-    private void deregister(Registration claim) {
-        shard.remoteClaims().deregister(claim);
+        shard.services.list(service);
     }
 
     @Override
@@ -106,11 +102,11 @@ final class ServiceEditor implements EditableService {
                 .toList());
         List<Registration> before = new ArrayList<>(Claims.of(client, held()));
         if (lease != null) {
-            before.addAll(shard.remoteClaims().of(held(), client.id()));
+            before.addAll(shard.remoteClaims.of(held(), client.id()));
         }
         for (Registration former : before) {
             if (!kept.contains(former.instance().key())) {
-                deregister(former);
+                shard.remoteClaims.deregister(former);
             }
         }
     }
@@ -126,7 +122,7 @@ final class ServiceEditor implements EditableService {
             }
             claims.add(claim);
         }
-        claims.forEach(this::deregister);
+        claims.forEach(shard.remoteClaims::deregister);
     }
 
     @Override
@@ -135,19 +131,19 @@ final class ServiceEditor implements EditableService {
         List<Registration> claims = new ArrayList<>(state != null && isHere ? Claims.of(client, state) : List.of());
         if (claims.isEmpty() && state != null) {
             // An address may have registered its instance with other servers of the cluster, with several in turn.
-            claims.addAll(shard.remoteClaims().of(state, client.id()));
+            claims.addAll(shard.remoteClaims.of(state, client.id()));
         }
         if (claims.isEmpty()) {
             throw RegistryException.notFound("client " + client.id() + " has registered nothing in " + name);
         }
-        claims.forEach(this::deregister);
+        claims.forEach(shard.remoteClaims::deregister);
     }
 
     void deregisterBefore(Client client, int sessionNumber) {
         if (state != null) {
             Claims.of(client, state).stream()
                     .filter(claim -> claim.sessionNumber() < sessionNumber)
-                    .forEach(this::deregister);
+                    .forEach(shard.remoteClaims::deregister);
         }
     }
 
@@ -155,11 +151,11 @@ final class ServiceEditor implements EditableService {
     public HeartbeatLimits recordHeartbeat(ClaimKey key, @Nullable Supplier<? extends Client> successor) {
         Registration claim = find(key);
         if (!claim.isOrphan()) {
-            shard.claims().recordHeartbeat(claim);
-        } else if (successor == null || !shard.remoteClaims().adopt(claim, successor.get(), new Lease(shard.nowMs()))) {
+            shard.claims.recordHeartbeat(claim);
+        } else if (successor == null || !shard.remoteClaims.adopt(claim, successor.get(), new Lease(shard.nowMs()))) {
             throw notRegistered(key);
         } else {
-            shard.heartbeats().services().add(claim.state());
+            shard.heartbeats.services().add(claim.state());
         }
         return claim.limits();
     }
@@ -168,7 +164,7 @@ final class ServiceEditor implements EditableService {
         for (InstanceKey key : keys) {
             Registration claim = state == null ? null : state.find(former, key);
             if (claim != null) {
-                shard.remoteClaims().adopt(claim, successor, null);
+                shard.remoteClaims.adopt(claim, successor, null);
             }
         }
     }
@@ -196,15 +192,13 @@ final class ServiceEditor implements EditableService {
                 continue;
             }
             if (reason != CloseReason.LOST) {
-                shard.claims()
-                        .deregister(
-                                claim,
-                                reason == CloseReason.ENDED ? RemovalReason.CRASHED : RemovalReason.DEREGISTERED);
-                shard.remoteClaims().onReleased(claim);
-            } else if (shard.selfPreservation().holdsBack(claim, HealthDecision.REMOVE)) {
-                shard.heartbeats().services().forget(claim.state());
+                shard.claims.deregister(
+                        claim, reason == CloseReason.ENDED ? RemovalReason.CRASHED : RemovalReason.DEREGISTERED);
+                shard.remoteClaims.onReleased(claim);
+            } else if (shard.selfPreservation.holdsBack(claim, HealthDecision.REMOVE)) {
+                shard.heartbeats.services().forget(claim.state());
             } else {
-                shard.claims().removeLost(claim, RemovalReason.LOST);
+                shard.claims.removeLost(claim, RemovalReason.LOST);
             }
         }
     }
@@ -214,7 +208,7 @@ final class ServiceEditor implements EditableService {
         for (ClaimKey key : change.deregistered()) {
             Registration claim = service.find(key.clientId(), key.key());
             if (claim != null) {
-                shard.claims().deregister(claim);
+                shard.claims.deregister(claim);
             }
         }
         for (Instance instance : change.registered()) {
@@ -222,7 +216,9 @@ final class ServiceEditor implements EditableService {
             do {
                 // It may end as idle during a pause of this thread.
                 owner = change.owners().apply(instance.key());
-            } while (!shard.claims().register(service, new RegistrationRequest(owner, instance, null)));
+            } while (!shard.claims.register(service, new RegistrationRequest(owner, instance, null)));
+            // The stored health counts until the check has a new result.
+            setCheckResult(new ClaimKey(owner.id(), instance.key()), false);
         }
         change.overrides().forEach((key, override) -> override(service, key, override));
         change.removedOverrides().forEach(key -> override(service, key, null));
@@ -232,21 +228,21 @@ final class ServiceEditor implements EditableService {
             service.settings(settings);
         }
         if (service.exists()) {
-            shard.services().list(service);
+            shard.services.list(service);
         }
     }
 
     void applyRemote(RemoteChange change) {
         ServiceState service = held();
-        shard.remoteClaims().apply(service, change);
+        shard.remoteClaims.apply(service, change);
         if (service.exists()) {
-            shard.services().list(service);
+            shard.services.list(service);
         }
     }
 
     void applyReport(ClaimKey key, long stamp, boolean isRemoved) {
         if (state != null) {
-            shard.remoteClaims().applyReport(state, key, stamp, isRemoved);
+            shard.remoteClaims.applyReport(state, key, stamp, isRemoved);
         }
     }
 
@@ -275,7 +271,7 @@ final class ServiceEditor implements EditableService {
 
     @Override
     public void resolveHeldRemovals(HeldRemovalsDecision decision) {
-        shard.selfPreservation().resolve(state, name, decision);
+        shard.selfPreservation.resolve(state, name, decision);
     }
 
     void setCheckResult(ClaimKey key, boolean isFailing) {
@@ -291,15 +287,15 @@ final class ServiceEditor implements EditableService {
     void resolveSuspicion(ClaimKey key, Finding finding) {
         Registration claim = find(key);
         if (claim.lease() == null) {
-            shard.selfPreservation().resolve(claim, finding);
+            shard.selfPreservation.resolve(claim, finding);
         } else {
-            shard.heartbeats().resolve(claim, finding);
+            shard.heartbeats.resolve(claim, finding);
         }
     }
 
     void checkHeartbeats(HealthCheckPolicy policy) {
         if (state != null) {
-            shard.heartbeats().check(state, policy);
+            shard.heartbeats.check(state, policy);
         }
     }
 
@@ -311,7 +307,7 @@ final class ServiceEditor implements EditableService {
 
     void expireHeldRemovals(long elapsedMs) {
         if (state != null) {
-            shard.selfPreservation().pass(state, elapsedMs);
+            shard.selfPreservation.pass(state, elapsedMs);
         }
     }
 }

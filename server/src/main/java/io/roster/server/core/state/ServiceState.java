@@ -7,7 +7,6 @@ import io.roster.server.core.command.HealthDecision;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
-import io.roster.server.core.model.Lease;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.ServiceSnapshot;
@@ -18,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -230,15 +228,6 @@ public final class ServiceState {
         return recentRemovals != null && recentRemovals.isHolding();
     }
 
-    @Nullable
-    Registration newest(InstanceKey key) {
-        return instances.newest(key);
-    }
-
-    int keyCount() {
-        return instances.size();
-    }
-
     /** How many instances have an alive newest claim. */
     int countAlive() {
         int count = 0;
@@ -337,16 +326,6 @@ public final class ServiceState {
         return claims;
     }
 
-    /** The registered instances, sorted. */
-    List<InstanceKey> keys() {
-        return instances.sortedKeys();
-    }
-
-    /** The newest claim of each instance, as a copy in no order. */
-    List<Registration> newest() {
-        return instances.newest();
-    }
-
     /** A copy of the claims of this server's clients; takes time in proportion to all claims. */
     ServiceRecord copy() {
         List<Registration> all = new ArrayList<>(claims);
@@ -365,28 +344,17 @@ public final class ServiceState {
         return new ServiceRecord(name, all);
     }
 
-    /** The claims of a client, as a copy in no order. */
-    List<Registration> claimsOf(Client client) {
-        return instances.of(client);
-    }
-
     /** Visits every claim. The visitor may remove the claim it is given, and no other. */
     void forEachClaim(Consumer<Registration> visitor) {
         instances.forEach(visitor);
     }
 
-    /** The smallest value that a function returns for a claim, or {@link Long#MAX_VALUE}. It must not change anything. */
-    long least(ToLongFunction<Registration> function) {
-        return instances.least(function);
-    }
-
-    /** The lease of all claims that have one; null if they have several, or none. */
-    @Nullable
-    Lease commonLease() {
-        return instances.commonLease();
-    }
-
     boolean isNewest(Registration claim) {
         return instances.isNewest(claim);
+    }
+
+    /** The registrations, to be read only: {@link #add} and {@link #remove} change them. */
+    InstanceClaims instances() {
+        return instances;
     }
 }

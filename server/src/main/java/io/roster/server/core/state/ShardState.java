@@ -10,20 +10,19 @@ import io.roster.server.loop.EventLoop;
 final class ShardState {
 
     private final EventLoop loop;
-    private final Limits limits;
-    private final ServiceDirectory services;
+    final ServiceDirectory services;
     private final EndedServices ended = new EndedServices();
 
-    private final Claims claims;
-    private final RemoteClaims remoteClaims;
-    private final SelfPreservation selfPreservation;
-    private final Heartbeats heartbeats;
+    final Claims claims;
+    final RemoteClaims remoteClaims;
+    final SelfPreservation selfPreservation;
+    final Heartbeats heartbeats;
     private final RegistryCounters counters;
 
     ShardState(EventLoop loop, Limits limits, RegistryCounters counters, ServiceDirectory services, long epoch) {
 
         this.loop = loop;
-        this.limits = limits;
+
         this.counters = counters;
         this.services = services;
 
@@ -37,33 +36,9 @@ final class ShardState {
         return loop.nowMs();
     }
 
-    Limits limits() {
-        return limits;
-    }
-
-    ServiceDirectory services() {
-        return services;
-    }
-
-    Claims claims() {
-        return claims;
-    }
-
-    RemoteClaims remoteClaims() {
-        return remoteClaims;
-    }
-
-    SelfPreservation selfPreservation() {
-        return selfPreservation;
-    }
-
-    Heartbeats heartbeats() {
-        return heartbeats;
-    }
-
     /** Counts the memory of overrides and settings; that of registrations is counted by {@link Claims}. */
     void addBytes(long more) {
-        counters.addBytes(more);
+        counters.bytes.addAndGet(more);
     }
 
     /** Forgets that a service has ended; returns whether it has ended by itself within the last minute. */

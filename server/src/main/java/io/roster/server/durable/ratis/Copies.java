@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable.ratis;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftConfiguration;
@@ -25,12 +25,6 @@ record Copies(List<RaftPeer> voters, List<RaftPeer> listeners) {
         return new Copies(
                 List.copyOf(present.getAllPeers(RaftPeerRole.FOLLOWER)),
                 List.copyOf(present.getAllPeers(RaftPeerRole.LISTENER)));
-    }
-
-    Collection<RaftPeer> all() {
-        List<RaftPeer> all = new ArrayList<>(voters);
-        all.addAll(listeners);
-        return all;
     }
 
     int size() {
@@ -57,9 +51,7 @@ record Copies(List<RaftPeer> voters, List<RaftPeer> listeners) {
     }
 
     private static List<RaftPeer> and(List<RaftPeer> servers, RaftPeer added) {
-        List<RaftPeer> next = new ArrayList<>(servers);
-        next.add(added);
-        return next;
+        return Stream.concat(servers.stream(), Stream.of(added)).toList();
     }
 
     /** Those that fulfil a condition. */
@@ -91,5 +83,10 @@ record Copies(List<RaftPeer> voters, List<RaftPeer> listeners) {
             return this;
         }
         return new Copies(and(voters, listeners.get(0)), listeners.subList(1, listeners.size()));
+    }
+
+    /** The voters and the listeners. */
+    Collection<RaftPeer> all() {
+        return Stream.concat(voters.stream(), listeners.stream()).toList();
     }
 }

@@ -3,12 +3,12 @@
 package io.roster.server.durable.ratis;
 
 import io.roster.server.durable.CommandLog;
+import io.roster.server.files.DirectoryLock;
 import io.roster.server.files.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,9 +38,9 @@ final class DirectoryUse implements Closeable {
     static final String FIRST_ID = "server";
 
     private final Path directory;
-    private final FileChannel lock;
+    private final DirectoryLock lock;
 
-    private DirectoryUse(Path directory, FileChannel lock) {
+    private DirectoryUse(Path directory, DirectoryLock lock) {
         this.directory = directory;
         this.lock = lock;
     }
@@ -51,26 +51,14 @@ final class DirectoryUse implements Closeable {
      * @throws IOException if another server has it, or if a newer server has written it
      */
     static DirectoryUse begin(Path directory) throws IOException {
-        PrivateFiles.createDirectories(directory);
-        FileChannel channel = PrivateFiles.open(directory.resolve(LOCK));
+        DirectoryLock lock = DirectoryLock.take(directory, LOCK);
         try {
-            if (channel.tryLock() == null) {
-                throw inUse(directory);
-            }
             checkVersion(directory.resolve(VERSION_FILE));
-            return new DirectoryUse(directory, channel);
-        } catch (OverlappingFileLockException ofThisProcess) {
-            channel.close();
-            throw inUse(directory);
+            return new DirectoryUse(directory, lock);
         } catch (IOException unusable) {
-            channel.close();
+            lock.close();
             throw unusable;
         }
-    }
-
-    private static IOException inUse(Path directory) {
-        return new IOException(
-                "data-dir: " + directory + " is in use by another server (expected: a directory of its own)");
     }
 
     private static void checkVersion(Path file) throws IOException {

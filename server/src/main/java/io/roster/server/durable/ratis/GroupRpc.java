@@ -2,16 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable.ratis;
 
-import io.roster.proto.cluster.v1.LogAnswer;
 import io.roster.proto.cluster.v1.LogCall;
 import io.roster.server.durable.LogPeers;
+import io.roster.server.loop.Threads;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.ExecutionException;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -153,14 +151,8 @@ final class GroupRpc implements RaftServerRpc {
             throw new IOException("server " + id + " at " + member
                     + " is not a member of the cluster (expected: one of " + peers.others() + ")");
         }
-        try {
-            LogAnswer answer = peers.call(member, call.build(), timeoutMs).get();
-            return answer.getRaft().toByteArray();
-        } catch (InterruptedException interruption) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the log is being closed");
-        } catch (ExecutionException failure) {
-            throw new IOException(member + ": " + failure.getMessage(), failure);
-        }
+        return Threads.await(peers.call(member, call.build(), timeoutMs), "calling " + member)
+                .getRaft()
+                .toByteArray();
     }
 }

@@ -34,14 +34,9 @@ final class LogFiles {
     private final Path directory;
     private final Path group;
 
-    private LogFiles(Path directory) {
+    LogFiles(Path directory) {
         this.directory = directory;
         this.group = directory.resolve(RatisLog.GROUP.getUuid().toString());
-    }
-
-    /** The files below the directory of the durable log. */
-    static LogFiles in(Path directory) {
-        return new LogFiles(directory);
     }
 
     /** A file and the index in its name. */

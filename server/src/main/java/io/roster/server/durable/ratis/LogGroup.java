@@ -8,6 +8,7 @@ import io.roster.proto.cluster.v1.LogJoin;
 import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.proto.cluster.v1.LogStatusRequest;
 import io.roster.server.durable.LogPeers;
+import io.roster.server.loop.Threads;
 import io.roster.server.operator.DurableLogView;
 import io.roster.server.storage.VersionTable;
 import java.io.IOException;
@@ -21,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeer;
@@ -291,16 +291,13 @@ final class LogGroup {
                 continue;
             }
             try {
-                String problem = transferLead(peer.getAddress(), HAND_OVER_TIMEOUT_MS)
-                        .get(HAND_OVER_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+                String problem = Threads.await(
+                        transferLead(peer.getAddress(), HAND_OVER_TIMEOUT_MS), HAND_OVER_TIMEOUT_MS, "handing over");
                 if (!problem.isEmpty()) {
                     log.debug("{} does not lead the durable log: {}", peer.getAddress(), problem);
                 }
-            } catch (ExecutionException | TimeoutException notReady) {
+            } catch (IOException notReady) {
                 log.debug("{} does not lead the durable log: {}", peer.getAddress(), notReady.getMessage());
-            } catch (InterruptedException interruption) {
-                Thread.currentThread().interrupt();
-                return;
             }
         }
     }

@@ -40,7 +40,7 @@ final class LogPreparation {
         }
         DirectoryUse use = DirectoryUse.begin(directory);
         try {
-            LogFiles.in(directory).prepare();
+            new LogFiles(directory).prepare();
         } catch (LogFiles.DamagedException damage) {
             if (!isWritableElsewhere(peers, use.logId())) {
                 throw damage;

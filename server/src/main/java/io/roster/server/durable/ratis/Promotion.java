@@ -26,15 +26,7 @@ import org.apache.ratis.server.RaftServer;
  *
  * <p>Thread: any.
  */
-final class Promotion {
-
-    private final RaftServer.Division division;
-    private final RaftPeerId self;
-
-    Promotion(RaftServer.Division division, RaftPeerId self) {
-        this.division = division;
-        this.self = self;
-    }
+record Promotion(RaftServer.Division division, RaftPeerId self) {
 
     private boolean isVoter() {
         return division.getRaftConf().getPeer(self, RaftPeerRole.FOLLOWER) != null;

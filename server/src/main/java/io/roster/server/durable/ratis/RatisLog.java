@@ -99,7 +99,8 @@ public final class RatisLog implements CommandLog {
         this.group = new LogGroup(peers, server);
         this.promotion = new Promotion(server.getDivision(GROUP), server.getId());
         this.health = new LogHealth(info, System::nanoTime);
-        this.threads = peers.canGrow() ? newThreads() : null;
+        this.threads =
+                peers.canGrow() ? Executors.newScheduledThreadPool(4, Threads.named("roster-durable-group")) : null;
         this.copies = new OtherCopies(peers, directory, machine.digests());
         this.writes = new Writes(server, group, peers, copies, applier);
         var unused = machine.failed().thenAccept(writes::fail);
@@ -119,10 +120,6 @@ public final class RatisLog implements CommandLog {
         } catch (IOException damaged) {
             return false;
         }
-    }
-
-    private static ScheduledExecutorService newThreads() {
-        return Executors.newScheduledThreadPool(4, Threads.named("roster-durable-group"));
     }
 
     /** Opens the log of a server without others; see {@link CommandLog.Opener#open}. */
@@ -146,7 +143,7 @@ public final class RatisLog implements CommandLog {
         RaftServer server = null;
         RatisLog opened = null;
         try {
-            Path snapshot = LogFiles.in(directory).prepare();
+            Path snapshot = new LogFiles(directory).prepare();
             if (snapshot != null) {
                 prepareChecksum(snapshot.toFile(), peers);
             }
@@ -286,7 +283,7 @@ public final class RatisLog implements CommandLog {
 
     /** See {@link DurableFiles.Reader#read}. */
     public static void read(Path directory, Applier applier, boolean isDamageAccepted) throws IOException {
-        LogFiles.in(directory).read(applier, isDamageAccepted);
+        new LogFiles(directory).read(applier, isDamageAccepted);
     }
 
     /** See {@link DurableFiles.Lock#take}. */

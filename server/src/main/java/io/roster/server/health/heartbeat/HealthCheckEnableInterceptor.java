@@ -5,13 +5,7 @@ package io.roster.server.health.heartbeat;
 import java.util.function.BooleanSupplier;
 
 /** Skips health checks while an operator has switched them off for the whole server. */
-public final class HealthCheckEnableInterceptor implements HealthCheckInterceptor {
-
-    private final BooleanSupplier enabled;
-
-    public HealthCheckEnableInterceptor(BooleanSupplier enabled) {
-        this.enabled = enabled;
-    }
+public record HealthCheckEnableInterceptor(BooleanSupplier enabled) implements HealthCheckInterceptor {
 
     @Override
     public InterceptResult intercept(HealthCheckTask task) {

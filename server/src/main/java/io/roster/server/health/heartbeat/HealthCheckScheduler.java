@@ -44,7 +44,8 @@ public final class HealthCheckScheduler {
     }
 
     private void check() {
-        HeartbeatCheckTask task = new HeartbeatCheckTask(shard, expired, unhealthy, nextCheckMs, receivingSinceMs);
+        HeartbeatCheckTask task = new HeartbeatCheckTask(
+                shard, expired, unhealthy, nextCheckMs, shard.loop().nowMs(), receivingSinceMs);
         nextCheckMs = shard.loop().nowMs() + periodMs;
         shard.expireHeldRemovals(periodMs);
         wrapper.run(task);

@@ -12,49 +12,20 @@ import org.slf4j.LoggerFactory;
  * Checks the heartbeats of one shard once: first for expired instances, then for unhealthy ones. Runs on the shard's
  * loop.
  */
-final class HeartbeatCheckTask implements HealthCheckTask {
+record HeartbeatCheckTask(
+        RegistryShard shard,
+        ExpiredInstanceChecker expired,
+        UnhealthyInstanceChecker unhealthy,
+        long plannedAtMs,
+        long nowMs,
+        long receivingSinceMs)
+        implements HealthCheckTask {
 
     private static final Logger log = LoggerFactory.getLogger(HeartbeatCheckTask.class);
-
-    private final RegistryShard shard;
-    private final ExpiredInstanceChecker expired;
-    private final UnhealthyInstanceChecker unhealthy;
-    private final long plannedAtMs;
-    private final long nowMs;
-    private final long receivingSinceMs;
-
-    HeartbeatCheckTask(
-            RegistryShard shard,
-            ExpiredInstanceChecker expired,
-            UnhealthyInstanceChecker unhealthy,
-            long plannedAtMs,
-            long receivingSinceMs) {
-        this.shard = shard;
-        this.expired = expired;
-        this.unhealthy = unhealthy;
-        this.plannedAtMs = plannedAtMs;
-        this.nowMs = shard.loop().nowMs();
-        this.receivingSinceMs = receivingSinceMs;
-    }
 
     @Override
     public String name() {
         return "heartbeats";
-    }
-
-    @Override
-    public long plannedAtMs() {
-        return plannedAtMs;
-    }
-
-    @Override
-    public long nowMs() {
-        return nowMs;
-    }
-
-    @Override
-    public long receivingSinceMs() {
-        return receivingSinceMs;
     }
 
     @Override

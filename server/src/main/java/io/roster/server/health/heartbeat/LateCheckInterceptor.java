@@ -6,13 +6,7 @@ package io.roster.server.health.heartbeat;
  * Skips a health check that runs too late: the server was paused and could not receive heartbeats. The allowed delay,
  * the time between two checks and the heartbeat interval together must stay below the heartbeat timeout.
  */
-public final class LateCheckInterceptor implements HealthCheckInterceptor {
-
-    private final long maxDelayMs;
-
-    public LateCheckInterceptor(long maxDelayMs) {
-        this.maxDelayMs = maxDelayMs;
-    }
+public record LateCheckInterceptor(long maxDelayMs) implements HealthCheckInterceptor {
 
     @Override
     public InterceptResult intercept(HealthCheckTask task) {

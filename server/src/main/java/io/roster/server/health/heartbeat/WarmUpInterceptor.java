@@ -3,13 +3,7 @@
 package io.roster.server.health.heartbeat;
 
 /** Skips health checks until the server has been able to receive heartbeats for one heartbeat interval. */
-public final class WarmUpInterceptor implements HealthCheckInterceptor {
-
-    private final long warmUpMs;
-
-    public WarmUpInterceptor(long warmUpMs) {
-        this.warmUpMs = warmUpMs;
-    }
+public record WarmUpInterceptor(long warmUpMs) implements HealthCheckInterceptor {
 
     @Override
     public InterceptResult intercept(HealthCheckTask task) {

@@ -109,6 +109,14 @@ public final class ActiveChecks {
         }
     }
 
+    /** The server that checks a persistent instance has sent its result. */
+    public void onShared(ServiceName service, InstanceKey instance, boolean isFailing) {
+        EventLoop loop = registry.shardOf(service).loop();
+        shards.stream()
+                .filter(shard -> shard.loop().equals(loop))
+                .forEach(shard -> loop.execute(() -> shard.onShared(service, instance, isFailing)));
+    }
+
     /** Whether health checks are switched on. */
     public boolean isOn() {
         return enabled.getAsBoolean();

@@ -8,16 +8,10 @@ import io.roster.server.health.heartbeat.HealthCheckTask;
 import io.roster.server.health.heartbeat.InterceptResult;
 
 /** Skips the checks of instances to which the server must not connect. */
-final class AllowedAddressInterceptor implements HealthCheckInterceptor {
+record AllowedAddressInterceptor(CheckedNetworks networks) implements HealthCheckInterceptor {
 
     private static final InterceptResult FORBIDDEN = InterceptResult.skip(
             "not checked, because checked-networks does not allow the server to connect to this address");
-
-    private final CheckedNetworks networks;
-
-    AllowedAddressInterceptor(CheckedNetworks networks) {
-        this.networks = networks;
-    }
 
     @Override
     public InterceptResult intercept(HealthCheckTask task) {

@@ -32,4 +32,11 @@ public interface CheckPeers {
      * @param done gets its result; NOT_RUN if no other server can
      */
     void confirm(InstanceKey instance, HealthCheck check, Consumer<ProbeResult> done);
+
+    /**
+     * Tells the other servers whether the check of a persistent instance fails.
+     *
+     * @param ifNotUnderstood called for each server that is too old for this: it learns of health only from the durable log
+     */
+    default void share(ServiceName service, InstanceKey instance, boolean isFailing, Runnable ifNotUnderstood) {}
 }

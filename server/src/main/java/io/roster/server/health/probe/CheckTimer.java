@@ -60,13 +60,11 @@ final class CheckTimer {
         long nowMs = loop.nowMs();
         long tick = (nowMs + delayMs) / TICK_MS + 1;
         Task task = new Task(action);
-        List<Task> tasks = ticks.get(tick);
-        if (tasks == null) {
-            tasks = new ArrayList<>();
-            ticks.put(tick, tasks);
-            loop.after(tick * TICK_MS - nowMs, () -> run(tick));
-        }
-        tasks.add(task);
+        ticks.computeIfAbsent(tick, first -> {
+                    loop.after(tick * TICK_MS - nowMs, () -> run(tick));
+                    return new ArrayList<>();
+                })
+                .add(task);
         return task;
     }
 

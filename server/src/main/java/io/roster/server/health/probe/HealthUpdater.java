@@ -4,6 +4,7 @@ package io.roster.server.health.probe;
 
 import io.roster.server.client.Client;
 import io.roster.server.core.command.DurableCommand.SetHealth;
+import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.state.CheckedInstance;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.RegistryShard;
@@ -22,11 +23,11 @@ final class HealthUpdater {
 
     private static final Logger log = LoggerFactory.getLogger(HealthUpdater.class);
 
+    private static final int SPARE_INTERVALS = 3;
+
     private final RegistryShard shard;
     private final EventLoop loop;
     private final CheckContext context;
-    private final FailingInstanceChecker failing = new FailingInstanceChecker();
-    private final RecoveredInstanceChecker recovered = new RecoveredInstanceChecker();
 
     HealthUpdater(RegistryShard shard, CheckContext context) {
         this.shard = shard;
@@ -40,10 +41,12 @@ final class HealthUpdater {
             return;
         }
         if (!instance.isHealthy()) {
-            if (recovered.isDue(target.check(), target.history)) {
+            if (target.history.hasPassed(target.check().rise())) {
                 change(target, instance.claim().client(), true, result);
             }
-        } else if (failing.isDue(target.check(), target.history, result)) {
+        } else if (result.outcome() == Outcome.REFUSED
+                || target.history.hasFailed(target.check().fall())) {
+            // One refused connection is enough: the machine has answered that no program listens.
             boolean isHeld =
                     result.outcome() == Outcome.NO_ANSWER && context.outages().isHolding(loop.nowMs());
             if (!isHeld) {
@@ -85,6 +88,7 @@ final class HealthUpdater {
         }
         target.isChanging = true;
         set(
+                target,
                 instance.claim(),
                 isHealthy,
                 outcome -> loop.run(() -> {
@@ -102,13 +106,43 @@ final class HealthUpdater {
                 }));
     }
 
-    /** Sets the result of the health check of an instance. */
-    void set(Registration claim, boolean isHealthy, Ack<@Nullable Void> ack) {
+    /**
+     * A result is kept in memory; a restarted server finds it out again. Only an instance that is stored as unhealthy needs a
+     * durable change to become healthy.
+     */
+    private void set(ProbeTarget target, Registration claim, boolean isHealthy, Ack<@Nullable Void> ack) {
         if (claim.instance().isPersistent()) {
-            context.executor()
-                    .execute(new SetHealth(claim.service(), claim.instance().key(), isHealthy), ack);
+            share(target, claim, !isHealthy);
+        }
+        if (claim.instance().isPersistent() && isHealthy && !claim.instance().isHealthy()) {
+            context.executor().execute(new SetHealth(target.service, target.key, true), ack);
         } else {
             shard.setCheckResult(claim, !isHealthy, ack);
+        }
+    }
+
+    private void share(ProbeTarget target, Registration claim, boolean isFailing) {
+        target.sharedMs = loop.nowMs();
+        context.peers().share(target.service, target.key, isFailing, () -> {
+            if (isFailing && claim.instance().isHealthy()) {
+                context.executor().execute(new SetHealth(target.service, target.key, false), Ack.ignored());
+            }
+        });
+    }
+
+    /**
+     * Called once in each interval. The server that checks a persistent instance repeats its failure, for members that have missed
+     * it. The others forget a failure that is not repeated, but leave a new server enough time to find it out.
+     */
+    void keepShared(ProbeTarget target, Registration claim) {
+        if (!claim.isFailing() || !claim.instance().isPersistent()) {
+            return;
+        }
+        HealthCheck check = target.check();
+        if (context.peers().responsible(target.service, target.key).isEmpty()) {
+            share(target, claim, true);
+        } else if (loop.nowMs() - target.sharedMs > (check.fall().of() + SPARE_INTERVALS) * check.intervalMs()) {
+            shard.setCheckResult(claim, false, Ack.ignored());
         }
     }
 }

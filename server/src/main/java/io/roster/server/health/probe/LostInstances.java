@@ -19,28 +19,14 @@ import java.util.function.BooleanSupplier;
 /**
  * Asks the instances of lost clients whether they still run: a crashed program refuses connections, so its instances need not
  * wait for the end of a grace period. Thread: any.
+ *
+ * @param loop the loop of {@code programs}
+ * @param enabled whether health checks are switched on
  */
-final class LostInstances {
+record LostInstances(CheckedNetworks networks, EventLoop loop, ProgramProbes programs, BooleanSupplier enabled) {
 
     /** The system closes the sockets of an ended program one after the other. */
     private static final long SOCKETS_CLOSED_MS = 30;
-
-    private final CheckedNetworks networks;
-    private final EventLoop loop;
-    private final ProgramProbes programs;
-    private final BooleanSupplier enabled;
-
-    /**
-     * @param loop the loop of {@code programs}
-     * @param enabled whether health checks are switched on
-     */
-    LostInstances(CheckedNetworks networks, EventLoop loop, ProgramProbes programs, BooleanSupplier enabled) {
-
-        this.networks = networks;
-        this.loop = loop;
-        this.programs = programs;
-        this.enabled = enabled;
-    }
 
     /**
      * The stream of a client has broken, and its grace period has begun.

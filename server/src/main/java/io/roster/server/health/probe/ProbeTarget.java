@@ -34,6 +34,9 @@ final class ProbeTarget {
 
     long lastMs;
 
+    /** When the failure of a persistent instance was last sent or received. */
+    long sharedMs;
+
     /** Since when it has had its present health. */
     long sinceMs;
 

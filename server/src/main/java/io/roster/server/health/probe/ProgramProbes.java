@@ -60,16 +60,12 @@ final class ProgramProbes {
     void ask(Address address, HealthCheck check, Consumer<Finding> done) {
         Question question = new Question(address, check);
         loop.run(() -> {
-            List<Consumer<Finding>> others = callers.get(question);
-            if (others != null) {
-                others.add(done);
-                return;
+            List<Consumer<Finding>> all = callers.computeIfAbsent(question, first -> new ArrayList<>(1));
+            all.add(done);
+            if (all.size() == 1) {
+                waiting.add(question);
+                fill();
             }
-            List<Consumer<Finding>> first = new ArrayList<>(1);
-            first.add(done);
-            callers.put(question, first);
-            waiting.add(question);
-            fill();
         });
     }
 

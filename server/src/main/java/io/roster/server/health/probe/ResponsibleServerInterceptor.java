@@ -8,13 +8,7 @@ import io.roster.server.health.heartbeat.HealthCheckTask;
 import io.roster.server.health.heartbeat.InterceptResult;
 
 /** Skips the checks that another server of the cluster runs. */
-final class ResponsibleServerInterceptor implements HealthCheckInterceptor {
-
-    private final CheckPeers peers;
-
-    ResponsibleServerInterceptor(CheckPeers peers) {
-        this.peers = peers;
-    }
+record ResponsibleServerInterceptor(CheckPeers peers) implements HealthCheckInterceptor {
 
     @Override
     public InterceptResult intercept(HealthCheckTask task) {

@@ -168,6 +168,7 @@ final class ShardChecks implements CheckListener {
         if (instance == null) {
             return;
         }
+        health.keepShared(target, instance.claim());
         wrapper.run(new ProbeTask(this, target, instance, loop.nowMs()));
         if (target.timer == null && !target.isRunning && !target.isRemoved) {
             // The check has failed because of an error of the server, which is in the log.
@@ -186,7 +187,7 @@ final class ShardChecks implements CheckListener {
                 && instance.claim().isFailing()
                 && !instance.claim().isRemote()) {
             // Nothing else would make it healthy again.
-            health.set(instance.claim(), true, Ack.ignored());
+            shard.setCheckResult(instance.claim(), false, Ack.ignored());
         }
         return null;
     }
@@ -209,6 +210,16 @@ final class ShardChecks implements CheckListener {
         target.skipped = reason;
         contact(target, Contact.NONE);
         scheduleNext(target);
+    }
+
+    /** See {@link ActiveChecks#onShared}. */
+    void onShared(ServiceName service, InstanceKey key, boolean isFailing) {
+        ProbeTarget target = find(service, key);
+        CheckedInstance instance = shard.checked(service, key);
+        if (target != null && instance != null && instance.claim().instance().isPersistent()) {
+            target.sharedMs = loop.nowMs();
+            shard.setCheckResult(instance.claim(), isFailing, Ack.ignored());
+        }
     }
 
     /** Connects to an instance as soon as the budget allows. */

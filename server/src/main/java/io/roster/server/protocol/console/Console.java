@@ -153,6 +153,6 @@ public final class Console implements AutoCloseable {
 
     @Override
     public void close() {
-        events.close();
+        events.endAll();
     }
 }

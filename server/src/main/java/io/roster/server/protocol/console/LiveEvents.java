@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: any; the streams are confined to one loop.
  */
-final class LiveEvents implements AutoCloseable {
+final class LiveEvents {
 
     /** Each of them is checked often. */
     private static final int MAX_PAGES = 100;
@@ -150,10 +150,5 @@ final class LiveEvents implements AutoCloseable {
             });
             pages.clear();
         });
-    }
-
-    @Override
-    public void close() {
-        endAll();
     }
 }

@@ -3,10 +3,10 @@
 package io.roster.server.protocol.console;
 
 import com.google.common.hash.Hashing;
+import com.google.common.io.Resources;
 import io.roster.server.transport.http.Exchange;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -96,11 +96,8 @@ final class StaticFiles {
     }
 
     private static Encoded encode(Source source) {
-        try (InputStream file = StaticFiles.class.getResourceAsStream(source.path())) {
-            if (file == null) {
-                throw new IllegalStateException(source.path() + " is missing on the class path");
-            }
-            byte[] plain = file.readAllBytes();
+        try {
+            byte[] plain = Resources.toByteArray(Resources.getResource(StaticFiles.class, source.path()));
             ByteArrayOutputStream compressed = new ByteArrayOutputStream(plain.length / 3);
             try (GZIPOutputStream gzip = new GZIPOutputStream(compressed)) {
                 gzip.write(plain);

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.dns;
 
+import com.google.common.primitives.Bytes;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -56,14 +58,6 @@ final class RecordSet {
         }
     }
 
-    private static byte[] encode(Record record) {
-        byte[] whole = record.toWireCanonical();
-        byte[] encoded = new byte[SAME_NAME.length + whole.length - 1];
-        System.arraycopy(SAME_NAME, 0, encoded, 0, SAME_NAME.length);
-        System.arraycopy(whole, 1, encoded, SAME_NAME.length, whole.length - 1);
-        return encoded;
-    }
-
     boolean isEmpty() {
         return records.length == 0;
     }
@@ -92,16 +86,13 @@ final class RecordSet {
             return 0;
         }
         double chosen = ThreadLocalRandom.current().nextDouble() * weights[weights.length - 1];
-        int low = 0;
-        int high = weights.length - 1;
-        while (low < high) {
-            int middle = (low + high) / 2;
-            if (weights[middle] > chosen) {
-                high = middle;
-            } else {
-                low = middle + 1;
-            }
-        }
-        return low;
+        int at = Arrays.binarySearch(weights, chosen);
+        return Math.min(weights.length - 1, at < 0 ? -at - 1 : at + 1);
+    }
+
+    /** The record with a pointer to the name of the question in place of its own name, which is the root. */
+    private static byte[] encode(Record record) {
+        byte[] whole = record.toWireCanonical();
+        return Bytes.concat(SAME_NAME, Arrays.copyOfRange(whole, 1, whole.length));
     }
 }

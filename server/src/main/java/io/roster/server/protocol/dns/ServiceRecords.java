@@ -26,7 +26,7 @@ import org.xbill.DNS.TextParseException;
 import org.xbill.DNS.Type;
 
 /** Makes the records of a service from its instances. Instances of weight 0 get none. Thread: any. */
-final class ServiceRecords {
+record ServiceRecords(DnsZones zones, DnsSettings settings) {
 
     /** The types of the records that a service can have. */
     static final Set<Integer> TYPES = Set.of(Type.A, Type.AAAA, Type.SRV, Type.TXT);
@@ -40,14 +40,6 @@ final class ServiceRecords {
     private static final double PARTS_OF_WEIGHT = 100;
 
     private static final int MAX_WEIGHT = 65_535;
-
-    private final DnsZones zones;
-    private final DnsSettings settings;
-
-    ServiceRecords(DnsZones zones, DnsSettings settings) {
-        this.zones = zones;
-        this.settings = settings;
-    }
 
     /** The records of a type; empty if the service has none. */
     RecordSet of(List<Instance> listed, int type) {

@@ -9,7 +9,6 @@ import io.roster.server.protocol.roster.call.NativeDecoder;
 import io.roster.server.protocol.roster.call.OpenStreams;
 import io.roster.server.protocol.roster.call.RosterContext;
 import io.roster.server.protocol.roster.config.ConfigCalls;
-import io.roster.server.protocol.roster.config.ConfigWatchers;
 import io.roster.server.protocol.roster.operator.OperatorCalls;
 import io.roster.server.protocol.roster.registry.RegistryCalls;
 import io.roster.server.security.Permission;
@@ -32,7 +31,6 @@ public final class NativeServices {
 
     private final RosterContext context;
     private final int maxMessageBytes;
-    private final ConfigWatchers configWatchers;
 
     private static final long STEP_MS = 50;
 
@@ -54,9 +52,6 @@ public final class NativeServices {
 
         this.maxMessageBytes = maxMessageBytes;
         shared.access().onChange(context.streams()::reauthorize);
-        this.configWatchers = new ConfigWatchers(shared.operator().configs());
-        shared.operator().configs().listen(configWatchers);
-        shared.operator().configs().clients().add(configWatchers);
     }
 
     /** The services to add to a server. */
@@ -65,7 +60,7 @@ public final class NativeServices {
                 new ProtectedService(RegistryCalls.definition(context, maxMessageBytes), Permission.READ_ANY),
                 new ProtectedService(
                         OperatorCalls.definition(context.shared(), context.decoder()), Permission.OPERATE_ANY),
-                new ProtectedService(ConfigCalls.definition(context, configWatchers), Permission.READ_ANY),
+                new ProtectedService(ConfigCalls.definition(context), Permission.READ_ANY),
                 new ProtectedService(AuthCalls.definition(context.shared()), Permission.NONE));
     }
 

@@ -80,11 +80,7 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
 
     @Override
     protected final void handle(Q request) {
-        try {
-            answer(request);
-        } catch (RegistryException refusal) {
-            refuse(refusal);
-        }
+        whileOpen(() -> answer(request));
         out().handled();
     }
 
@@ -102,13 +98,8 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
                 (newNode.getUserAgentName() + ' ' + newNode.getUserAgentVersion()).strip(),
                 Map.of(),
                 System.currentTimeMillis());
-        ConnectionBasedClient opened = new ConnectionBasedClient(
-                "xds/" + peer().address() + '/' + context.serial().incrementAndGet(),
-                info,
-                context.shared().nowMs());
-        if (!context.shared().clients().open(opened)) {
-            throw context.shared().clients().tooMany(info.principal());
-        }
+        String id = "xds/" + peer().address() + '/' + context.serial().incrementAndGet();
+        ConnectionBasedClient opened = context.shared().openSubscriber(id, info);
         client = opened;
         outbox = fanout().open(opened, encoder, new EndpointOutput());
         outbox.confirmBy(

@@ -18,6 +18,7 @@ import io.roster.proto.xds.RouteConfiguration;
 import io.roster.proto.xds.RouteMatch;
 import io.roster.proto.xds.Router;
 import io.roster.proto.xds.VirtualHost;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,12 +52,10 @@ enum DiscoveryType {
 
     /** The type with a URL; null if this server has no such resources. */
     static @Nullable DiscoveryType of(String url) {
-        for (DiscoveryType type : values()) {
-            if (type.url.equals(url)) {
-                return type;
-            }
-        }
-        return null;
+        return Stream.of(values())
+                .filter(type -> type.url.equals(url))
+                .findAny()
+                .orElse(null);
     }
 
     /**

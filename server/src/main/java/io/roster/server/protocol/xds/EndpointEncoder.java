@@ -21,30 +21,8 @@ enum EndpointEncoder implements Encoder {
     DELTA;
 
     /** The endpoints of a service: the field {@code resources} of a response. */
-    static final class Encoded implements LargeValue {
-
-        private final ServiceName service;
-        private final String version;
-        private final byte[] resources;
-
-        Encoded(ServiceName service, String version, byte[] resources) {
-            this.service = service;
-            this.version = version;
-            this.resources = resources;
-        }
-
-        ServiceName service() {
-            return service;
-        }
-
-        String version() {
-            return version;
-        }
-
-        /** The array itself; must not be changed. */
-        byte[] resources() {
-            return resources;
-        }
+    @SuppressWarnings("ArrayRecordComponent")
+    record Encoded(ServiceName service, String version, byte[] resources) implements LargeValue {
 
         @Override
         public int bytes() {

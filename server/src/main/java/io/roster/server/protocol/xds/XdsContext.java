@@ -6,7 +6,6 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.transport.grpc.StreamLimits;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +16,6 @@ import org.jspecify.annotations.Nullable;
  * @param streams the open streams
  */
 record XdsContext(ProtocolContext shared, StreamLimits limits, Set<DiscoveryStream<?>> streams, AtomicLong serial) {
-
-    static XdsContext of(ProtocolContext shared, StreamLimits limits) {
-        return new XdsContext(shared, limits, ConcurrentHashMap.newKeySet(), new AtomicLong());
-    }
 
     /** The service with a name; null if no service can have it. */
     @Nullable

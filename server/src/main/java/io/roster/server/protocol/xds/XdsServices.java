@@ -11,6 +11,8 @@ import io.roster.server.transport.grpc.OutboundMarshaller;
 import io.roster.server.transport.grpc.ProtectedService;
 import io.roster.server.transport.grpc.StreamLimits;
 import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The gRPC service that xDS clients call. Thread: any. */
 public final class XdsServices {
@@ -21,7 +23,7 @@ public final class XdsServices {
      * @param limits the limits of all gRPC streams
      */
     public XdsServices(ProtocolContext shared, StreamLimits limits) {
-        context = XdsContext.of(shared, limits);
+        context = new XdsContext(shared, limits, ConcurrentHashMap.newKeySet(), new AtomicLong());
         shared.startupGrace().whenOver(() -> context.streams().forEach(DiscoveryStream::endStartupGrace));
         shared.access().onChange(() -> context.streams().forEach(DiscoveryStream::reauthorize));
     }

@@ -4,9 +4,7 @@ package io.roster.server.security.tls;
 
 import io.roster.server.security.UnusableFileException;
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -80,16 +78,7 @@ record PemFile(String setting, Path path) {
     }
 
     private byte[] bytes(String expected) throws UnusableFileException {
-        try {
-            if (Files.size(path) > MAX_BYTES) {
-                throw unusable("is longer than " + MAX_BYTES + " bytes", expected);
-            }
-            return Files.readAllBytes(path);
-        } catch (UnusableFileException tooLong) {
-            throw tooLong;
-        } catch (IOException failure) {
-            throw UnusableFileException.unreadable(setting, path, failure, expected);
-        }
+        return UnusableFileException.read(setting, path, MAX_BYTES, expected);
     }
 
     UnusableFileException unusable(String problem, String expected) {

@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServerTls {
 
-    private static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
+    public static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
 
     /**
      * The cipher suites with forward secrecy and authenticated encryption; Java 8 and newer support them. The first
      * three belong to TLS 1.3.
      */
-    private static final List<String> CIPHERS = List.of(
+    public static final List<String> CIPHERS = List.of(
             "TLS_AES_128_GCM_SHA256",
             "TLS_AES_256_GCM_SHA384",
             "TLS_CHACHA20_POLY1305_SHA256",
@@ -105,15 +105,5 @@ public final class ServerTls {
 
     public TlsFiles.ClientAuth clientAuth() {
         return files.clientAuth();
-    }
-
-    /** The enabled TLS versions. */
-    public List<String> protocols() {
-        return PROTOCOLS;
-    }
-
-    /** The enabled cipher suites, by their names in the JDK. */
-    public List<String> ciphers() {
-        return CIPHERS;
     }
 }

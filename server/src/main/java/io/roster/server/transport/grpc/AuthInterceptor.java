@@ -9,35 +9,24 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.Status;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Credentials;
 import io.roster.server.security.Permission;
 import io.roster.server.security.Principal;
-import java.security.cert.Certificate;
+import io.roster.server.transport.netty.Connections;
 import java.security.cert.X509Certificate;
-import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Authenticates the caller of each call by the token in its metadata or the certificate of its connection, and
  * authorizes the call. Only installed when authentication is on. Thread: any.
  */
-final class AuthInterceptor implements ServerInterceptor {
+record AuthInterceptor(AccessControl access, Permission permission) implements ServerInterceptor {
 
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
-
-    private final AccessControl access;
-    private final Permission permission;
-
-    AuthInterceptor(AccessControl access, Permission permission) {
-        this.access = access;
-        this.permission = permission;
-    }
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
@@ -53,9 +42,7 @@ final class AuthInterceptor implements ServerInterceptor {
                     principal, PeerAddress.of(call.getAttributes()).address());
             access.authorizeCall(caller, permission, method);
         } catch (RegistryException refusal) {
-            call.close(
-                    Status.fromCode(Status.Code.valueOf(refusal.code().name())).withDescription(refusal.getMessage()),
-                    new Metadata());
+            GrpcErrors.close(call, refusal);
             return new ServerCall.Listener<>() {};
         }
         return next.startCall(principal == null ? call : new Authenticated<>(call, principal), headers);
@@ -64,27 +51,10 @@ final class AuthInterceptor implements ServerInterceptor {
     private @Nullable Principal principal(Attributes call, Metadata headers, String method) {
         String token = Credentials.bearer(headers.get(AUTHORIZATION));
         if (token == null) {
-            X509Certificate certificate = certificate(call.get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
+            X509Certificate certificate = Connections.certificate(call.get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
             return certificate == null ? null : access.authenticateCertificate(certificate);
         }
-        try {
-            return access.authenticateToken(token);
-        } catch (RegistryException refusal) {
-            access.auditUnknownCredentials(PeerAddress.of(call).address(), method, refusal);
-            throw refusal;
-        }
-    }
-
-    private static @Nullable X509Certificate certificate(@Nullable SSLSession session) {
-        if (session == null) {
-            return null;
-        }
-        try {
-            Certificate[] chain = session.getPeerCertificates();
-            return chain.length > 0 && chain[0] instanceof X509Certificate certificate ? certificate : null;
-        } catch (SSLPeerUnverifiedException none) {
-            return null;
-        }
+        return access.authenticateToken(token, PeerAddress.of(call).address(), method);
     }
 
     /** A call whose caller is known. */

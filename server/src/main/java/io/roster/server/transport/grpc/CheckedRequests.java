@@ -5,14 +5,12 @@ package io.roster.server.transport.grpc;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.grpc.ForwardingServerCallListener;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.StatusRuntimeException;
 import io.roster.server.outcome.RegistryException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -83,9 +81,7 @@ final class CheckedRequests {
         public void onMessage(Object message) {
             if (message instanceof Refused refused) {
                 isRefused = true;
-                StatusRuntimeException status = GrpcErrors.status(refused.refusal());
-                Metadata details = status.getTrailers();
-                call.close(status.getStatus(), details == null ? new Metadata() : details);
+                GrpcErrors.close(call, refused.refusal());
             } else if (!isRefused) {
                 delegate().onMessage(message);
             }

@@ -7,7 +7,6 @@ import io.grpc.KnownLength;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.Arrays;
 
 /**
  * An encoded message as gRPC reads it: with a known length, and with only one copy of the bytes. Used by one thread.
@@ -39,32 +38,17 @@ final class EncodedMessageStream extends InputStream implements KnownLength, Dra
 
     @Override
     public int read() {
-        if (available() == 0) {
-            return -1;
-        }
-        int at = position++;
-        byte[] head = message.head();
-        return (at < head.length ? head[at] : message.tail()[at - head.length]) & 0xff;
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override
     public int read(byte[] buffer, int offset, int length) {
-        if (length == 0) {
-            return 0;
-        }
         byte[] part = position < message.head().length ? message.head() : message.tail();
         int from = position < message.head().length ? position : position - message.head().length;
         int count = Math.min(length, part.length - from);
-        if (count <= 0) {
-            return -1;
-        }
         System.arraycopy(part, from, buffer, offset, count);
         position += count;
-        return count;
-    }
-
-    @Override
-    public String toString() {
-        return Arrays.toString(message.head()) + " and " + message.tail().length + " bytes";
+        return count == 0 && length > 0 ? -1 : count;
     }
 }

@@ -5,10 +5,12 @@ package io.roster.server.transport.grpc;
 import com.google.protobuf.Any;
 import com.google.rpc.BadRequest;
 import io.grpc.Metadata;
+import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.roster.server.outcome.RegistryException;
+import java.util.Objects;
 
 /** Translates errors of the registry to gRPC statuses, for all gRPC APIs. */
 public final class GrpcErrors {
@@ -30,13 +32,12 @@ public final class GrpcErrors {
                             .setDescription(refusal.text()))
                     .build()));
         }
-        StatusRuntimeException failure = StatusProto.toStatusRuntimeException(status.build());
-        return refusal.retryAfterMs() > 0 ? withRetryPushback(failure, refusal.retryAfterMs()) : failure;
+        return StatusProto.toStatusRuntimeException(status.build(), RetryPushback.of(refusal.retryAfterMs()));
     }
 
-    private static StatusRuntimeException withRetryPushback(StatusRuntimeException failure, long retryAfterMs) {
-        Metadata trailers = failure.getTrailers() == null ? new Metadata() : failure.getTrailers();
-        trailers.merge(RetryPushback.of(retryAfterMs));
-        return new StatusRuntimeException(failure.getStatus(), trailers);
+    /** Ends a call with a refusal. */
+    static void close(ServerCall<?, ?> call, RegistryException refusal) {
+        StatusRuntimeException status = status(refusal);
+        call.close(status.getStatus(), Objects.requireNonNullElseGet(status.getTrailers(), Metadata::new));
     }
 }

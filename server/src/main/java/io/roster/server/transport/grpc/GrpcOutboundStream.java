@@ -5,7 +5,6 @@ package io.roster.server.transport.grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.OutboundStream;
 import io.roster.server.transport.UnreadResponses;
@@ -172,11 +171,10 @@ public final class GrpcOutboundStream implements OutboundStream {
     }
 
     /** Ends the call with a status and its details. Calling it again has no effect. */
-    public void close(StatusRuntimeException failure) {
+    public void close(RegistryException refusal) {
         if (!closed) {
             closed = true;
-            Metadata details = failure.getTrailers();
-            call.close(failure.getStatus(), details == null ? new Metadata() : details);
+            GrpcErrors.close(call, refusal);
         }
     }
 

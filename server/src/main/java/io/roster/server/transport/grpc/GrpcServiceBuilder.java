@@ -4,6 +4,7 @@ package io.roster.server.transport.grpc;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCallHandler;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import java.util.ArrayList;
@@ -16,13 +17,7 @@ import java.util.List;
 public final class GrpcServiceBuilder {
 
     private final ServiceDescriptor.Builder descriptor;
-    private final List<MethodBinding<?, ?>> bindings = new ArrayList<>();
-
-    private record MethodBinding<Q, R>(MethodDescriptor<Q, R> method, ServerCallHandler<Q, R> handler) {
-        void addTo(ServerServiceDefinition.Builder definition) {
-            definition.addMethod(method, handler);
-        }
-    }
+    private final List<ServerMethodDefinition<?, ?>> bindings = new ArrayList<>();
 
     public GrpcServiceBuilder(ServiceDescriptor generated) {
         this.descriptor =
@@ -31,13 +26,13 @@ public final class GrpcServiceBuilder {
 
     public <Q, R> GrpcServiceBuilder add(MethodDescriptor<Q, R> method, ServerCallHandler<Q, R> handler) {
         descriptor.addMethod(method);
-        bindings.add(new MethodBinding<>(method, handler));
+        bindings.add(ServerMethodDefinition.create(method, handler));
         return this;
     }
 
     public ServerServiceDefinition build() {
         ServerServiceDefinition.Builder definition = ServerServiceDefinition.builder(descriptor.build());
-        bindings.forEach(binding -> binding.addTo(definition));
+        bindings.forEach(definition::addMethod);
         return definition.build();
     }
 }

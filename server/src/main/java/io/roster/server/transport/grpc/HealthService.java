@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.transport.grpc;
 
-import com.google.protobuf.Message;
+import com.google.common.collect.Maps;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -14,13 +14,14 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.grpc.health.v1.HealthCheckRequest;
-import io.grpc.health.v1.HealthCheckResponse;
-import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
-import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.roster.proto.health.HealthCheckRequest;
+import io.roster.proto.health.HealthCheckResponse;
+import io.roster.proto.health.HealthCheckResponse.ServingStatus;
+import io.roster.proto.health.HealthGrpc;
+import io.roster.proto.health.HealthListRequest;
+import io.roster.proto.health.HealthListResponse;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -63,11 +64,7 @@ final class HealthService extends HealthGrpc.HealthImplBase {
 
     /** The service with its three methods. */
     ServerServiceDefinition definition() {
-        ServerServiceDefinition generated = bindService();
-        ServerServiceDefinition.Builder definition = ServerServiceDefinition.builder(HealthSchema.service());
-        generated.getMethods().forEach(definition::addMethod);
-        definition.addMethod(HealthSchema.LIST, ServerCalls.asyncUnaryCall(this::list));
-        return ServerInterceptors.intercept(definition.build(), new PeerInterceptor());
+        return ServerInterceptors.intercept(this, new PeerInterceptor());
     }
 
     /** Makes the address of the connection available to {@link #watch}. */
@@ -100,8 +97,12 @@ final class HealthService extends HealthGrpc.HealthImplBase {
         }
     }
 
-    private void list(Message request, StreamObserver<Message> call) {
-        call.onNext(HealthSchema.listResponse(services, response(status())));
+    @Override
+    public void list(HealthListRequest request, StreamObserver<HealthListResponse> call) {
+        HealthCheckResponse status = response(status());
+        call.onNext(HealthListResponse.newBuilder()
+                .putAllStatuses(Maps.toMap(services, name -> status))
+                .build());
         call.onCompleted();
     }
 

@@ -7,7 +7,6 @@ import com.google.protobuf.Descriptors;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.rpc.ErrorDetailsProto;
 import com.google.rpc.StatusProto;
-import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.protobuf.ProtoFileDescriptorSupplier;
@@ -52,9 +51,7 @@ final class ReflectionServices {
                 .setSchemaDescriptor((ProtoFileDescriptorSupplier) () -> file);
         service.getMethods().forEach(descriptor::addMethod);
         ServerServiceDefinition.Builder definition = ServerServiceDefinition.builder(descriptor.build());
-        for (ServerMethodDefinition<?, ?> method : reflection.getMethods()) {
-            definition.addMethod(method);
-        }
+        reflection.getMethods().forEach(definition::addMethod);
         return definition.build();
     }
 

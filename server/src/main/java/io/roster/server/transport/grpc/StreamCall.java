@@ -113,7 +113,7 @@ public abstract class StreamCall<Q> extends ServerCall.Listener<Q> {
 
     /** Ends the stream with a refusal. */
     protected final void refuse(RegistryException refusal) {
-        out.close(GrpcErrors.status(refusal));
+        out.close(refusal);
         end(CloseReason.LOST, refusal.text());
     }
 
@@ -146,6 +146,19 @@ public abstract class StreamCall<Q> extends ServerCall.Listener<Q> {
     /** Runs a task on the stream's loop. Any thread. */
     protected final void onLoop(Runnable task) {
         loop.run(task);
+    }
+
+    /** The same for a step that may throw a refusal, which ends the stream. It does not run on a closed stream. */
+    protected final void whileOpen(Runnable step) {
+        onLoop(() -> {
+            try {
+                if (!out.isClosed()) {
+                    step.run();
+                }
+            } catch (RegistryException refusal) {
+                refuse(refusal);
+            }
+        });
     }
 
     @Override

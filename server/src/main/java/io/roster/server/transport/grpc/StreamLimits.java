@@ -33,15 +33,6 @@ public final class StreamLimits {
      * @param maxPerAddress the maximum number of streams from one IP address
      * @param max the maximum number of streams
      * @param rate limits the new streams per second
-     */
-    public StreamLimits(int maxPerAddress, int max, ConnectRateLimiter rate) {
-        this(maxPerAddress, max, rate, Integer.MAX_VALUE);
-    }
-
-    /**
-     * @param maxPerAddress the maximum number of streams from one IP address
-     * @param max the maximum number of streams
-     * @param rate limits the new streams per second
      * @param requestsPerSecond the maximum number of requests per second of one stream
      */
     public StreamLimits(int maxPerAddress, int max, ConnectRateLimiter rate, int requestsPerSecond) {

@@ -11,16 +11,17 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.roster.server.core.model.LargeValue;
 import io.roster.server.transport.UnreadResponses;
-import java.util.Objects;
 
 /**
  * Counts the responses of unary calls until the client has read them, and refuses a long response if there is no memory
  * for it. Streams count their messages themselves; see {@link GrpcOutboundStream}. Thread: any.
+ *
+ * @param callsPerSecond the maximum number of unary calls per second of one connection
+ * @param isAuthorized Whether a call shows that its client is authorized.
  */
-final class UnaryCallLimiter implements ServerInterceptor {
+record UnaryCallLimiter(boolean isAuthorized, int callsPerSecond) implements ServerInterceptor {
 
     private static final long RETRY_AFTER_MS = 1_000;
 
@@ -29,19 +30,6 @@ final class UnaryCallLimiter implements ServerInterceptor {
 
     /** The memory of an answered call besides its response. */
     private static final int CALL_BYTES = 2_048;
-
-    /** Whether a call shows that its client is authorized. */
-    private final boolean isAuthorized;
-
-    private final int callsPerSecond;
-
-    /**
-     * @param callsPerSecond the maximum number of unary calls per second of one connection
-     */
-    UnaryCallLimiter(boolean isAuthorized, int callsPerSecond) {
-        this.isAuthorized = isAuthorized;
-        this.callsPerSecond = callsPerSecond;
-    }
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
@@ -113,9 +101,7 @@ final class UnaryCallLimiter implements ServerInterceptor {
                 super.sendMessage(message);
             } else {
                 isRefused = true;
-                StatusRuntimeException refusal =
-                        GrpcErrors.status(connection.responses().refusal());
-                super.close(refusal.getStatus(), Objects.requireNonNullElseGet(refusal.getTrailers(), Metadata::new));
+                GrpcErrors.close(delegate(), connection.responses().refusal());
             }
         }
 

@@ -17,13 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Authenticates the caller of each request and authorizes the request as a whole. What it may do with one service is
  * authorized by the API, when it has decoded the service. Thread: any.
  */
-final class AuthFilter {
-
-    private final AccessControl access;
-
-    AuthFilter(AccessControl access) {
-        this.access = access;
-    }
+record AuthFilter(AccessControl access) {
 
     /** Whether callers must authenticate. */
     boolean isOn() {
@@ -112,12 +106,7 @@ final class AuthFilter {
     }
 
     private Principal authenticateToken(Exchange exchange, String token) {
-        try {
-            return access.authenticateToken(token);
-        } catch (RegistryException refusal) {
-            access.auditUnknownCredentials(exchange.from(), exchange.action(), refusal);
-            throw refusal;
-        }
+        return access.authenticateToken(token, exchange.from(), exchange.action());
     }
 
     private void proceed(Exchange exchange, Router.Route route, @Nullable Principal principal) {

@@ -84,9 +84,8 @@ final class BrowserPolicy {
     }
 
     private static HttpError refusal(String header, String value, String expected) {
-        String text = String.valueOf(
-                RegistryException.invalid(header, value, expected).getMessage());
-        return new HttpError(403, HttpError.Kind.OTHER, text, 0);
+        return HttpError.of(
+                403, RegistryException.invalid(header, value, expected).text());
     }
 
     private static boolean isThisMachine(String host, String bound) {

@@ -251,11 +251,6 @@ public final class Exchange {
         encodedJson(status, Json.bytes(body));
     }
 
-    /** Encodes a value as JSON, for {@link #encodedJson}. */
-    public static byte[] encode(Object value) {
-        return Json.bytes(value);
-    }
-
     /** Answers with JSON that is encoded already. */
     public void encodedJson(int status, byte[] json) {
         send(status, JSON, json);

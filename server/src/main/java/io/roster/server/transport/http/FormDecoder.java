@@ -42,18 +42,10 @@ public final class FormDecoder {
      *
      * @param query the undecoded query string of the URI, or null
      * @param form the body if it is a form, or null; changed, because the values are decoded in place
+     * @param hasCharset whether the parameter {@code encoding} names the charset; else it is a parameter like others
      * @throws HttpError if the pairs are malformed, or if a parameter has two different values
      */
-    public static Parameters decode(@Nullable String query, byte @Nullable [] form) {
-        return decode(query, form, true);
-    }
-
-    /**
-     * Reads the pairs of a request; see {@link #decode(String, byte[])}.
-     *
-     * @param hasCharset whether the parameter {@code encoding} names the charset; else it is a parameter like others
-     */
-    static Parameters decode(@Nullable String query, byte @Nullable [] form, boolean hasCharset) {
+    public static Parameters decode(@Nullable String query, byte @Nullable [] form, boolean hasCharset) {
         if ((query == null || query.isEmpty()) && (form == null || form.length == 0)) {
             return Parameters.NONE;
         }
@@ -92,10 +84,6 @@ public final class FormDecoder {
         Map<String, String> values = new HashMap<>();
         raw.forEach((name, value) -> values.put(name, text(name, value, charset)));
         return new Parameters(Map.copyOf(values));
-    }
-
-    private static HttpError invalid(String message) {
-        return new HttpError(400, HttpError.Kind.INVALID_PARAMETER, message, 0);
     }
 
     /** Reads a pair from its place in an array. */
@@ -162,7 +150,7 @@ public final class FormDecoder {
             throw HttpError.illegal(name, "it is given twice with different values.");
         }
         if (raw.size() > MAX_PAIRS) {
-            throw invalid("too many parameters (expected: at most " + MAX_PAIRS + ")");
+            throw HttpError.invalid("too many parameters (expected: at most " + MAX_PAIRS + ")");
         }
     }
 
@@ -177,7 +165,7 @@ public final class FormDecoder {
                 int high = i + 2 < end ? Character.digit(bytes[i + 1], 16) : -1;
                 int low = i + 2 < end ? Character.digit(bytes[i + 2], 16) : -1;
                 if (high < 0 || low < 0) {
-                    throw invalid("a % in a parameter is not followed by two hex digits");
+                    throw HttpError.invalid("a % in a parameter is not followed by two hex digits");
                 }
                 next = (byte) (high << 4 | low);
                 i += 2;

@@ -5,12 +5,10 @@ package io.roster.server.transport.http;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.handler.codec.DateFormatter;
 import io.grpc.netty.shaded.io.netty.handler.ssl.NotSslRecordException;
 import io.roster.server.loop.EventLoop;
-import io.roster.server.transport.ConnectionLimit;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.time.Instant;
+import java.util.Date;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
@@ -22,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The connections of the main port. It accepts no more than a maximum; further ones wait. It closes idle connections, earlier if
- * the port is full. The first handler of the listening socket. Thread: any.
+ * the port is full. A handler of the listening socket. Thread: any.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Nothing depends on the result of closing.
 final class HttpConnections extends ChannelInboundHandlerAdapter {
@@ -42,23 +40,20 @@ final class HttpConnections extends ChannelInboundHandlerAdapter {
 
     private final int max;
     private final long idleSeconds;
-    private final ConnectionLimit limit;
     private final Set<HttpConnection> open = ConcurrentHashMap.newKeySet();
     private final AtomicInteger count = new AtomicInteger();
     private volatile boolean isAccepting;
     private volatile @Nullable Channel listener;
     private volatile int now;
-    private volatile String date = HttpDate.format(Instant.now());
+    private volatile String date = dateOfNow();
 
     /**
      * @param max further connections wait to be accepted
      * @param idleMs the time after which an idle connection is closed
-     * @param limit counts the connections and limits those of one address
      */
-    HttpConnections(int max, long idleMs, ConnectionLimit limit) {
+    HttpConnections(int max, long idleMs) {
         this.max = max;
         this.idleSeconds = Math.max(1, TimeUnit.MILLISECONDS.toSeconds(idleMs));
-        this.limit = limit;
     }
 
     /** Starts to close idle connections; returns the timer. */
@@ -99,22 +94,11 @@ final class HttpConnections extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {
         Channel connection = (Channel) accepted;
-        if (!(connection.remoteAddress() instanceof InetSocketAddress peer)) {
-            // The connection is already closed, so its address is unknown.
-            connection.unsafe().closeForcibly();
-            return;
-        }
-        InetAddress from = peer.getAddress();
-        if (!limit.enter(from)) {
-            connection.unsafe().closeForcibly();
-            limit.leave(from);
-            return;
-        }
+
         if (count.incrementAndGet() >= max) {
             context.channel().config().setAutoRead(false);
         }
         connection.closeFuture().addListener(end -> {
-            limit.leave(from);
             if (count.getAndDecrement() == max) {
                 updateAccepting();
             }
@@ -139,7 +123,7 @@ final class HttpConnections extends ChannelInboundHandlerAdapter {
     private void check() {
         int present = now + 1;
         now = present;
-        date = HttpDate.format(Instant.now());
+        date = dateOfNow();
         boolean isFull = count.get() >= max;
         for (HttpConnection connection : open) {
             connection.closeIfIdle(present, isFull ? IDLE_WHEN_FULL_S : idleSeconds);
@@ -165,5 +149,10 @@ final class HttpConnections extends ChannelInboundHandlerAdapter {
             String reason = isPlainText ? "it does not use TLS" : failure.toString();
             log.debug("{} is disconnected: {}", channel.remoteAddress(), reason);
         }
+    }
+
+    @SuppressWarnings("JavaUtilDate")
+    private static String dateOfNow() {
+        return DateFormatter.format(new Date());
     }
 }

@@ -12,17 +12,17 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpDecoderConfig;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
-import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.loop.Threads;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.tls.ServerTls;
 import io.roster.server.transport.PortConfig;
 import io.roster.server.transport.netty.NettyEventLoops;
+import io.roster.server.transport.netty.NewConnections;
 import io.roster.server.transport.netty.TlsContexts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -36,8 +36,6 @@ public final class HttpEndpoint implements AutoCloseable {
 
     /** Requests do not block, so more threads would not help. */
     private static final int WORKERS = 5;
-
-    private static final long IDLE_WORKER_S = 10;
 
     private static final int BACKLOG = 1_024;
 
@@ -79,16 +77,9 @@ public final class HttpEndpoint implements AutoCloseable {
             Supplier<Router> newRouter)
             throws IOException {
         // Each connection has one request at a time, so the number of waiting ones is limited.
-        ThreadPoolExecutor workers = new ThreadPoolExecutor(
-                WORKERS,
-                WORKERS,
-                IDLE_WORKER_S,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                new DefaultThreadFactory("roster-http", true));
-        workers.allowCoreThreadTimeOut(true);
-        HttpConnections connections = new HttpConnections(
-                maxConnections, limits.idleMs(), port.limits().connections());
+        ExecutorService workers =
+                Threads.pool("roster-http", WORKERS, Integer.MAX_VALUE, new ThreadPoolExecutor.AbortPolicy());
+        HttpConnections connections = new HttpConnections(maxConnections, limits.idleMs());
         RequestHandler handler = new RequestHandler(
                 newRouter,
                 new AuthFilter(access),
@@ -98,7 +89,8 @@ public final class HttpEndpoint implements AutoCloseable {
                 workers);
         ChannelFuture binding = new ServerBootstrap()
                 .group(loops.group())
-                .channelFactory(() -> loops.newListener(connections))
+                .channelFactory(() -> loops.newListener(port.limits().connections(), new NewConnections()))
+                .handler(connections)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.AUTO_READ, false)
                 .childOption(ChannelOption.TCP_NODELAY, true)

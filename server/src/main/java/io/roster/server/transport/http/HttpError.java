@@ -32,7 +32,7 @@ public class HttpError extends RuntimeException {
 
     /** A parameter with a wrong value. */
     public static HttpError illegal(String parameter, String problem) {
-        return new HttpError(400, Kind.INVALID_PARAMETER, "Param '" + parameter + "' is illegal, " + problem, 0);
+        return invalid("Param '" + parameter + "' is illegal, " + problem);
     }
 
     public final int status() {
@@ -50,5 +50,15 @@ public class HttpError extends RuntimeException {
     /** The time after which the client should try again, in milliseconds; 0 if it is unknown. */
     public final long retryAfterMs() {
         return retryAfterMs;
+    }
+
+    /** An error that is not about a parameter. */
+    public static HttpError of(int status, String message) {
+        return new HttpError(status, Kind.OTHER, message, 0);
+    }
+
+    /** A request with an invalid parameter. */
+    public static HttpError invalid(String message) {
+        return new HttpError(400, Kind.INVALID_PARAMETER, message, 0);
     }
 }

@@ -40,7 +40,7 @@ public record Multipart(Parameters fields, Map<String, byte[]> files) {
         String type = exchange.header("Content-Type");
         request.headers().set(HttpHeaderNames.CONTENT_TYPE, type == null ? "" : type);
         if (!HttpPostRequestDecoder.isMultipart(request)) {
-            throw malformed("expected: a multipart/form-data body");
+            throw HttpError.invalid("expected: a multipart/form-data body");
         }
         HttpPostMultipartRequestDecoder decoder = null;
         try {
@@ -53,7 +53,7 @@ public record Multipart(Parameters fields, Map<String, byte[]> files) {
                     exchange.body().length);
             return read(decoder, exchange.parameters());
         } catch (DecoderException | IOException malformed) {
-            throw malformed("the multipart/form-data body is malformed");
+            throw HttpError.invalid("the multipart/form-data body is malformed");
         } finally {
             if (decoder != null) {
                 decoder.destroy();
@@ -72,9 +72,5 @@ public record Multipart(Parameters fields, Map<String, byte[]> files) {
             }
         }
         return new Multipart(new Parameters(Map.copyOf(fields)), files);
-    }
-
-    private static HttpError malformed(String problem) {
-        return new HttpError(400, HttpError.Kind.INVALID_PARAMETER, problem, 0);
     }
 }

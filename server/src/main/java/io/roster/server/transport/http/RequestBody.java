@@ -101,8 +101,7 @@ final class RequestBody {
 
     /** The refusal of a body that is longer than the maximum. */
     static HttpError tooLong(int maxBytes) {
-        return new HttpError(
-                413, HttpError.Kind.OTHER, "the body is too long (expected: at most " + maxBytes + " bytes)", 0);
+        return HttpError.of(413, "the body is too long (expected: at most " + maxBytes + " bytes)");
     }
 
     /** Begins the next part, which is not longer than what has arrived. */

@@ -74,15 +74,15 @@ final class RequestHandler {
     void check(HttpRequest head) {
         HttpVersion version = head.protocolVersion();
         if (!version.protocolName().equals(HttpVersion.HTTP_1_1.protocolName()) || version.majorVersion() != 1) {
-            throw error(505, version + " (expected: HTTP/1.1)");
+            throw HttpError.of(505, version + " (expected: HTTP/1.1)");
         }
         int hosts = head.headers().getAll(HttpHeaderNames.HOST).size();
         if (hosts > 1 || (hosts == 0 && version.minorVersion() > 0)) {
-            throw error(400, "Host: " + hosts + " headers (expected: 1)");
+            throw HttpError.of(400, "Host: " + hosts + " headers (expected: 1)");
         }
         String encoding = head.headers().get(HttpHeaderNames.TRANSFER_ENCODING);
         if (encoding != null && !HttpHeaderValues.CHUNKED.contentEqualsIgnoreCase(encoding)) {
-            throw error(501, "Transfer-Encoding: " + encoding + " (expected: chunked)");
+            throw HttpError.of(501, "Transfer-Encoding: " + encoding + " (expected: chunked)");
         }
         if (HttpUtil.getContentLength(head, 0L) > limits.bodyBytes()) {
             throw RequestBody.tooLong(limits.bodyBytes());
@@ -92,16 +92,14 @@ final class RequestHandler {
     /** The error for a request that is no HTTP or is too long. */
     HttpError unreadable(Throwable cause) {
         if (cause instanceof TooLongHttpLineException) {
-            return error(414, "the request line is too long (expected: at most " + limits.headerBytes() + " bytes)");
+            return HttpError.of(
+                    414, "the request line is too long (expected: at most " + limits.headerBytes() + " bytes)");
         } else if (cause instanceof TooLongHttpHeaderException) {
-            return error(431, "the headers are too long (expected: at most " + limits.headerBytes() + " bytes)");
+            return HttpError.of(431, "the headers are too long (expected: at most " + limits.headerBytes() + " bytes)");
         }
         String reason = String.valueOf(cause.getMessage());
-        return error(400, "the request is malformed: " + reason.substring(0, Math.min(MAX_REASON, reason.length())));
-    }
-
-    private static HttpError error(int status, String text) {
-        return new HttpError(status, HttpError.Kind.OTHER, text, 0);
+        return HttpError.of(
+                400, "the request is malformed: " + reason.substring(0, Math.min(MAX_REASON, reason.length())));
     }
 
     /**

@@ -44,7 +44,7 @@ record RequestTarget(String path, @Nullable String query) {
         try {
             return new QueryStringDecoder(path).path();
         } catch (IllegalArgumentException malformed) {
-            throw malformed("a % in the path is not followed by two hex digits");
+            throw HttpError.of(400, "a % in the path is not followed by two hex digits");
         }
     }
 
@@ -58,11 +58,7 @@ record RequestTarget(String path, @Nullable String query) {
                     .decode(ByteBuffer.wrap(sent.getBytes(StandardCharsets.ISO_8859_1)))
                     .toString();
         } catch (CharacterCodingException malformed) {
-            throw malformed("the path or the query is not encoded in UTF-8");
+            throw HttpError.of(400, "the path or the query is not encoded in UTF-8");
         }
-    }
-
-    private static HttpError malformed(String problem) {
-        return new HttpError(400, HttpError.Kind.OTHER, problem, 0);
     }
 }

@@ -28,8 +28,6 @@ final class ResponseWriter {
 
     private static final AsciiString SNIFFING = AsciiString.cached("X-Content-Type-Options");
 
-    private static final long RETRY_AFTER_MS = 1_000;
-
     private static final byte[] NOTHING = new byte[0];
 
     private final HttpConnection connection;
@@ -89,8 +87,7 @@ final class ResponseWriter {
                 ? unread.connection(client.get(), () -> Connections.closeNow(connection.channel()))
                 : null;
         if (counted != null && !counted.hasRoom()) {
-            return new HttpError(
-                    503, HttpError.Kind.OTHER, String.valueOf(counted.refusal().getMessage()), RETRY_AFTER_MS);
+            return PlainApi.INSTANCE.error(counted.refusal());
         }
         FullHttpResponse response = response(status, body);
         // Browsers must not take a text with names from clients for a script or a page.

@@ -8,6 +8,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** What all ports do with their connections. Thread: any. */
@@ -35,11 +36,13 @@ public final class Connections {
     /** The trusted certificate of the client, or null if it has sent none. */
     public static @Nullable X509Certificate certificate(Channel connection) {
         SslHandler tls = connection.pipeline().get(SslHandler.class);
-        if (tls == null) {
-            return null;
-        }
+        return tls == null ? null : certificate(tls.engine().getSession());
+    }
+
+    /** The certificate that the peer of a TLS session has presented; null if there is none. */
+    public static @Nullable X509Certificate certificate(@Nullable SSLSession session) {
         try {
-            Certificate[] chain = tls.engine().getSession().getPeerCertificates();
+            Certificate[] chain = session == null ? new Certificate[0] : session.getPeerCertificates();
             return chain.length > 0 && chain[0] instanceof X509Certificate certificate ? certificate : null;
         } catch (SSLPeerUnverifiedException none) {
             return null;

@@ -3,7 +3,6 @@
 package io.roster.server.transport.netty;
 
 import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.FixedRecvByteBufAllocator;
@@ -81,17 +80,8 @@ public final class NettyEventLoops implements AutoCloseable {
      * @param fresh gets each accepted connection
      */
     public ServerChannel newListener(ConnectionLimit limit, NewConnections fresh) {
-        return newListener(new ConnectionLimitHandler(limit, fresh));
-    }
-
-    /**
-     * A listening socket.
-     *
-     * @param first gets each accepted connection, before it is registered with a loop
-     */
-    public ServerChannel newListener(ChannelHandler first) {
         ServerChannel listener = epoll ? new EpollServerSocketChannel() : new NioServerSocketChannel();
-        listener.pipeline().addFirst(first);
+        listener.pipeline().addFirst(new ConnectionLimitHandler(limit, fresh));
         return listener;
     }
 

@@ -32,8 +32,8 @@ public final class TlsContexts {
             case OPTIONAL -> ClientAuth.OPTIONAL;
             case REQUIRED -> ClientAuth.REQUIRE;
         };
-        context.protocols(tls.protocols())
-                .ciphers(tls.ciphers(), SupportedCipherSuiteFilter.INSTANCE)
+        context.protocols(ServerTls.PROTOCOLS)
+                .ciphers(ServerTls.CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
                 .clientAuth(clientAuth);
         X509ExtendedTrustManager trust = tls.trust();
         return (trust == null ? context : context.trustManager(trust)).build();

@@ -28,14 +28,14 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import java.util.concurrent.ArrayBlockingQueue;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Connects to instances on the event loops of the server. A connection is reset when it is not needed any more, so that it
@@ -61,10 +61,8 @@ public final class NetworkProber implements Prober, AutoCloseable {
     /** Resolving a name blocks. The threads end when they are not needed. */
     private final ExecutorService names;
 
-    /** Null until it is needed. */
-    private volatile @Nullable SslContext http;
-
-    private volatile @Nullable SslContext grpc;
+    /** Created at the first use, because it takes long. */
+    private final Map<HealthCheck.Type, SslContext> tlsByType = new ConcurrentHashMap<>();
 
     @ChannelHandler.Sharable
     private static final class Ignored extends ChannelInboundHandlerAdapter {}
@@ -76,15 +74,7 @@ public final class NetworkProber implements Prober, AutoCloseable {
         this.loops = loops;
         this.networks = networks;
         this.connections = new Bootstrap().option(ChannelOption.SO_LINGER, 0);
-        ThreadPoolExecutor resolver = new ThreadPoolExecutor(
-                RESOLVERS,
-                RESOLVERS,
-                10,
-                TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(MAX_NAMES),
-                Threads.named("roster-resolver"));
-        resolver.allowCoreThreadTimeOut(true);
-        this.names = resolver;
+        this.names = Threads.pool("roster-resolver", RESOLVERS, MAX_NAMES, new ThreadPoolExecutor.AbortPolicy());
     }
 
     @Override
@@ -128,7 +118,7 @@ public final class NetworkProber implements Prober, AutoCloseable {
                     });
                 case HTTP, HTTPS -> request(probe, loop);
                 case GRPC -> GrpcProbe.start(probe, newChannel(probe, loop).usePlaintext());
-                case GRPCS -> GrpcProbe.start(probe, newChannel(probe, loop).sslContext(grpcTls()));
+                case GRPCS -> GrpcProbe.start(probe, newChannel(probe, loop).sslContext(tls(HealthCheck.Type.GRPCS)));
             }
         } catch (RuntimeException | SSLException failure) {
             probe.end(
@@ -153,7 +143,7 @@ public final class NetworkProber implements Prober, AutoCloseable {
     }
 
     private void request(Probe probe, EventLoopGroup loop) throws SSLException {
-        SslContext tls = probe.check().type() == HealthCheck.Type.HTTPS ? httpTls() : null;
+        SslContext tls = probe.check().type() == HealthCheck.Type.HTTPS ? tls(HealthCheck.Type.HTTPS) : null;
         open(probe, loop, new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
@@ -192,26 +182,14 @@ public final class NetworkProber implements Prober, AutoCloseable {
     }
 
     /** Certificates are not verified: they name services, not the addresses of instances. */
-    private SslContext httpTls() throws SSLException {
-        SslContext present = http;
+    private SslContext tls(HealthCheck.Type type) throws SSLException {
+        SslContext present = tlsByType.get(type);
         if (present == null) {
-            present = SslContextBuilder.forClient()
+            present = (type == HealthCheck.Type.GRPCS ? GrpcSslContexts.forClient() : SslContextBuilder.forClient())
                     .trustManager(InsecureTrustManagerFactory.INSTANCE)
                     .endpointIdentificationAlgorithm(null)
                     .build();
-            http = present;
-        }
-        return present;
-    }
-
-    private SslContext grpcTls() throws SSLException {
-        SslContext present = grpc;
-        if (present == null) {
-            present = GrpcSslContexts.forClient()
-                    .trustManager(InsecureTrustManagerFactory.INSTANCE)
-                    .endpointIdentificationAlgorithm(null)
-                    .build();
-            grpc = present;
+            tlsByType.put(type, present);
         }
         return present;
     }

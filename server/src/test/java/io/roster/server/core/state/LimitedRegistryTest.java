@@ -14,6 +14,7 @@ import io.roster.server.core.model.SelfPreservationLimits;
 import io.roster.server.fixture.InstanceText;
 import io.roster.server.fixture.RecordedAck;
 import io.roster.server.fixture.StreamClient;
+import io.roster.server.fixture.TestLimits;
 import io.roster.server.fixture.TestNode;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -154,9 +155,10 @@ class LimitedRegistryTest {
     void theMemoryOfTheRegistryIsLimited() {
         TestNode small = new TestNode(
                 1,
-                Limits.DEFAULT
-                        .with(OverrideLimits.DEFAULT, new MemoryLimits(10_000, Long.MAX_VALUE))
-                        .with(new SelfPreservationLimits(1, 10, 60_000)));
+                TestLimits.with(
+                        OverrideLimits.DEFAULT,
+                        new MemoryLimits(10_000, Long.MAX_VALUE),
+                        new SelfPreservationLimits(1, 10, 60_000)));
         StreamClient a = small.provider("a");
         a.registers("orders", "10.0.0.1:80");
         RecordedAck large =
@@ -181,7 +183,7 @@ class LimitedRegistryTest {
     @Test
     void servicesThatDoNotExistGetAQuarterOfTheMemory() {
         TestNode small =
-                new TestNode(1, Limits.DEFAULT.with(OverrideLimits.DEFAULT, new MemoryLimits(10_000, Long.MAX_VALUE)));
+                new TestNode(1, TestLimits.with(OverrideLimits.DEFAULT, new MemoryLimits(10_000, Long.MAX_VALUE)));
         for (int i = 0; i < 20; i++) {
             small.reader("r").subscribes("unknown-" + i);
         }
@@ -195,7 +197,7 @@ class LimitedRegistryTest {
     @Test
     void theMemoryOfOneClientIsLimited() {
         TestNode small =
-                new TestNode(1, Limits.DEFAULT.with(OverrideLimits.DEFAULT, new MemoryLimits(Long.MAX_VALUE, 1_400)));
+                new TestNode(1, TestLimits.with(OverrideLimits.DEFAULT, new MemoryLimits(Long.MAX_VALUE, 1_400)));
         StreamClient a = small.provider("a");
         a.registers("orders", "10.0.0.1:80", "10.0.0.2:80");
         RecordedAck third = a.registers("orders", "10.0.0.3:80");

@@ -115,11 +115,11 @@ class OverrideTest {
                         new OverrideView(
                                 InstanceText.service("orders"),
                                 InstanceText.key("10.0.0.1:80"),
-                                new InstanceOverride(null, 7.0)),
+                                new InstanceOverride(null, 7.0, null)),
                         new OverrideView(
                                 InstanceText.service("bills"),
                                 InstanceText.key("10.0.0.2:80"),
-                                new InstanceOverride(false, null)));
+                                new InstanceOverride(false, null, null)));
     }
 
     @Test

@@ -5,7 +5,6 @@ package io.roster.server.core.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.core.command.HeldRemovalsDecision;
-import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.SelfPreservationLimits;
 import io.roster.server.core.model.View;
 import io.roster.server.fixture.HeartbeatClient;
@@ -13,6 +12,7 @@ import io.roster.server.fixture.InstanceText;
 import io.roster.server.fixture.RecordedAck;
 import io.roster.server.fixture.StreamClient;
 import io.roster.server.fixture.SubscriberClient;
+import io.roster.server.fixture.TestLimits;
 import io.roster.server.fixture.TestNode;
 import java.util.ArrayList;
 import java.util.List;
@@ -232,7 +232,7 @@ class SelfPreservationTest {
 
     @Test
     void aShareOfOneSwitchesSelfPreservationOff() {
-        TestNode unprotected = new TestNode(1, Limits.DEFAULT.with(new SelfPreservationLimits(1, 1, 60_000)));
+        TestNode unprotected = new TestNode(1, TestLimits.with(new SelfPreservationLimits(1, 1, 60_000)));
         StreamClient provider = unprotected.provider("p");
         IntStream.range(0, 20).forEach(i -> provider.registers(ORDERS, address(i)));
         unprotected.settle();

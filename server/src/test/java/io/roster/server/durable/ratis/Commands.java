@@ -92,4 +92,9 @@ final class Commands implements CommandLog.Applier {
             throw new IOException(unusable);
         }
     }
+
+    @Override
+    public void checkWritten(byte[] command) throws IOException {
+        check(command);
+    }
 }

@@ -96,7 +96,7 @@ class LogFilesTest {
 
     private List<String> read() throws IOException {
         Commands commands = new Commands();
-        LogFiles.in(directory).read(commands, false);
+        new LogFiles(directory).read(commands, false);
         return commands.all();
     }
 
@@ -116,13 +116,13 @@ class LogFilesTest {
             // The file ends there, or the rest of the preallocated space is zero.
             List<String> expected = isWhole(cut, end) ? all : List.of("one", "two");
             Files.write(segment, Arrays.copyOf(content, cut));
-            LogFiles.in(directory).prepare();
+            new LogFiles(directory).prepare();
             assertThat(read()).as("cut at %d", cut).isEqualTo(expected);
             byte[] zeroed = content.clone();
             Arrays.fill(zeroed, cut, zeroed.length, (byte) 0);
             if (!Arrays.equals(zeroed, content)) {
                 Files.write(segment, zeroed);
-                LogFiles.in(directory).prepare();
+                new LogFiles(directory).prepare();
                 assertThat(read()).as("zero from %d", cut).isEqualTo(expected);
             }
         }
@@ -182,7 +182,7 @@ class LogFilesTest {
                 byte[] damaged = content.clone();
                 damaged[i] ^= (byte) mask;
                 Files.write(segment, damaged);
-                Throwable refusal = catchThrowable(() -> LogFiles.in(directory).prepare());
+                Throwable refusal = catchThrowable(() -> new LogFiles(directory).prepare());
                 if (refusal == null) {
                     // The damage was in the checksum and could be repaired.
                     assertThat(read()).as("byte %d with mask %02x", i, mask).containsExactly("one", "two", "three");
@@ -220,7 +220,7 @@ class LogFilesTest {
                 .hasMessage(
                         snapshot() + " has version 3 (expected: at most 2): a newer server has written it, so update"
                                 + " this one");
-        assertThatThrownBy(() -> LogFiles.in(directory).read(new Commands(), true))
+        assertThatThrownBy(() -> new LogFiles(directory).read(new Commands(), true))
                 .as("recover")
                 .isInstanceOf(NewerVersionException.class);
     }
@@ -234,13 +234,13 @@ class LogFilesTest {
             byte[] damaged = whole.clone();
             damaged[i] ^= 0x08;
             Files.write(snapshot, damaged);
-            assertThatThrownBy(() -> LogFiles.in(directory).prepare())
+            assertThatThrownBy(() -> new LogFiles(directory).prepare())
                     .as("byte %d", i)
                     .hasMessageContaining(snapshot + " is damaged")
                     .hasMessageContaining("recover --data-dir " + folder);
         }
         Files.write(snapshot, whole);
-        LogFiles.in(directory).prepare();
+        new LogFiles(directory).prepare();
     }
 
     /** The files of the log by name, with their content. */

@@ -52,6 +52,9 @@ class LogHealthTest {
             public void check(byte[] command) {}
 
             @Override
+            public void checkWritten(byte[] command) {}
+
+            @Override
             public int version(byte[] command) {
                 return 1;
             }

@@ -4,10 +4,10 @@ package io.roster.server.health.heartbeat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.SelfPreservationLimits;
 import io.roster.server.fixture.HeartbeatClient;
 import io.roster.server.fixture.InstanceText;
+import io.roster.server.fixture.TestLimits;
 import io.roster.server.fixture.TestNode;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -141,7 +141,7 @@ class HeartbeatCheckTest {
 
     @Test
     void aLongCheckRunsInSlicesAndCoversAllInstances() {
-        TestNode unguarded = new TestNode(1, Limits.DEFAULT.with(new SelfPreservationLimits(1, 10, 60_000)));
+        TestNode unguarded = new TestNode(1, TestLimits.with(new SelfPreservationLimits(1, 10, 60_000)));
         HeartbeatClient many = unguarded.beater("many");
         IntStream.range(0, 5_000).forEach(i -> many.registers("s" + i % 5, "10.0." + i / 250 + '.' + i % 250 + ":80"));
         unguarded.advance(30_000);

@@ -3,6 +3,8 @@
 package io.roster.server.health.probe;
 
 import static io.roster.server.fixture.InstanceText.at;
+import static io.roster.server.fixture.InstanceText.key;
+import static io.roster.server.fixture.InstanceText.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.core.model.HealthCheck;
@@ -13,6 +15,7 @@ import io.roster.server.fixture.StreamClient;
 import io.roster.server.fixture.SubscriberClient;
 import io.roster.server.fixture.TestNode;
 import io.roster.server.health.probe.ProbeResult.Outcome;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -230,7 +233,17 @@ class ActiveChecksTest {
     private static final class OtherServer implements CheckPeers {
 
         private final Map<String, String> responsible = new HashMap<>();
+        private final List<Boolean> failures = new ArrayList<>();
         private Outcome outcome = Outcome.PASSED;
+        private boolean isOld;
+
+        @Override
+        public void share(ServiceName service, InstanceKey instance, boolean isFailing, Runnable ifNotUnderstood) {
+            failures.add(isFailing);
+            if (isOld) {
+                ifNotUnderstood.run();
+            }
+        }
 
         @Override
         public String responsible(ServiceName service, InstanceKey instance) {
@@ -254,6 +267,68 @@ class ActiveChecksTest {
         other.outcome = Outcome.NO_ANSWER;
         node.advance(5_500);
         assertThat(node.list("db")).containsExactly(A + " unhealthy");
+    }
+
+    @Test
+    void resultsOfPersistentInstancesAreSharedAndNotStored() {
+        OtherServer other = new OtherServer();
+        other.outcome = Outcome.REFUSED;
+        prober.start(persistent, other);
+        persistent.register("db", A);
+        prober.answers(A, Outcome.REFUSED);
+        node.advance(20_000);
+        assertThat(node.list("db")).containsExactly(A + " unhealthy");
+        assertThat(other.failures)
+                .as("a failure is repeated")
+                .hasSizeGreaterThan(2)
+                .containsOnly(true);
+        prober.answers(A, Outcome.PASSED);
+        node.advance(20_000);
+        assertThat(node.list("db")).containsExactly(A);
+        assertThat(other.failures).endsWith(true, false);
+        assertThat(persistent.storedHealth()).isEmpty();
+    }
+
+    @Test
+    void anOlderServerLearnsOfHealthFromTheDurableLog() {
+        OtherServer other = new OtherServer();
+        other.outcome = Outcome.REFUSED;
+        other.isOld = true;
+        prober.start(persistent, other);
+        persistent.register("db", A);
+        prober.answers(A, Outcome.REFUSED);
+        node.advance(20_000);
+        assertThat(node.list("db")).containsExactly(A + " unhealthy");
+        prober.answers(A, Outcome.PASSED);
+        node.advance(20_000);
+        assertThat(node.list("db")).containsExactly(A);
+        assertThat(persistent.storedHealth()).containsExactly(false, true);
+    }
+
+    @Test
+    void aFailureThatAnotherServerHasFoundLastsWhileItIsRepeated() {
+        OtherServer other = new OtherServer();
+        other.responsible.put("db", "10.0.0.9:7848");
+        prober.start(persistent, other);
+        persistent.register("db", A);
+        for (int i = 0; i < 3; i++) {
+            node.node().activeChecks().onShared(service("db"), key(A), true);
+            node.advance(25_000);
+            assertThat(node.list("db")).containsExactly(A + " unhealthy");
+        }
+        node.advance(15_000);
+        assertThat(node.list("db")).containsExactly(A);
+    }
+
+    @Test
+    void aNewRegistrationEndsAFailure() {
+        prober.start(persistent, CheckPeers.NONE);
+        persistent.register("db", A);
+        prober.answers(A, Outcome.REFUSED);
+        node.advance(5_500);
+        assertThat(node.list("db")).containsExactly(A + " unhealthy");
+        persistent.register("db", A);
+        assertThat(node.list("db")).containsExactly(A);
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.fixture.TestNode;
 import io.roster.server.outcome.Ack;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class PersistentInstances implements CommandExecutor {
 
     private final TestNode node;
+    private final List<Boolean> storedHealth = new ArrayList<>();
 
     PersistentInstances(TestNode node) {
         this.node = node;
@@ -53,6 +55,7 @@ final class PersistentInstances implements CommandExecutor {
     @SuppressWarnings("unchecked") // SetHealth returns nothing.
     public <T extends @Nullable Object> void execute(RegistryCommand<T> command, Ack<T> ack) {
         if (command instanceof SetHealth set) {
+            storedHealth.add(set.isHealthy());
             Instance present = Objects.requireNonNull(node.registry()
                     .snapshot(set.service())
                     .find(key(set.key().ip() + ':' + set.key().port())));
@@ -60,5 +63,10 @@ final class PersistentInstances implements CommandExecutor {
         } else {
             node.commands().write(command, ack);
         }
+    }
+
+    /** The changes of health that were written, in their order. */
+    List<Boolean> storedHealth() {
+        return storedHealth;
     }
 }

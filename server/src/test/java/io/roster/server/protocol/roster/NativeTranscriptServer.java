@@ -19,8 +19,8 @@ import io.roster.proto.v1.RegistryGrpc;
 import io.roster.proto.v1.RemoveOverrideRequest;
 import io.roster.proto.v1.ResolveHeldRemovalsRequest;
 import io.roster.proto.v1.SetOverrideRequest;
-import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.SelfPreservationLimits;
+import io.roster.server.fixture.TestLimits;
 import io.roster.server.fixture.TestNode;
 import io.roster.server.snapshot.RestoredNode;
 import io.roster.server.transcript.Commands;
@@ -54,7 +54,7 @@ public final class NativeTranscriptServer implements TranscriptServer {
                         v -> server.node().loops().freeze(Commands.millis(v.get(0))))
                 .add("the server starts with self-preservation for NUMBER or more instances", v -> {
                     SelfPreservationLimits small = new SelfPreservationLimits(0.5, Integer.parseInt(v.get(0)), 60_000);
-                    start(new TestNode(2, Limits.DEFAULT.with(small)));
+                    start(new TestNode(2, TestLimits.with(small)));
                 })
                 .add("the server restarts with its saved state", v -> restart(true))
                 .add("the server restarts without saved state", v -> restart(false))

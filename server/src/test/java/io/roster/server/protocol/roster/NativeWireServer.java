@@ -106,8 +106,8 @@ final class NativeWireServer implements AutoCloseable {
     private NativeWireServer(TestNode node, AccessControl access) {
         this.node = node;
         String name = InProcessServerBuilder.generateName();
-        StreamLimits streams =
-                new StreamLimits(MAX_STREAMS, 1_000, new ConnectRateLimiter(1_000_000, System::nanoTime));
+        StreamLimits streams = new StreamLimits(
+                MAX_STREAMS, 1_000, new ConnectRateLimiter(1_000_000, System::nanoTime), Integer.MAX_VALUE);
         services = new NativeServices(node.context(access, streams), streams, MAX_GRACE_MS, MAX_MESSAGE_BYTES);
         InProcessServerBuilder builder =
                 InProcessServerBuilder.forName(name).directExecutor().maxInboundMessageSize(64 << 20);

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.google.protobuf.Message;
-import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.Status;
@@ -17,9 +16,8 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
-import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
-import java.io.ByteArrayInputStream;
+import io.roster.proto.health.HealthListRequest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,11 +90,8 @@ class HealthServiceTest {
 
     @Test
     void aListContainsAllServices() {
-        Message response = ClientCalls.blockingUnaryCall(
-                channel,
-                HealthSchema.LIST,
-                CallOptions.DEFAULT,
-                HealthSchema.LIST.parseRequest(new ByteArrayInputStream(new byte[0])));
+        Message response =
+                io.roster.proto.health.HealthGrpc.newBlockingStub(channel).list(HealthListRequest.getDefaultInstance());
         assertThat(response.toString().replaceAll("\\s+", " "))
                 .contains("key: \"\" value { status: SERVING }")
                 .contains("key: \"roster.v1.Registry\" value { status: SERVING }");

@@ -90,7 +90,7 @@ class StreamLimitsTest {
     }
 
     private StreamLimits limits(int ofAddress, int inAll, int perSecond) {
-        return new StreamLimits(ofAddress, inAll, new ConnectRateLimiter(perSecond, () -> nowNanos));
+        return new StreamLimits(ofAddress, inAll, new ConnectRateLimiter(perSecond, () -> nowNanos), Integer.MAX_VALUE);
     }
 
     private static RegistryException refusal(StreamLimits limits, PeerAddress peer) {

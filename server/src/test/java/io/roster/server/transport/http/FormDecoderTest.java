@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,8 +21,7 @@ class FormDecoderTest {
 
     @Test
     void queryAndFormAreDecodedInTheSameWay() {
-        Parameters parameters =
-                FormDecoder.decode("a=1&b=x%20y+z&c", "d=%E4%BD%A0&a=1".getBytes(StandardCharsets.UTF_8));
+        Parameters parameters = decode("a=1&b=x%20y+z&c", "d=%E4%BD%A0&a=1".getBytes(StandardCharsets.UTF_8));
 
         assertThat(parameters.find("a")).isEqualTo("1");
         assertThat(parameters.find("b")).isEqualTo("x y z");
@@ -33,8 +33,7 @@ class FormDecoderTest {
     void theEncodingParameterSetsTheCharsetOfAllValues() {
         String chinese = URLEncoder.encode("region=华东", Charset.forName("GBK"));
 
-        assertThat(FormDecoder.decode("metadata=" + chinese + "&encoding=GBK", null)
-                        .find("metadata"))
+        assertThat(decode("metadata=" + chinese + "&encoding=GBK", null).find("metadata"))
                 .isEqualTo("region=华东");
     }
 
@@ -55,40 +54,44 @@ class FormDecoderTest {
     /** Java writes it in place of malformed bytes. */
     @Test
     void theReplacementCharacterItselfIsAccepted() {
-        assertThat(FormDecoder.decode("a=%EF%BF%BD", null).find("a")).isEqualTo("\uFFFD");
+        assertThat(decode("a=%EF%BF%BD", null).find("a")).isEqualTo("\uFFFD");
     }
 
     @Test
     void malformedTextIsRefused() {
-        assertThatThrownBy(() -> FormDecoder.decode("ip=%C3%28", null))
+        assertThatThrownBy(() -> decode("ip=%C3%28", null))
                 .isInstanceOf(HttpError.class)
                 .hasMessage("Param 'ip' is illegal, it is not encoded in UTF-8.");
-        assertThatThrownBy(() -> FormDecoder.decode("ip=%FF&encoding=GBK", null))
+        assertThatThrownBy(() -> decode("ip=%FF&encoding=GBK", null))
                 .hasMessage("Param 'ip' is illegal, it is not encoded in GBK.");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"a=%", "a=%4", "a=%zz", "%=1"})
     void aPercentWithoutTwoDigitsIsRefused(String query) {
-        assertThatThrownBy(() -> FormDecoder.decode(query, null)).hasMessageContaining("hex digits");
+        assertThatThrownBy(() -> decode(query, null)).hasMessageContaining("hex digits");
     }
 
     @Test
     void aRepeatedParameterMustHaveTheSameValue() {
-        assertThat(FormDecoder.decode("ip=1.1.1.1&ip=1.1.1.1", null).find("ip")).isEqualTo("1.1.1.1");
-        assertThatThrownBy(() -> FormDecoder.decode("ip=1.1.1.1&ip=2.2.2.2", null))
+        assertThat(decode("ip=1.1.1.1&ip=1.1.1.1", null).find("ip")).isEqualTo("1.1.1.1");
+        assertThatThrownBy(() -> decode("ip=1.1.1.1&ip=2.2.2.2", null))
                 .hasMessage("Param 'ip' is illegal, it is given twice with different values.");
     }
 
     @Test
     void anUnknownCharsetIsRefused() {
-        assertThatThrownBy(() -> FormDecoder.decode("encoding=klingon", null)).hasMessageContaining("'encoding'");
+        assertThatThrownBy(() -> decode("encoding=klingon", null)).hasMessageContaining("'encoding'");
     }
 
     @Test
     void tooManyParametersAreRefused() {
         String query = IntStream.range(0, 65).mapToObj(i -> "p" + i + "=1").collect(Collectors.joining("&"));
 
-        assertThatThrownBy(() -> FormDecoder.decode(query, null)).hasMessageContaining("at most 64");
+        assertThatThrownBy(() -> decode(query, null)).hasMessageContaining("at most 64");
+    }
+
+    private static Parameters decode(@Nullable String query, byte @Nullable [] form) {
+        return FormDecoder.decode(query, form, true);
     }
 }

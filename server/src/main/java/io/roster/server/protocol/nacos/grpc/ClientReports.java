@@ -62,10 +62,7 @@ final class ClientReports {
     void ask(String config, CompletableFuture<Map<String, String>> answer) {
         String requestId = requestIds.get();
         expected.put(requestId, answer);
-        out.send(Payloads.of("ClientConfigMetricRequest", json -> {
-            json.writeObjectFieldStart("headers");
-            json.writeEndObject();
-            json.writeStringField("requestId", requestId);
+        out.send(Payloads.request("ClientConfigMetricRequest", "config", requestId, json -> {
             json.writeArrayFieldStart("metricsKeys");
             if (!config.isEmpty()) {
                 for (String type : new String[] {"cacheData", "snapshotData"}) {
@@ -76,7 +73,6 @@ final class ClientReports {
                 }
             }
             json.writeEndArray();
-            json.writeStringField("module", "config");
         }));
         loop.after(TIMEOUT_MS, () -> answered(requestId, Map.of()));
     }

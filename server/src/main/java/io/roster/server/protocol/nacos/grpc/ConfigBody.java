@@ -4,9 +4,9 @@ package io.roster.server.protocol.nacos.grpc;
 
 import io.roster.server.protocol.nacos.model.JsonReader;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The fields of a request about configurations. The values are not checked yet. Does not change after it was read. */
 final class ConfigBody {
@@ -20,12 +20,9 @@ final class ConfigBody {
     String tag = "";
     String content = "";
     String casMd5 = "";
+    private String md5 = "";
     Map<String, String> additions = Map.of();
     boolean isListening;
-    String pattern = "";
-    String watchType = "";
-    boolean initializing;
-    List<String> receivedKeys = List.of();
     List<Listened> listened = List.of();
 
     /**
@@ -59,48 +56,20 @@ final class ConfigBody {
             case "casMd5" -> casMd5 = json.text();
             case "additionMap" -> additions = json.texts();
             case "listen" -> isListening = json.bool(true);
-            case "groupKeyPattern" -> pattern = json.text();
-            case "watchType" -> watchType = json.text();
-            case "initializing" -> initializing = json.bool(false);
-            case "receivedGroupKeys" -> receivedKeys = texts(json, maxElements);
-            case "configListenContexts" -> listened = listened(json, maxElements);
+            case "md5" -> md5 = json.text();
+            case "configListenContexts" -> listened = json.list(maxElements, ConfigBody::listened);
             default -> json.skip();
         }
     }
 
-    private static List<String> texts(JsonReader json, int maxElements) throws IOException {
-        List<String> texts = new ArrayList<>();
-        json.array(element -> {
-            if (texts.size() >= maxElements) {
-                throw new IOException("a list is too long (expected: at most " + maxElements + " elements)");
-            }
-            texts.add(element.text());
-        });
-        return texts;
-    }
-
-    private static List<Listened> listened(JsonReader json, int maxElements) throws IOException {
-        List<Listened> all = new ArrayList<>();
-        json.array(element -> {
-            if (all.size() >= maxElements) {
-                throw new IOException("a list is too long (expected: at most " + maxElements + " elements)");
-            }
-            ConfigBody one = new ConfigBody();
-            String[] md5 = {""};
-            element.object((name, value) -> {
-                if (name.equals("md5")) {
-                    md5[0] = value.text();
-                } else {
-                    one.field(name, value, 0);
-                }
-            });
-            all.add(new Listened(one.dataId, one.group, one.tenant, md5[0]));
-        });
-        return all;
+    private static Listened listened(JsonReader json) throws IOException {
+        ConfigBody one = new ConfigBody();
+        json.object((name, value) -> one.field(name, value, 0));
+        return new Listened(one.dataId, one.group, one.tenant, one.md5);
     }
 
     /** An entry of the additions; empty texts count as absent. */
-    @org.jspecify.annotations.Nullable
+    @Nullable
     String addition(String name) {
         String value = additions.get(name);
         return value == null || value.isEmpty() ? null : value;

@@ -223,12 +223,6 @@ final class ConfigHandlers {
     }
 
     private static void watch(RequestHandlers.Request request) {
-        ConfigBody body = request.body().config;
-        request.session()
-                .configWatches()
-                .onRequest(
-                        new FuzzyWatches.Wish(body.watchType, body.pattern, body.receivedKeys, body.initializing),
-                        request.caller(),
-                        request.response());
+        request.session().configWatches().onRequest(request.body(), request.caller(), request.response());
     }
 }

@@ -6,6 +6,7 @@ import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ListeningClient;
+import io.roster.server.config.ListeningClients;
 import io.roster.server.core.model.Budget;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.operator.ConfigOperations;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * and listens again with the MD5 of what it has read. Until then, further changes wait: the Rust client can stop working
  * when it is notified while it reads. Confined to the session's loop.
  */
-final class ConfigListening {
+final class ConfigListening implements ListeningClients.Waiter {
 
     /** A client that has not read a changed configuration within this time is notified again. */
     private static final long READ_TIME_MS = 5_000;
@@ -193,14 +194,14 @@ final class ConfigListening {
         listener.md5 = name.md5();
         listener.earliestMs = 0;
         listener.knowsOfChange = false;
-        context.configs().waiting().add(key, this, name.md5());
+        configs.clients().add(key, this, name.md5());
         return listener;
     }
 
     private void remove(ConfigKey key) {
         if (listeners.remove(key) != null && memory != null) {
             memory.remove(bytes(key));
-            context.configs().waiting().remove(key, this);
+            configs.clients().remove(List.of(key), this);
         }
     }
 
@@ -233,12 +234,14 @@ final class ConfigListening {
         return version == null ? "" : version.digest().md5Text();
     }
 
-    /**
-     * Describes this client. Any thread.
-     *
-     * @param md5 of what it has
-     */
-    ListeningClient describe(@Nullable ConfigEntry entry, String md5) {
+    @Override
+    public String protocol() {
+        return "nacos-grpc";
+    }
+
+    @Override
+    public ListeningClient describe(ConfigKey key, String md5) {
+        ConfigEntry entry = configs.all().find(key);
         return ListeningClient.of(
                 address,
                 labels.getOrDefault(APP_LABEL, ""),
@@ -248,7 +251,8 @@ final class ConfigListening {
     }
 
     /** The client's address without the port. Any thread. */
-    String address() {
+    @Override
+    public String address() {
         return address;
     }
 
@@ -257,7 +261,8 @@ final class ConfigListening {
      *
      * @param key null for none
      */
-    CompletableFuture<Map<String, String>> report(@Nullable ConfigKey key) {
+    @Override
+    public CompletableFuture<Map<String, String>> report(@Nullable ConfigKey key) {
         CompletableFuture<Map<String, String>> answer = new CompletableFuture<>();
         loop.execute(() -> {
             ClientReports open = reports == null ? new ClientReports(loop, out, context.requestIds()) : reports;
@@ -279,8 +284,14 @@ final class ConfigListening {
         return loop;
     }
 
+    @Override
+    public EventLoop notifiedOn() {
+        return loop;
+    }
+
     /** A configuration has changed. */
-    void onChange(ConfigKey key) {
+    @Override
+    public void onChange(ConfigKey key) {
         Listener changed = listeners.get(key);
         if (changed != null && changed.earliestMs == 0 && hasChanged(key, changed)) {
             sendChange(changed);
@@ -299,7 +310,7 @@ final class ConfigListening {
             listener.md5 = md5;
             listener.earliestMs = loop.nowMs() + LISTEN_TIME_MS;
             listener.knowsOfChange = false;
-            context.configs().waiting().add(key, this, md5);
+            configs.clients().add(key, this, md5);
         }
     }
 
@@ -309,15 +320,12 @@ final class ConfigListening {
             return;
         }
         changed.knowsOfChange = true;
-        out.send(Payloads.of("ConfigChangeNotifyRequest", json -> {
-            json.writeObjectFieldStart("headers");
-            json.writeEndObject();
-            json.writeStringField("requestId", context.requestIds().get());
-            json.writeStringField("dataId", changed.name.dataId());
-            json.writeStringField("group", changed.name.group());
-            json.writeStringField("tenant", changed.name.tenant());
-            json.writeStringField("module", "config");
-        }));
+        out.send(Payloads.request(
+                "ConfigChangeNotifyRequest", "config", context.requestIds().get(), json -> {
+                    json.writeStringField("dataId", changed.name.dataId());
+                    json.writeStringField("group", changed.name.group());
+                    json.writeStringField("tenant", changed.name.tenant());
+                }));
     }
 
     /** Notifies the client of changes that had to wait, and again of those that it has not read. Called every second. */
@@ -337,7 +345,7 @@ final class ConfigListening {
     /** The connection has ended. */
     void close() {
         isClosed = true;
-        listeners.keySet().forEach(key -> context.configs().waiting().remove(key, this));
+        configs.clients().remove(listeners.keySet(), this);
         listeners.clear();
         if (memory != null) {
             memory.end();

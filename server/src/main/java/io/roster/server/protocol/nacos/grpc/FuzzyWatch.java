@@ -2,14 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.grpc;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.nacos.model.NacosJson;
 import io.roster.server.push.OutboundStream;
 import io.roster.server.transport.grpc.EncodedMessage;
-import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -268,8 +267,7 @@ final class FuzzyWatch {
     private record Change(ServiceName name, boolean exists) {}
 
     private EncodedMessage batch(String syncType, List<Change> changes, int total, int current) {
-        return Payloads.of(names.module() + "FuzzyWatchSyncRequest", json -> {
-            start(json);
+        return request("FuzzyWatchSyncRequest", json -> {
             json.writeStringField("syncType", syncType);
             json.writeStringField("groupKeyPattern", pattern.toString());
             json.writeArrayFieldStart("contexts");
@@ -285,16 +283,13 @@ final class FuzzyWatch {
     }
 
     private EncodedMessage change(Change change) {
-        return Payloads.of(names.module() + "FuzzyWatchChangeNotifyRequest", json -> {
-            start(json);
-            names.write(json, change.name(), change.exists(), false);
-        });
+        return request(
+                "FuzzyWatchChangeNotifyRequest", json -> names.write(json, change.name(), change.exists(), false));
     }
 
-    private void start(JsonGenerator json) throws IOException {
-        json.writeObjectFieldStart("headers");
-        json.writeEndObject();
-        json.writeStringField("requestId", context.requestIds().get());
-        json.writeStringField("module", names.module().toLowerCase(Locale.ROOT));
+    private EncodedMessage request(String type, NacosJson.Fields fields) {
+        String module = names.module().toLowerCase(Locale.ROOT);
+        return Payloads.request(
+                names.module() + type, module, context.requestIds().get(), fields);
     }
 }

@@ -29,17 +29,10 @@ final class FuzzyWatches {
         this.out = out;
     }
 
-    /**
-     * What a client wants.
-     *
-     * @param receivedKeys the names that it knows already
-     */
-    record Wish(String watchType, String pattern, List<String> receivedKeys, boolean isInitializing) {}
-
     /** Starts or ends a watch. */
-    void onRequest(Wish wish, Caller caller, ResponseWriter response) {
-        FuzzyPattern pattern = FuzzyPattern.parse(wish.pattern());
-        switch (wish.watchType()) {
+    void onRequest(RequestBody wish, Caller caller, ResponseWriter response) {
+        FuzzyPattern pattern = FuzzyPattern.parse(wish.pattern);
+        switch (wish.watchType) {
             case "WATCH" -> {
                 try {
                     watch(pattern, wish, caller, response);
@@ -52,7 +45,7 @@ final class FuzzyWatches {
                 remove(pattern);
                 response.ok(json -> {});
             }
-            default -> throw RegistryException.invalid("watchType", wish.watchType(), "WATCH or CANCEL_WATCH");
+            default -> throw RegistryException.invalid("watchType", wish.watchType, "WATCH or CANCEL_WATCH");
         }
     }
 
@@ -63,7 +56,7 @@ final class FuzzyWatches {
         }
     }
 
-    private void watch(FuzzyPattern pattern, Wish wish, Caller caller, ResponseWriter response) {
+    private void watch(FuzzyPattern pattern, RequestBody wish, Caller caller, ResponseWriter response) {
         FuzzyWatch present = watches.get(pattern);
         FuzzyWatch watch = present == null
                 ? new FuzzyWatch(context, index, loop, out, pattern, caller.authenticatedName())
@@ -78,7 +71,7 @@ final class FuzzyWatches {
         }
         watches.put(pattern, watch);
         Predicate<ServiceName> readable = index.names().readable(caller);
-        List<ServiceName> known = wish.receivedKeys().stream()
+        List<ServiceName> known = wish.receivedKeys.stream()
                 .map(index.names()::parse)
                 .filter(Objects::nonNull)
                 .filter(pattern::matches)
@@ -90,7 +83,7 @@ final class FuzzyWatches {
         watch.synchronize(
                 readable,
                 known,
-                wish.isInitializing(),
+                wish.initializing,
                 isComplete -> response.guard(() -> {
                     if (isComplete) {
                         response.ok(json -> {});

@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * @param limits the limits of the streams of all protocols
  * @param keepAlives the sessions of each push loop
  * @param kinds which kinds of instances a service may have
- * @param configs the clients that listen to configurations
  * @param requestIds creates ids that are unique among the messages of this server
  */
 record NacosContext(
@@ -34,7 +33,7 @@ record NacosContext(
         NacosDecoder decoder,
         InstanceKinds kinds,
         ServiceInfoEncoder lists,
-        ConfigListeners configs,
+
         Supplier<String> requestIds) {
 
     /**

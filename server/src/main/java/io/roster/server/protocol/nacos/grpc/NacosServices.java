@@ -44,9 +44,7 @@ public final class NacosServices {
         shared.fanouts().all().forEach(fanout -> keepAlives.put(fanout, new SessionKeepAlive(fanout.loop())));
         FuzzyWatchIndex watches = new FuzzyWatchIndex(new WatchedNames.Services(shared));
         shared.registry().onServiceNames(watches);
-        ConfigListeners configs = new ConfigListeners(shared.operator().configs());
-        shared.operator().configs().clients().add(configs);
-        shared.operator().configs().listen(configs);
+
         FuzzyWatchIndex configWatches =
                 new FuzzyWatchIndex(new WatchedNames.Configs(shared.operator().configs()));
         shared.operator().configs().listen(key -> configWatches.onChange(WatchedNames.Configs.name(key)));
@@ -60,10 +58,8 @@ public final class NacosServices {
                 new NacosDecoder(registryLimits),
                 kinds,
                 new ServiceInfoEncoder(requestIds, registryLimits),
-                configs,
                 requestIds);
-        this.dispatcher = new RequestDispatcher(
-                context, new RequestHandlers(context), new RequestAuthenticator(shared.access()), maxMessageBytes);
+        this.dispatcher = new RequestDispatcher(context, maxMessageBytes);
         shared.startupGrace().whenOver(() -> keepAlives.values().forEach(SessionKeepAlive::endStartupGrace));
         shared.access().onChange(() -> keepAlives.values().forEach(SessionKeepAlive::reauthorize));
     }

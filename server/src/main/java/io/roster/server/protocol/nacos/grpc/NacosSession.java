@@ -260,7 +260,7 @@ final class NacosSession implements OutboundStream {
         }
         switch (detection.check(nowMs, client.lastActiveMs())) {
             case ALIVE -> {}
-            case PROBE -> out.send(request("ClientDetectionRequest"));
+            case PROBE -> out.send(request("ClientDetectionRequest", json -> {}));
             case LOST -> close(CloseReason.LOST, "it did not answer for 5 s after 20 s without a message");
         }
     }
@@ -287,23 +287,15 @@ final class NacosSession implements OutboundStream {
         loop.after(withinMs, () -> close(CloseReason.GRACEFUL, reason));
     }
 
-    private EncodedMessage request(String type) {
-        return request(type, json -> {});
-    }
-
     /**
      * A request to the client.
      *
      * @param fields writes further fields
      */
     private EncodedMessage request(String type, NacosJson.Fields fields) {
-        return Payloads.of(type, json -> {
+        return Payloads.request(type, "internal", context.requestIds().get(), json -> {
             fields.write(json);
-            json.writeObjectFieldStart("headers");
-            json.writeEndObject();
-            json.writeStringField("requestId", context.requestIds().get());
             json.writeStringField("connectionId", connection.id());
-            json.writeStringField("module", "internal");
         });
     }
 

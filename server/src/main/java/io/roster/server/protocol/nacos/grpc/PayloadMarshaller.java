@@ -11,17 +11,10 @@ import java.io.InputStream;
 /**
  * Parses the messages of clients. gRPC itself would end the stream if a message is malformed. This marshaller returns
  * {@link InboundPayload#MALFORMED} instead. Thread: any.
+ *
+ * @param maxBytes the longest message, after decompression
  */
-final class PayloadMarshaller implements MethodDescriptor.Marshaller<InboundPayload> {
-
-    private final int maxBytes;
-
-    /**
-     * @param maxBytes the longest message, after decompression
-     */
-    PayloadMarshaller(int maxBytes) {
-        this.maxBytes = maxBytes;
-    }
+record PayloadMarshaller(int maxBytes) implements MethodDescriptor.Marshaller<InboundPayload> {
 
     @Override
     public InboundPayload parse(InputStream stream) {

@@ -53,4 +53,15 @@ final class Payloads {
         }
         return new EncodedMessage(head, rest);
     }
+
+    /** A request of the server to a client. */
+    static EncodedMessage request(String type, String module, String requestId, NacosJson.Fields fields) {
+        return of(type, json -> {
+            json.writeObjectFieldStart("headers");
+            json.writeEndObject();
+            json.writeStringField("requestId", requestId);
+            fields.write(json);
+            json.writeStringField("module", module);
+        });
+    }
 }

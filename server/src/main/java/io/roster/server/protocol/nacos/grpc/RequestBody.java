@@ -5,7 +5,6 @@ package io.roster.server.protocol.nacos.grpc;
 import io.roster.server.protocol.nacos.model.InstanceBody;
 import io.roster.server.protocol.nacos.model.JsonReader;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +63,11 @@ final class RequestBody {
         RequestBody body = new RequestBody(maxElements);
         ConfigBody config = new ConfigBody();
         body.config = config;
-        JsonReader.readContents(utf8, (name, json) -> config.field(name, json, maxElements));
+        JsonReader.readContents(utf8, (name, json) -> {
+            if (!body.isOfFuzzyWatch(name, json)) {
+                config.field(name, json, maxElements);
+            }
+        });
         return body;
     }
 
@@ -75,41 +78,31 @@ final class RequestBody {
             case "serviceName" -> service = json.text();
             case "type" -> type = json.text();
             case "instance" -> instance = json.isNull() ? null : InstanceBody.read(json);
-            case "instances" -> instances = instances(json);
+            case "instances" -> instances = json.list(maxElements, InstanceBody::read);
             case "cluster", "clusters" -> clusters = json.text();
             case "healthyOnly" -> healthyOnly = json.bool(false);
             case "subscribe" -> subscribe = json.bool(false);
             case "pageNo" -> pageNo = json.integer(1);
             case "pageSize" -> pageSize = json.integer(0);
+            default -> {
+                if (!isOfFuzzyWatch(name, json)) {
+                    json.skip();
+                }
+            }
+        }
+    }
+
+    /** Reads a field if it is one of a fuzzy watch. They are the same for services and configurations. */
+    private boolean isOfFuzzyWatch(String name, JsonReader json) throws IOException {
+        switch (name) {
             case "groupKeyPattern" -> pattern = json.text();
-            case "receivedGroupKeys" -> receivedKeys = texts(json);
+            case "receivedGroupKeys" -> receivedKeys = json.list(maxElements, JsonReader::text);
             case "watchType" -> watchType = json.text();
             case "initializing" -> initializing = json.bool(false);
-            default -> json.skip();
+            default -> {
+                return false;
+            }
         }
-    }
-
-    private List<InstanceBody> instances(JsonReader json) throws IOException {
-        List<InstanceBody> instances = new ArrayList<>();
-        json.array(element -> {
-            checkLength(instances);
-            instances.add(InstanceBody.read(element));
-        });
-        return instances;
-    }
-
-    private void checkLength(List<?> elements) throws IOException {
-        if (elements.size() >= maxElements) {
-            throw new IOException("a list is too long (expected: at most " + maxElements + " elements)");
-        }
-    }
-
-    private List<String> texts(JsonReader json) throws IOException {
-        List<String> texts = new ArrayList<>();
-        json.array(element -> {
-            checkLength(texts);
-            texts.add(element.text());
-        });
-        return texts;
+        return true;
     }
 }

@@ -8,9 +8,11 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.grpc.RequestHandlers.Handler;
 import io.roster.server.protocol.nacos.grpc.RequestHandlers.Request;
 import io.roster.server.protocol.nacos.model.JsonReader;
+import io.roster.server.security.AccessControl;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
 import io.roster.server.transport.PartialMessageBudget;
+import io.roster.server.transport.grpc.CallerAttributes;
 import io.roster.server.transport.grpc.GrpcConnection;
 import java.io.IOException;
 import java.util.Set;
@@ -27,15 +29,12 @@ final class RequestDispatcher {
 
     private final NacosContext context;
     private final RequestHandlers handlers;
-    private final RequestAuthenticator authenticator;
     private final int maxMessageBytes;
 
-    RequestDispatcher(
-            NacosContext context, RequestHandlers handlers, RequestAuthenticator authenticator, int maxMessageBytes) {
+    RequestDispatcher(NacosContext context, int maxMessageBytes) {
         this.maxMessageBytes = maxMessageBytes;
         this.context = context;
-        this.handlers = handlers;
-        this.authenticator = authenticator;
+        this.handlers = new RequestHandlers(context);
     }
 
     /**
@@ -77,7 +76,7 @@ final class RequestDispatcher {
     /** Authorizes the caller before the body is parsed, so that a request without credentials costs little. */
     private void handle(
             NacosSession session, Handler handler, InboundPayload payload, ResponseWriter response, Attributes call) {
-        Caller caller = authenticator.caller(call, payload);
+        Caller caller = caller(call, payload);
         session.touch();
         context.shared().clients().usages().identify(session.client(), caller.authenticatedName());
         int maxBytes = handler.isPublic() ? PartialMessageBudget.PUBLIC_BYTES : maxMessageBytes;
@@ -106,5 +105,24 @@ final class RequestDispatcher {
 
     private static void refuse(StreamObserver<Object> response, int errorCode, String message) {
         new ResponseWriter(response, "").send(ResponseWriter.error(errorCode, message));
+    }
+
+    /**
+     * The caller of a request.
+     *
+     * @throws RegistryException UNAUTHENTICATED if the token is not valid
+     */
+    private Caller caller(Attributes call, InboundPayload request) {
+        AccessControl access = context.shared().access();
+        NacosConnection connection = NacosConnection.of(call);
+        if (!access.isOn()) {
+            return connection.anonymous();
+        }
+        String token = request.accessToken();
+        if (token.isEmpty()) {
+            return CallerAttributes.of(access, call);
+        }
+        String from = connection.peer().address();
+        return access.caller(access.authenticateToken(token, from, request.type()), from);
     }
 }

@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.grpc;
 
-import static java.util.Map.entry;
-
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.roster.server.core.command.DurableCommand.DeregisterPersistentInstances;
 import io.roster.server.core.command.DurableCommand.RegisterPersistentInstances;
@@ -52,7 +50,7 @@ final class RequestHandlers {
 
     private final NacosContext context;
     private final AccessControl access;
-    private final Map<String, Handler> handlers;
+    private final Map<String, Handler> handlers = new HashMap<>();
 
     /**
      * One request with its session, its caller and its response.
@@ -86,49 +84,34 @@ final class RequestHandlers {
      * @param isPublic whether callers without credentials may send the request
      * @param isAboutConfigs whether the body has the fields of {@link ConfigBody}
      */
-    record Handler(String responseType, boolean isPublic, boolean isAboutConfigs, Action action) {
-
-        Handler(String responseType, Action action) {
-            this(responseType, false, false, action);
-        }
-    }
+    record Handler(String responseType, boolean isPublic, boolean isAboutConfigs, Action action) {}
 
     RequestHandlers(NacosContext context) {
         this.context = context;
         this.access = context.shared().access();
-        Map<String, Handler> all = new HashMap<>(new ConfigHandlers(context).all());
-        all.putAll(Map.ofEntries(
-                entry(
-                        "HealthCheckRequest",
-                        new Handler(
-                                "HealthCheckResponse",
-                                true,
-                                false,
-                                request -> request.response().ok(json -> {}))),
-                entry("InstanceRequest", new Handler("InstanceResponse", inService(Role.WRITE, this::instance))),
-                entry("BatchInstanceRequest", new Handler("BatchInstanceResponse", inService(Role.WRITE, this::batch))),
-                entry(
-                        "PersistentInstanceRequest",
-                        new Handler("InstanceResponse", inService(Role.WRITE, this::persistentInstance))),
-                entry("ServiceQueryRequest", new Handler("QueryServiceResponse", inService(Role.READ, this::query))),
-                entry(
-                        "SubscribeServiceRequest",
-                        new Handler("SubscribeServiceResponse", inService(Role.READ, this::subscribe))),
-                entry("ServiceListRequest", new Handler("ServiceListResponse", forReaders(this::list))),
-                entry(
-                        "NamingFuzzyWatchRequest",
-                        new Handler("NamingFuzzyWatchResponse", forReaders(RequestHandlers::watch)))));
-        this.handlers = Map.copyOf(all);
+        handlers.put(
+                "HealthCheckRequest",
+                new Handler(
+                        "HealthCheckResponse",
+                        true,
+                        false,
+                        request -> request.response().ok(json -> {})));
+        add("InstanceRequest", "InstanceResponse", inService(Role.WRITE, this::instance));
+        add("BatchInstanceRequest", "BatchInstanceResponse", inService(Role.WRITE, this::batch));
+        add("PersistentInstanceRequest", "InstanceResponse", inService(Role.WRITE, this::persistentInstance));
+        add("ServiceQueryRequest", "QueryServiceResponse", inService(Role.READ, this::query));
+        add("SubscribeServiceRequest", "SubscribeServiceResponse", inService(Role.READ, this::subscribe));
+        add("ServiceListRequest", "ServiceListResponse", this::list);
+        add("NamingFuzzyWatchRequest", "NamingFuzzyWatchResponse", RequestHandlers::watch);
+        handlers.putAll(new ConfigHandlers(context).all());
+    }
+
+    private void add(String requestType, String responseType, Action action) {
+        handlers.put(requestType, new Handler(responseType, false, false, action));
     }
 
     private static void watch(Request request) {
-        RequestBody body = request.body();
-        request.session()
-                .watches()
-                .onRequest(
-                        new FuzzyWatches.Wish(body.watchType, body.pattern, body.receivedKeys, body.initializing),
-                        request.caller(),
-                        request.response());
+        request.session().watches().onRequest(request.body(), request.caller(), request.response());
     }
 
     /** The handler of a type of request, or null. */
@@ -144,14 +127,6 @@ final class RequestHandlers {
             ServiceName service = context.decoder().service(body.namespace, body.group, body.service);
             access.authorize(request.caller(), role, service, request.type());
             action.run(request, service);
-        };
-    }
-
-    /** Runs the action only if the caller may read at least one service. */
-    private Action forReaders(Action action) {
-        return request -> {
-            access.authorizeAny(request.caller(), Role.READ, request.type());
-            action.run(request);
         };
     }
 

@@ -2,12 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.model;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -40,17 +43,16 @@ public final class JsonReader {
 
     /** Reads an object, encoded in UTF-8. */
     public static void read(byte[] utf8, Fields fields) throws IOException {
-        try (JsonParser parser = NacosJson.parser(utf8)) {
-            if (parser.nextToken() != JsonToken.START_OBJECT) {
-                throw new IOException("Invalid request");
-            }
-            new JsonReader(parser).fields(fields);
-        }
+        read(NacosJson.FACTORY, utf8, fields);
     }
 
     /** Reads an object that may contain the content of a configuration. */
     public static void readContents(byte[] utf8, Fields fields) throws IOException {
-        try (JsonParser parser = NacosJson.parserOfContents(utf8)) {
+        read(NacosJson.CONTENTS, utf8, fields);
+    }
+
+    private static void read(JsonFactory factory, byte[] utf8, Fields fields) throws IOException {
+        try (JsonParser parser = factory.createParser(utf8)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 throw new IOException("Invalid request");
             }
@@ -60,7 +62,7 @@ public final class JsonReader {
 
     /** Reads a text that contains one value and nothing else. */
     public static void read(String text, Element value) throws IOException {
-        try (JsonParser parser = NacosJson.parser(text)) {
+        try (JsonParser parser = NacosJson.FACTORY.createParser(text)) {
             JsonToken first = parser.nextToken();
             if (first == null || first == JsonToken.VALUE_NULL) {
                 throw new IOException("no value");
@@ -101,6 +103,24 @@ public final class JsonReader {
                 element.read(this);
             }
         }
+    }
+
+    /** Reads one value. */
+    @FunctionalInterface
+    public interface Value<T> {
+        T read(JsonReader json) throws IOException;
+    }
+
+    /** Reads an array. A longer one is refused before it is read completely. */
+    public <T> List<T> list(int maxElements, Value<T> element) throws IOException {
+        List<T> all = new ArrayList<>();
+        array(json -> {
+            if (all.size() >= maxElements) {
+                throw new IOException("a list is too long (expected: at most " + maxElements + " elements)");
+            }
+            all.add(element.read(json));
+        });
+        return all;
     }
 
     private boolean starts(JsonToken token, String expected) throws IOException {

@@ -163,11 +163,6 @@ public record NacosDecoder(Limits limits) {
         return RegistryException.invalidText(parameter, "Param '" + parameter + "' is illegal, " + problem);
     }
 
-    /** The refusal of a parameter without a value. */
-    public static RegistryException missing(String parameter) {
-        return RegistryException.invalidText(parameter, "Param '" + parameter + "' is required.");
-    }
-
     private static RegistryException outOfRange(String parameter, int least, int most) {
         return illegal(parameter, "the value should be between " + least + " and " + most + '.');
     }

@@ -32,29 +32,17 @@ public final class NacosJson {
             LIMITS.rebuild().maxStringLength(11 << 20).build();
 
     /** Field names come from clients, so they are not interned: interned strings are never freed. */
-    private static final JsonFactory FACTORY = JsonFactory.builder()
+    static final JsonFactory FACTORY = JsonFactory.builder()
             .streamReadConstraints(LIMITS)
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
             .build();
 
-    private static final JsonFactory CONTENTS = JsonFactory.builder()
+    static final JsonFactory CONTENTS = JsonFactory.builder()
             .streamReadConstraints(LIMITS_OF_CONTENTS)
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
             .build();
 
     private NacosJson() {}
-
-    static JsonParser parser(byte[] utf8) throws IOException {
-        return FACTORY.createParser(utf8);
-    }
-
-    static JsonParser parserOfContents(byte[] utf8) throws IOException {
-        return CONTENTS.createParser(utf8);
-    }
-
-    static JsonParser parser(String text) throws IOException {
-        return FACTORY.createParser(text);
-    }
 
     /** Writes the fields of one object. */
     @FunctionalInterface

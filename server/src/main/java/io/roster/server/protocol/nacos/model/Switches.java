@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.model;
 
-import io.roster.server.health.heartbeat.HealthCheckSwitch;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +18,7 @@ public final class Switches {
 
     private static final Set<String> STATES = Set.of("UP", "DOWN", "STARTING", "READ_ONLY", "WRITE_ONLY");
 
-    private final HealthCheckSwitch healthChecks;
+    private final AtomicBoolean healthChecks;
     private volatile boolean autoChangeHealthCheck = true;
     private volatile boolean pushEnabled = true;
     private volatile boolean lightHeartbeats = true;
@@ -29,13 +29,13 @@ public final class Switches {
     /**
      * @param heartbeatIntervalMs how often clients are asked to send heartbeats
      */
-    public Switches(HealthCheckSwitch healthChecks, long heartbeatIntervalMs) {
+    public Switches(AtomicBoolean healthChecks, long heartbeatIntervalMs) {
         this.healthChecks = healthChecks;
         this.heartbeatIntervalMs = heartbeatIntervalMs;
     }
 
     public boolean isHealthCheckEnabled() {
-        return healthChecks.getAsBoolean();
+        return healthChecks.get();
     }
 
     /**
@@ -77,7 +77,7 @@ public final class Switches {
      */
     public void set(String entry, String value) {
         switch (entry) {
-            case "check", "healthCheckEnabled" -> healthChecks.enable(flag(value));
+            case "check", "healthCheckEnabled" -> healthChecks.set(flag(value));
             case "autoChangeHealthCheckEnabled" -> autoChangeHealthCheck = flag(value);
             case "pushEnabled" -> pushEnabled = flag(value);
             case "lightBeatEnabled" -> lightHeartbeats = flag(value);

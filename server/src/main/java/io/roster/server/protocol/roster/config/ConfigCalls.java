@@ -58,7 +58,7 @@ public final class ConfigCalls {
     }
 
     /** The service with its calls and its stream. */
-    public static ServerServiceDefinition definition(RosterContext context, ConfigWatchers watchers) {
+    public static ServerServiceDefinition definition(RosterContext context) {
         ConfigOperations configs = context.shared().operator().configs();
         ConfigCalls calls = new ConfigCalls(configs, context.decoder());
         UnaryMethods methods = new UnaryMethods(context.shared(), ConfigGrpc.getServiceDescriptor());
@@ -72,7 +72,7 @@ public final class ConfigCalls {
         return methods.service()
                 .add(
                         OutboundMarshaller.of(ConfigGrpc.getWatchMethod()),
-                        (call, headers) -> new ConfigWatchStream(context, watchers, call).open())
+                        (call, headers) -> new ConfigWatchStream(context, call).open())
                 .build();
     }
 

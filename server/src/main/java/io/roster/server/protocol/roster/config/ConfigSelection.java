@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.roster.config;
 
+import com.google.common.collect.Iterators;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigState;
@@ -12,8 +13,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.NoSuchElementException;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The configurations that a Watch call has named, by their names or by how these begin. No selector selects what another one does,
@@ -56,32 +57,14 @@ final class ConfigSelection {
 
     /** The selected configurations, found while they are visited. */
     Iterator<ConfigEntry> in(ConfigState state) {
-        Iterator<Map.Entry<ConfigKey, Boolean>> remaining = selectors.entrySet().iterator();
-        return new Iterator<>() {
+        return Iterators.concat(Iterators.transform(
+                selectors.entrySet().iterator(),
+                each -> each.getValue()
+                        ? state.startingWith(each.getKey()).iterator()
+                        : Stream.ofNullable(state.find(each.getKey())).iterator()));
+    }
 
-            private Iterator<ConfigEntry> found = Collections.emptyIterator();
-
-            @Override
-            public boolean hasNext() {
-                while (!found.hasNext() && remaining.hasNext()) {
-                    Map.Entry<ConfigKey, Boolean> next = remaining.next();
-                    ConfigEntry entry = next.getValue() ? null : state.find(next.getKey());
-                    found = next.getValue()
-                            ? state.startingWith(next.getKey()).iterator()
-                            : entry == null
-                                    ? Collections.emptyIterator()
-                                    : List.of(entry).iterator();
-                }
-                return found.hasNext();
-            }
-
-            @Override
-            public ConfigEntry next() {
-                if (!hasNext()) {
-                    throw new NoSuchElementException();
-                }
-                return found.next();
-            }
-        };
+    boolean hasPrefix() {
+        return selectors.containsValue(true);
     }
 }

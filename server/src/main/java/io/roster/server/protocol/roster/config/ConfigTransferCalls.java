@@ -33,17 +33,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** The calls of operators about many configurations, or about their clients. Thread: any that may work for long. */
-final class ConfigTransferCalls {
+record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
 
     private static final String IMPORT = "Config.Import";
-
-    private final ConfigOperations configs;
-    private final NativeDecoder decoder;
-
-    ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
-        this.configs = configs;
-        this.decoder = decoder;
-    }
 
     void addTo(UnaryMethods methods) {
         methods.slow(
@@ -149,13 +141,7 @@ final class ConfigTransferCalls {
             response.addConfigsBuilder()
                     .setProblem(mistakes.get(response.getConfigsCount() - 1))
                     .setKey(ConfigEncoder.key(each.key()))
-                    .setEffect(
-                            switch (each.effect()) {
-                                case ADDED -> ImportedConfig.Effect.EFFECT_ADDED;
-                                case REPLACED -> ImportedConfig.Effect.EFFECT_REPLACED;
-                                case SKIPPED -> ImportedConfig.Effect.EFFECT_SKIPPED;
-                                case UNCHANGED -> ImportedConfig.Effect.EFFECT_UNCHANGED;
-                            });
+                    .setEffect(ImportedConfig.Effect.valueOf("EFFECT_" + each.effect()));
         }
         return response.setRefused(existing == ConfigTransfers.Existing.REFUSE
                         && effects.stream().anyMatch(each -> each.effect() == ConfigTransfers.Effect.SKIPPED))

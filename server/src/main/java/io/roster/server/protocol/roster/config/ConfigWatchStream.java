@@ -13,6 +13,7 @@ import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ListeningClient;
+import io.roster.server.config.ListeningClients;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.operator.ConfigOperations;
@@ -38,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * caller gets the latest version of each. Confined to its loop.
  */
 final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
-        implements OpenStreams.OpenStream, ConfigWatchers.Watcher {
+        implements OpenStreams.OpenStream, ListeningClients.Waiter {
 
     private static final Logger log = LoggerFactory.getLogger(ConfigWatchStream.class);
 
@@ -55,7 +56,6 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
 
     private final RosterContext context;
     private final ConfigOperations configs;
-    private final ConfigWatchers watchers;
     private final Caller caller;
     private final Budget.Reservation memory;
     private final long openedAtMs;
@@ -87,13 +87,10 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     /** Whether everything was found that the caller needs at first. Before that, nothing is sent. */
     private boolean isWatching;
 
-    /** Whether a change of a watched configuration was reported since the last call of {@link #onReported}. */
-    private volatile boolean isNotified;
-
-    ConfigWatchStream(RosterContext context, ConfigWatchers watchers, ServerCall<?, Object> call) {
+    ConfigWatchStream(RosterContext context, ServerCall<?, Object> call) {
         super(call, context.shared().fanouts().here(), context.limits());
         this.context = context;
-        this.watchers = watchers;
+
         this.configs = context.shared().operator().configs();
         this.caller = CallerAttributes.of(context.shared().access(), call.getAttributes());
         this.memory = context.shared().listening(caller);
@@ -107,11 +104,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
 
     @Override
     protected void onHalfClosed() {
-        try {
-            watch();
-        } catch (RegistryException refusal) {
-            refuse(refusal);
-        }
+        whileOpen(this::watch);
     }
 
     private void watch() {
@@ -125,13 +118,18 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         labels = NativeDecoder.labels(wanted.getLabelsMap());
         memory.add(Budget.bytes(labels)
                 + wanted.getSelectorsList().stream()
-                        .mapToLong(each -> Budget.bytes(each.getNamespace(), each.getGroup(), each.getDataId()))
+                        .mapToLong(each -> 2 * Budget.bytes(each.getNamespace(), each.getGroup(), each.getDataId()))
                         .sum());
         authorize();
         // First the listener, so that no change is missed.
-        watchers.add(this);
+        if (selected.hasPrefix()) {
+            configs.clients().add(selected::matches, this);
+        } else {
+            selected.keys().forEach(key -> configs.clients().add(key, this, ""));
+        }
         context.streams().add(this);
-        revision = watchers.reported();
+        long reported = configs.clients().reported();
+        revision = reported == 0 ? configs.all().revision() : reported;
         loop().forEachInSlices(
                         selected.in(configs.all()),
                         SLICE,
@@ -180,10 +178,18 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     }
 
     @Override
-    public @Nullable ListeningClient describe(ConfigKey key, @Nullable ConfigEntry entry) {
-        if (!selected.matches(key)) {
-            return null;
-        }
+    public String protocol() {
+        return "roster";
+    }
+
+    @Override
+    public String address() {
+        return peer().host();
+    }
+
+    @Override
+    public ListeningClient describe(ConfigKey key, String md5) {
+        ConfigEntry entry = configs.all().find(key);
         ConfigVersion wanted = entry == null ? null : entry.versionFor(peer().host(), labels);
         boolean isCurrent = entry == null || entry.history().get(0).revision() <= sent;
         return new ListeningClient(
@@ -197,25 +203,20 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
 
     @Override
     public void onChange(ConfigKey key) {
-        if (selected.matches(key)) {
-            isNotified = true;
-            onLoop(() -> changed.add(key));
-        }
+        onLoop(() -> changed.add(key));
     }
 
     /** Only now is it known which revision the caller has after these changes: a later one may concern it, too. */
     @Override
     public void onReported(long until) {
-        if (isNotified) {
-            isNotified = false;
-            onLoop(() -> {
-                revision = Math.max(revision, until);
-                push();
-                if (isWatching && !hasEnded() && !isReading && changed.isEmpty() && sent < revision) {
-                    send(ConfigEvent.newBuilder());
-                }
-            });
-        }
+
+        onLoop(() -> {
+            revision = Math.max(revision, until);
+            push();
+            if (isWatching && !hasEnded() && !isReading && changed.isEmpty() && sent < revision) {
+                send(ConfigEvent.newBuilder());
+            }
+        });
     }
 
     /** Sends the next configurations, and after the last one the revision until which the caller has everything. */
@@ -304,21 +305,13 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
 
     @Override
     public void reauthorize() {
-        onLoop(() -> {
-            if (!out().isClosed()) {
-                try {
-                    authorize();
-                } catch (RegistryException refusal) {
-                    refuse(refusal);
-                }
-            }
-        });
+        whileOpen(this::authorize);
     }
 
     @Override
     protected void onEnd(CloseReason reason, String message) {
         context.streams().remove(this);
-        watchers.remove(this);
+        configs.clients().remove(selected.keys(), this);
         memory.end();
         changed.clear();
     }

@@ -12,17 +12,13 @@ import java.util.List;
 /**
  * Answers the unary calls of gRPC services over HTTP with the unary part of the Connect protocol
  * (connectrpc.com/docs/protocol): {@code POST /roster.v1.Operator/GetServer} with a message in JSON or protobuf. Calls that
- * change nothing can also be sent with GET. Immutable; thread: any.
+ * change nothing can also be sent with GET. Stateless; thread: any.
  */
 public final class HttpCalls {
 
-    private final List<ProtectedService> services;
+    private HttpCalls() {}
 
-    public HttpCalls(List<ProtectedService> services) {
-        this.services = List.copyOf(services);
-    }
-
-    public void addTo(Router router) {
+    public static void addTo(Router router, List<ProtectedService> services) {
         for (ProtectedService service : services) {
             for (ServerMethodDefinition<?, ?> method : service.definition().getMethods()) {
                 if (method.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY) {

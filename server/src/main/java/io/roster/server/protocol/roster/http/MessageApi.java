@@ -4,11 +4,10 @@ package io.roster.server.protocol.roster.http;
 
 import io.grpc.Status;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.security.Credentials;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpApi;
 import io.roster.server.transport.http.HttpError;
-import io.roster.server.transport.http.SessionCookie;
+import io.roster.server.transport.http.PlainApi;
 import org.jspecify.annotations.Nullable;
 
 /** How calls over HTTP carry credentials and errors: as the Connect protocol says. Stateless; thread: any. */
@@ -58,7 +57,6 @@ final class MessageApi implements HttpApi {
     /** Programs send the header, the pages of the console a cookie. */
     @Override
     public @Nullable String token(Exchange exchange) {
-        String token = Credentials.bearer(exchange.header("Authorization"));
-        return token == null ? SessionCookie.read(exchange) : token;
+        return PlainApi.INSTANCE.token(exchange);
     }
 }

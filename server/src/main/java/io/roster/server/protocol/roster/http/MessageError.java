@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.roster.server.transport.grpc.RetryPushback;
 import io.roster.server.transport.http.HttpError;
 import java.util.Locale;
+import java.util.Objects;
 
 /** The error of a call, with the code of the Connect protocol. */
 final class MessageError extends HttpError {
@@ -26,9 +27,7 @@ final class MessageError extends HttpError {
 
     /** The error of a call that ended with a gRPC status. */
     static MessageError of(Status status, Metadata trailers) {
-        String text = status.getDescription() == null ? "" : status.getDescription();
-        return new MessageError(
-                httpStatus(status.getCode()), code(status.getCode()), text, RetryPushback.read(trailers));
+        return of(status.getCode(), Objects.toString(status.getDescription(), ""), RetryPushback.read(trailers));
     }
 
     static MessageError of(Status.Code code, String text, long retryAfterMs) {

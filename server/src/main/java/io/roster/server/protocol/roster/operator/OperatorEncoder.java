@@ -22,6 +22,7 @@ import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.IpPortBasedClient;
 import io.roster.server.client.PrincipalUsage;
 import io.roster.server.client.RemoteClient;
+import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.Namespace;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.OverrideView;
@@ -37,6 +38,7 @@ import io.roster.server.operator.ServerStats;
 import io.roster.server.protocol.roster.call.NativeEncoder;
 import io.roster.server.push.SubscriptionView;
 import java.util.List;
+import java.util.Optional;
 
 /** Builds the answers of the Operator service. Stateless; thread: any. */
 final class OperatorEncoder {
@@ -154,8 +156,10 @@ final class OperatorEncoder {
     }
 
     static Claim claim(ClaimView claim) {
+        Instance registered = claim.registration().instance();
+        Instance shown = registered.isPersistent() && claim.isFailing() ? registered.withHealthy(false) : registered;
         Claim.Builder message = Claim.newBuilder()
-                .setInstance(NativeEncoder.instance(claim.registration().instance()))
+                .setInstance(NativeEncoder.instance(shown))
                 .setClientId(claim.registration().client().id())
                 .setNewest(claim.isNewest())
                 .setHeartbeatTimedOut(claim.isTimedOut())
@@ -165,9 +169,7 @@ final class OperatorEncoder {
         if (claim.registration().client() instanceof RemoteClient remote) {
             message.setMember(remote.home().member());
         }
-        if (claim.silenceMs() != null) {
-            message.setSinceHeartbeatMs(claim.silenceMs());
-        }
+        Optional.ofNullable(claim.silenceMs()).ifPresent(message::setSinceHeartbeatMs);
         if (claim.override() != null) {
             message.setOverride(override(new OverrideView(
                     claim.registration().service(),
@@ -199,13 +201,7 @@ final class OperatorEncoder {
         if (view.last() != null) {
             check.setLastResult(ProbeResult.newBuilder()
                     .setOutcome(
-                            switch (view.last().outcome()) {
-                                case PASSED -> ProbeResult.Outcome.OUTCOME_PASSED;
-                                case FAILED -> ProbeResult.Outcome.OUTCOME_FAILED;
-                                case REFUSED -> ProbeResult.Outcome.OUTCOME_REFUSED;
-                                case NO_ANSWER -> ProbeResult.Outcome.OUTCOME_NO_ANSWER;
-                                case NOT_RUN -> ProbeResult.Outcome.OUTCOME_NOT_RUN;
-                            })
+                            ProbeResult.Outcome.valueOf("OUTCOME_" + view.last().outcome()))
                     .setDetail(view.last().detail())
                     .setTookMs(view.last().tookMs())
                     .setAgoMs(view.lastAgoMs()));
@@ -236,17 +232,9 @@ final class OperatorEncoder {
         InstanceOverride.Builder message = InstanceOverride.newBuilder()
                 .setService(NativeEncoder.ref(view.service()))
                 .setInstance(NativeEncoder.key(view.key()));
-        Boolean enabled = view.override().enabled();
-        Double weight = view.override().weight();
-        if (enabled != null) {
-            message.setEnabled(enabled);
-        }
-        if (weight != null) {
-            message.setWeight(weight);
-        }
-        if (view.override().metadata() != null) {
-            message.putAllMetadata(view.override().metadata());
-        }
+        Optional.ofNullable(view.override().enabled()).ifPresent(message::setEnabled);
+        Optional.ofNullable(view.override().weight()).ifPresent(message::setWeight);
+        Optional.ofNullable(view.override().metadata()).ifPresent(message::putAllMetadata);
         return message.build();
     }
 

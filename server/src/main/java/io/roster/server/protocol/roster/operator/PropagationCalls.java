@@ -82,15 +82,7 @@ final class PropagationCalls {
 
     private static SubscriberProgress progress(io.roster.server.push.SubscriberProgress progress) {
         return SubscriberProgress.newBuilder()
-                .setState(
-                        switch (progress.state()) {
-                            case CONFIRMED -> SubscriberProgress.State.STATE_CONFIRMED;
-                            case SENT -> SubscriberProgress.State.STATE_SENT;
-                            case UNCONFIRMED -> SubscriberProgress.State.STATE_UNCONFIRMED;
-                            case SLOW -> SubscriberProgress.State.STATE_SLOW;
-                            case STARTUP_GRACE -> SubscriberProgress.State.STATE_STARTUP_GRACE;
-                            case DISCONNECTED -> SubscriberProgress.State.STATE_DISCONNECTED;
-                        })
+                .setState(SubscriberProgress.State.valueOf("STATE_" + progress.state()))
                 .setClientId(progress.clientId())
                 .setAddress(progress.address())
                 .setApp(progress.app())

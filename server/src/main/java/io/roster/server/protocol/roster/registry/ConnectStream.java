@@ -283,14 +283,9 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
 
     @Override
     public void reauthorize() {
-        onLoop(() -> {
-            if (session == null || out().isClosed()) {
-                return;
-            }
-            try {
+        whileOpen(() -> {
+            if (session != null) {
                 session.reauthorize();
-            } catch (RegistryException refusal) {
-                refuse(refusal);
             }
         });
     }

@@ -17,13 +17,7 @@ import java.io.InputStream;
  * malformed or too long. This marshaller returns an {@link InboundMessage.Malformed} instead, so that the server
  * refuses only that message. Thread: any.
  */
-public final class InboundMarshaller implements MethodDescriptor.Marshaller<InboundMessage> {
-
-    private final int maxBytes;
-
-    public InboundMarshaller(int maxBytes) {
-        this.maxBytes = maxBytes;
-    }
+public record InboundMarshaller(int maxBytes) implements MethodDescriptor.Marshaller<InboundMessage> {
 
     @Override
     public InboundMessage parse(InputStream stream) {

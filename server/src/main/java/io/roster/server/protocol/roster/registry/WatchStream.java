@@ -46,11 +46,7 @@ public final class WatchStream extends StreamCall<WatchRequest> implements OpenS
 
     @Override
     protected void onHalfClosed() {
-        try {
-            watch();
-        } catch (RegistryException refusal) {
-            refuse(refusal);
-        }
+        whileOpen(this::watch);
     }
 
     private void watch() {
@@ -80,12 +76,7 @@ public final class WatchStream extends StreamCall<WatchRequest> implements OpenS
                 Map.of(),
                 System.currentTimeMillis());
         String id = peer().address() + '/' + context.streams().nextSerial();
-        ConnectionBasedClient watcher =
-                new ConnectionBasedClient(id, info, context.shared().nowMs());
-        if (!context.shared().clients().open(watcher)) {
-            throw context.shared().clients().tooMany(info.principal());
-        }
-        return watcher;
+        return context.shared().openSubscriber(id, info);
     }
 
     @Override
@@ -108,15 +99,10 @@ public final class WatchStream extends StreamCall<WatchRequest> implements OpenS
 
     @Override
     public void reauthorize() {
-        onLoop(() -> {
-            if (outbox == null || out().isClosed()) {
-                return;
-            }
-            try {
+        whileOpen(() -> {
+            if (outbox != null) {
                 outbox.services()
                         .forEach(service -> context.shared().access().authorize(caller, Role.READ, service, "Watch"));
-            } catch (RegistryException refusal) {
-                refuse(refusal);
             }
         });
     }

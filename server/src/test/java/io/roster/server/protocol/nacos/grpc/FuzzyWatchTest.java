@@ -178,8 +178,8 @@ class FuzzyWatchTest {
     private static List<String> changes(List<String> messages) {
         List<String> changes = new ArrayList<>();
         for (String message : messages) {
-            Matcher change =
-                    Pattern.compile("\"serviceKey\":\"([^}]*)\"}").matcher(message.replace(",\"syncType", "}"));
+            Matcher change = Pattern.compile("\"serviceKey\":\"([^}]*)\"}")
+                    .matcher(message.replaceAll(",\"(syncType|module)", "}"));
             while (change.find()) {
                 changes.add(change.group(1));
             }

@@ -82,7 +82,8 @@ final class NacosWireServer implements AutoCloseable {
         loops = node.loops();
         registry = node.registry();
         clients = node.clients();
-        StreamLimits streams = new StreamLimits(100, 1_000, new ConnectRateLimiter(1_000_000, System::nanoTime));
+        StreamLimits streams =
+                new StreamLimits(100, 1_000, new ConnectRateLimiter(1_000_000, System::nanoTime), Integer.MAX_VALUE);
         services = new NacosServices(
                 node.context(access, streams), streams, new InstanceKinds(node.registry(), true, false), 4 << 20);
         InProcessServerBuilder builder = InProcessServerBuilder.forName(name)

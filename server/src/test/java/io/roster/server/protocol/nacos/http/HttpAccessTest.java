@@ -41,7 +41,7 @@ class HttpAccessTest {
 
     private static Map<String, Permission> routes() {
         TestNode node = new TestNode(1, Limits.DEFAULT);
-        StreamLimits streams = new StreamLimits(1, 1, new ConnectRateLimiter(1, System::nanoTime));
+        StreamLimits streams = new StreamLimits(1, 1, new ConnectRateLimiter(1, System::nanoTime), Integer.MAX_VALUE);
         try (NacosHttpApi api = new NacosHttpApi(
                 node.context(AccessControl.off(), streams),
                 new InstanceKinds(node.registry(), true, false),

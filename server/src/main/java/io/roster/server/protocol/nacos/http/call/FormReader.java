@@ -67,18 +67,10 @@ public final class FormReader {
         return decoder.group(parameters.text("groupName", ""));
     }
 
-    public String cluster(String cluster) {
-        return decoder.cluster(cluster);
-    }
-
     public InstanceKey key(Parameters parameters) {
         String ip = parameters.required("ip");
         parameters.required("port");
         return decoder.key(ip, parameters.number("port", 0, 0, 65_535), clusterText(parameters));
-    }
-
-    public InstanceKey key(String ip, int port, String cluster) {
-        return decoder.key(ip, port, cluster);
     }
 
     /** Whether the request names a cluster. */
@@ -142,11 +134,7 @@ public final class FormReader {
     /** The metadata, or null if it is absent or {@code null}. */
     public @Nullable Map<String, String> metadata(Parameters parameters) {
         String text = parameters.find("metadata");
-        return text == null || text.equals(NacosDecoder.NULL) ? null : metadata(text);
-    }
-
-    public Map<String, String> metadata(String text) {
-        return decoder.metadata(text);
+        return text == null || text.equals(NacosDecoder.NULL) ? null : decoder.metadata(text);
     }
 
     /** The rule by which clients select instances; empty if there is none. */
@@ -162,7 +150,7 @@ public final class FormReader {
     private Map<String, String> json(String name, String text) {
         try {
             if (text.startsWith("{")) {
-                return metadata(text);
+                return decoder.metadata(text);
             }
         } catch (RegistryException unreadable) {
             // The refusal names another parameter.

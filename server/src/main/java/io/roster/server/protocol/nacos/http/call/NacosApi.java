@@ -15,68 +15,47 @@ import org.jspecify.annotations.Nullable;
 public enum NacosApi implements HttpApi {
 
     /** Version 1: plain text, or JSON without an envelope. */
-    VERSION_1 {
-        @Override
-        public void writeData(Exchange exchange, @Nullable Object data) {
-            PlainApi.INSTANCE.writeData(exchange, data);
-        }
-
-        @Override
-        void write(Exchange exchange, HttpError error) {
-            exchange.text(error.status(), error.text());
-        }
-    },
+    VERSION_1,
 
     /** Versions 2 and 3: JSON objects with the fields {@code code}, {@code message} and {@code data}. */
-    WRAPPED {
-        @Override
-        public void writeData(Exchange exchange, @Nullable Object data) {
-            exchange.json(200, ErrorCode.Reply.success(data));
-        }
-
-        @Override
-        void write(Exchange exchange, HttpError error) {
-            exchange.json(error.status(), ErrorCode.of(error).reply(error.text()));
-        }
-    },
+    WRAPPED,
 
     /** Requests outside the naming APIs. */
-    OTHER {
-        @Override
-        public void writeData(Exchange exchange, @Nullable Object data) {
-            PlainApi.INSTANCE.writeData(exchange, data);
-        }
-
-        @Override
-        void write(Exchange exchange, HttpError error) {
-            PlainApi.INSTANCE.writeError(exchange, error);
-        }
-    };
+    OTHER;
 
     private static final String TOKEN = "accessToken";
     private static final String USER = "username";
     private static final String PASSWORD = "password";
     private static final Set<String> CREDENTIALS = Set.of(TOKEN, USER, PASSWORD, FormDecoder.ENCODING);
 
-    abstract void write(Exchange exchange, HttpError error);
+    @Override
+    public void writeData(Exchange exchange, @Nullable Object data) {
+        if (this == WRAPPED) {
+            exchange.json(200, ErrorCode.Reply.success(data));
+        } else {
+            PlainApi.INSTANCE.writeData(exchange, data);
+        }
+    }
 
     /** A missing permission has the same format in all versions. */
     @Override
-    public final void writeError(Exchange exchange, HttpError error) {
-        if (ErrorCode.of(error) == ErrorCode.ACCESS_DENIED) {
+    public void writeError(Exchange exchange, HttpError error) {
+        if (this == OTHER || ErrorCode.of(error) == ErrorCode.ACCESS_DENIED) {
             PlainApi.INSTANCE.writeError(exchange, error);
+        } else if (this == WRAPPED) {
+            exchange.json(error.status(), ErrorCode.of(error).reply(error.text()));
         } else {
-            write(exchange, error);
+            exchange.text(error.status(), error.text());
         }
     }
 
     @Override
-    public final HttpError error(RegistryException refusal) {
+    public HttpError error(RegistryException refusal) {
         return NacosError.of(refusal);
     }
 
     @Override
-    public final Set<String> credentials() {
+    public Set<String> credentials() {
         return CREDENTIALS;
     }
 
@@ -84,7 +63,7 @@ public enum NacosApi implements HttpApi {
      * The token from the first place that has one: the Authorization header, a header or a parameter of Nacos's own.
      */
     @Override
-    public final @Nullable String token(Exchange exchange) {
+    public @Nullable String token(Exchange exchange) {
         String token = HttpApi.super.token(exchange);
         if (token == null) {
             token = exchange.header(TOKEN);
@@ -94,7 +73,7 @@ public enum NacosApi implements HttpApi {
 
     /** Some clients send their password with each request, for example the npm client. */
     @Override
-    public final @Nullable UserPassword userPassword(Exchange exchange) {
+    public @Nullable UserPassword userPassword(Exchange exchange) {
         String user = exchange.parameters().find(USER);
         return user == null
                 ? null

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http.config;
 
+import io.grpc.netty.shaded.io.netty.handler.codec.DateFormatter;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigEntry;
@@ -18,12 +19,12 @@ import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.protocol.nacos.http.call.NacosError;
 import io.roster.server.protocol.nacos.model.ConfigNames;
 import io.roster.server.transport.http.Exchange;
-import io.roster.server.transport.http.HttpDate;
 import io.roster.server.transport.http.HttpError;
 import io.roster.server.transport.http.Parameters;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -57,8 +58,6 @@ final class ConfigCalls extends NacosCalls {
     ConfigCalls(HttpContext context) {
         super(context);
         this.polls = new ConfigPolls(context.shared());
-        configs.listen(polls);
-        configs.clients().add(polls);
     }
 
     private static Map<String, String> labels(Exchange exchange) {
@@ -92,7 +91,8 @@ final class ConfigCalls extends NacosCalls {
                     ConfigRules.inOneLine(version.attributes().encryptedDataKey()));
             exchange.setHeader(
                     "Last-Modified",
-                    HttpDate.format(Instant.ofEpochMilli(version.change().atMs())));
+                    DateFormatter.format(
+                            Date.from(Instant.ofEpochMilli(version.change().atMs()))));
             exchange.setHeader("Cache-Control", "no-cache,no-store");
             if (version.gray().equals(GrayRule.BETA)) {
                 exchange.setHeader("isBeta", "true");
@@ -209,13 +209,10 @@ final class ConfigCalls extends NacosCalls {
      */
     void listen(Exchange exchange) {
         Map<ConfigKey, ConfigPolls.Listened> listened = read(exchange);
-        Predicate<ConfigKey> hasChanged = key -> {
-            ConfigPolls.Listened each = listened.get(key);
-            return each != null && !md5(exchange, key).equals(each.md5());
-        };
+
         StringBuilder changed = new StringBuilder();
         listened.forEach((key, each) -> {
-            if (hasChanged.test(key)) {
+            if (!md5(exchange, key).equals(each.md5())) {
                 changed.append(each.answer());
             }
         });
@@ -237,13 +234,11 @@ final class ConfigCalls extends NacosCalls {
             });
             return;
         }
-        poll.holdBack(
-                exchange.answerAfter(waitMs, held -> {
-                    if (poll.endUnchanged()) {
-                        held.text(200, "");
-                    }
-                }),
-                hasChanged);
+        poll.holdBack(exchange.answerAfter(waitMs, held -> {
+            if (poll.endUnchanged()) {
+                held.text(200, "");
+            }
+        }));
     }
 
     /** Reads what the client has, without the configurations that the caller may not read. */

@@ -4,33 +4,28 @@ package io.roster.server.protocol.nacos.http.config;
 
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
-import io.roster.server.config.ConfigListener;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
-import io.roster.server.config.WaitingClients;
 import io.roster.server.core.model.Budget;
 import io.roster.server.operator.ConfigOperations;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.transport.http.Exchange;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The long polls that wait for a change of a configuration. Thread: any. */
-final class ConfigPolls implements ConfigListener, ListeningClients.Source {
+final class ConfigPolls {
 
-    /** The memory of one configuration of a poll in {@link #waiting}, by estimate. */
+    /** The memory of one configuration of a poll in {@link ListeningClients}, by estimate. */
     private static final long PLACE_BYTES = 200;
 
     /** How long a client is shown that has learned of a change and has not polled again. */
@@ -38,22 +33,14 @@ final class ConfigPolls implements ConfigListener, ListeningClients.Source {
 
     private final ProtocolContext shared;
     private final ConfigOperations configs;
-    private final WaitingClients<Poll> waiting = new WaitingClients<>();
 
     /** The last polls of such clients. */
-    private final ConcurrentMap<Sender, Absent> absent = new ConcurrentHashMap<>();
+    private final ConcurrentMap<Sender, Poll> absent = new ConcurrentHashMap<>();
 
     private volatile long cleanedNs = System.nanoTime();
 
     /** By what the next poll of a client is recognized. */
     private record Sender(String address, Set<ConfigKey> keys) {}
-
-    private record Absent(Poll poll, long sinceNs) {
-
-        boolean isOver(long nowNs) {
-            return nowNs - sinceNs > ABSENT_NS;
-        }
-    }
 
     ConfigPolls(ProtocolContext shared) {
         this.shared = shared;
@@ -64,23 +51,24 @@ final class ConfigPolls implements ConfigListener, ListeningClients.Source {
         long nowNs = System.nanoTime();
         if (nowNs - cleanedNs > ABSENT_NS) {
             cleanedNs = nowNs;
-            forgetAbsent(each -> each.isOver(nowNs));
+            forgetAbsent(Poll::isOver);
         }
-        forget(absent.put(poll.sender(), new Absent(poll, nowNs)));
+        forget(absent.put(poll.sender(), poll));
     }
 
-    private void forgetAbsent(Predicate<Absent> condition) {
+    private void forget(@Nullable Poll poll) {
+        if (poll != null) {
+            configs.clients().remove(poll.listened.keySet(), poll);
+            poll.memory.end();
+        }
+    }
+
+    private void forgetAbsent(Predicate<Poll> condition) {
         absent.forEach((sender, each) -> {
             if (condition.test(each) && absent.remove(sender, each)) {
                 forget(each);
             }
         });
-    }
-
-    private static void forget(@Nullable Absent former) {
-        if (former != null) {
-            former.poll().memory.end();
-        }
     }
 
     /**
@@ -92,13 +80,14 @@ final class ConfigPolls implements ConfigListener, ListeningClients.Source {
     record Listened(String answer, String md5) {}
 
     /** One request, with the text that answers a change of each configuration. */
-    final class Poll {
+    final class Poll implements ListeningClients.Waiter {
 
         private final String address;
         private final Map<String, String> labels;
         private final Map<ConfigKey, Listened> listened;
         private final Budget.Reservation memory;
         private final AtomicBoolean hasEnded = new AtomicBoolean();
+        private volatile long answeredNs = System.nanoTime();
 
         /** Null until the request is held back; changes before that are found then. */
         private volatile Exchange.@Nullable Held held;
@@ -118,30 +107,16 @@ final class ConfigPolls implements ConfigListener, ListeningClients.Source {
             return new Sender(address, listened.keySet());
         }
 
-        /** The request is held back from now on. */
-        void holdBack(Exchange.Held newHeld, Predicate<ConfigKey> hasChanged) {
+        /** The request is held back from now on. A change may have come before. */
+        void holdBack(Exchange.Held newHeld) {
             held = newHeld;
-            // A change may have come before.
-            for (ConfigKey key : listened.keySet()) {
-                if (hasChanged.test(key)) {
-                    answer(key);
-                    return;
-                }
-            }
-        }
-
-        /** Whether the client should have another content than it has. A change may be for other clients only. */
-        private boolean differs(ConfigKey key, @Nullable ConfigEntry entry) {
-            ConfigVersion wanted = entry == null ? null : entry.versionFor(address, labels);
-            Listened present = listened.get(key);
-            return present != null
-                    && !present.md5()
-                            .equals(wanted == null ? "" : wanted.digest().md5Text());
+            listened.keySet().forEach(this::onChange);
         }
 
         private void answer(ConfigKey key) {
             Exchange.Held heldBack = held;
-            if (heldBack != null && end()) {
+            if (heldBack != null && hasEnded.compareAndSet(false, true)) {
+                answeredNs = System.nanoTime();
                 addAbsent(this);
                 // Ended polls do not need their requests.
                 held = null;
@@ -152,19 +127,50 @@ final class ConfigPolls implements ConfigListener, ListeningClients.Source {
 
         /** Nothing has changed in time; returns false if a change is being answered. */
         boolean endUnchanged() {
-            boolean isFirst = end();
+            boolean isFirst = hasEnded.compareAndSet(false, true);
             if (isFirst) {
-                memory.end();
+                forget(this);
             }
             return isFirst;
         }
 
-        private boolean end() {
-            boolean isFirst = hasEnded.compareAndSet(false, true);
-            if (isFirst) {
-                listened.keySet().forEach(key -> waiting.remove(key, this));
+        private boolean isOver() {
+            return hasEnded.get() && System.nanoTime() - answeredNs > ABSENT_NS;
+        }
+
+        /** A change may be for other clients only. */
+        @Override
+        public void onChange(ConfigKey key) {
+            ConfigEntry entry = configs.all().find(key);
+            ConfigVersion wanted = entry == null ? null : entry.versionFor(address, labels);
+            String md5 = wanted == null ? "" : wanted.digest().md5Text();
+            if (!md5.equals(Objects.requireNonNull(listened.get(key)).md5())) {
+                answer(key);
             }
-            return isFirst;
+        }
+
+        @Override
+        public String protocol() {
+            return "http";
+        }
+
+        @Override
+        public String address() {
+            return address;
+        }
+
+        @Override
+        public boolean isAbsent() {
+            return hasEnded.get();
+        }
+
+        @Override
+        public @Nullable ListeningClient describe(ConfigKey key, String md5) {
+            ConfigEntry entry = configs.all().find(key);
+            return isOver()
+                    ? null
+                    : ListeningClient.of(
+                            address, "", entry, entry == null ? null : entry.versionFor(address, labels), md5);
         }
     }
 
@@ -190,55 +196,7 @@ final class ConfigPolls implements ConfigListener, ListeningClients.Source {
             forgetAbsent(any -> true);
             poll.memory.add(bytes);
         }
-        listened.forEach((key, each) -> waiting.add(key, poll, each.md5()));
+        listened.forEach((key, each) -> configs.clients().add(key, poll, each.md5()));
         return poll;
-    }
-
-    @Override
-    public void onChange(ConfigKey key) {
-        Set<Poll> polls = waiting.of(key).keySet();
-        ConfigEntry entry = polls.isEmpty() ? null : configs.all().find(key);
-        for (Poll poll : polls) {
-            if (poll.differs(key, entry)) {
-                poll.answer(key);
-            }
-        }
-    }
-
-    @Override
-    public String protocol() {
-        return "http";
-    }
-
-    @Override
-    public long count() {
-        return waiting.count();
-    }
-
-    @Override
-    public Set<ConfigKey> keys() {
-        return waiting.keys();
-    }
-
-    @Override
-    public void forEach(ConfigKey key, Consumer<ListeningClient> visitor) {
-        ConfigEntry entry = configs.all().find(key);
-        List<Poll> polls = new ArrayList<>(waiting.of(key).keySet());
-        Set<String> present = polls.stream().map(poll -> poll.address).collect(Collectors.toSet());
-        long nowNs = System.nanoTime();
-        absent.values().stream()
-                .filter(each -> !each.isOver(nowNs) && !present.contains(each.poll().address))
-                .forEach(each -> polls.add(each.poll()));
-        for (Poll poll : polls) {
-            Listened listened = poll.listened.get(key);
-            if (listened != null) {
-                visitor.accept(ListeningClient.of(
-                        poll.address,
-                        "",
-                        entry,
-                        entry == null ? null : entry.versionFor(poll.address, poll.labels),
-                        listened.md5()));
-            }
-        }
     }
 }

@@ -197,7 +197,7 @@ final class CatalogCalls extends NacosCalls {
     /** The instances of one cluster, including disabled ones. */
     void instances(Exchange exchange, ServiceName service) {
         checkExists(service);
-        String cluster = reader.cluster(exchange.parameters().required("clusterName"));
+        String cluster = reader.decoder().cluster(exchange.parameters().required("clusterName"));
         Page page = Page.of(exchange.parameters(), 100);
         exchange.answerWhen(registry.claims(service), claims -> {
             List<Host> hosts = hosts(service, claims).stream()

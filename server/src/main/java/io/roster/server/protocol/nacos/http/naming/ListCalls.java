@@ -14,6 +14,7 @@ import io.roster.server.protocol.nacos.model.ServiceInfo;
 import io.roster.server.protocol.nacos.udp.UdpPush;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpApi;
+import io.roster.server.transport.http.Json;
 import io.roster.server.transport.http.Parameters;
 import java.util.function.Supplier;
 
@@ -83,6 +84,6 @@ final class ListCalls extends NacosCalls {
     private byte[] encode(ServiceSnapshot snapshot, Key key) {
         ServiceInfo info = ServiceInfo.of(snapshot, key.view(), key.clusters(), key.cacheMs(), reader.limits());
         Object list = key.isBare() ? info.hosts() : info;
-        return Exchange.encode(key.api() == NacosApi.WRAPPED ? ErrorCode.Reply.success(list) : list);
+        return Json.bytes(key.api() == NacosApi.WRAPPED ? ErrorCode.Reply.success(list) : list);
     }
 }

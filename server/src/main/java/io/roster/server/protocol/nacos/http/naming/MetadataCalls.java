@@ -39,7 +39,8 @@ final class MetadataCalls extends NacosCalls {
 
     /** Without {@code instances}, all instances of the service are changed. */
     private void edit(Exchange exchange, ServiceName service, EditMetadata.Edit edit) {
-        Map<String, String> entries = reader.metadata(exchange.parameters().required("metadata"));
+        Map<String, String> entries =
+                reader.decoder().metadata(exchange.parameters().required("metadata"));
         String instances = exchange.parameters().find("instances");
         if (instances == null) {
             edit(exchange, new EditMetadata(service, null, edit, entries));
@@ -78,7 +79,7 @@ final class MetadataCalls extends NacosCalls {
     }
 
     private InstanceKey find(ServiceName service, List<ClaimView> claims, InstanceBody named) {
-        InstanceKey key = reader.key(named.ip, named.port, named.cluster);
+        InstanceKey key = reader.decoder().key(named.ip, named.port, named.cluster);
         boolean hasCluster = !named.cluster.isEmpty();
         ClaimView found = InstanceSearch.find(claims, key, hasCluster);
         if (found == null) {

@@ -62,7 +62,7 @@ final class ServiceCalls extends NacosCalls {
 
     /** Sets how the instances of one cluster are checked, and its metadata. */
     void configureCluster(Exchange exchange, ServiceName service) {
-        String cluster = reader.cluster(exchange.parameters().required("clusterName"));
+        String cluster = reader.decoder().cluster(exchange.parameters().required("clusterName"));
         ClusterSettings settings = reader.clusterSettings(exchange.parameters());
         if (!registry.exists(service)) {
             throw notFound(service);

@@ -16,6 +16,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -104,11 +105,7 @@ final class MetricsCalls extends NacosCalls {
     void targets(Exchange exchange) {
         String namespace = exchange.parameters().find("namespaceId");
         String service = exchange.parameters().find("serviceName");
-        List<Target> targets = new ArrayList<>();
-        for (ServiceName name : services(exchange, namespace == null ? null : reader.namespaceId(namespace), service)) {
-            registry.snapshot(name).all().instances().forEach(each -> targets.add(Target.of(name, each)));
-        }
-        exchange.json(200, targets);
+        sendTargets(exchange, namespace == null ? null : reader.namespaceId(namespace), service, Target::of);
     }
 
     /** The same in the format of Nacos: {@code /namespaceId/{id}/service/{name}}, both optional. */
@@ -116,31 +113,30 @@ final class MetricsCalls extends NacosCalls {
         String[] parts = exchange.parameters().text(PATH, "").split("/", -1);
         String namespace = parts.length > 1 ? reader.namespaceId(parts[1]) : null;
         String service = parts.length > 3 ? parts[3] : null;
-        List<Target> targets = new ArrayList<>();
-        for (ServiceName name : services(exchange, namespace, service)) {
-            registry.snapshot(name).all().instances().forEach(each -> targets.add(Target.ofNacos(each)));
-        }
-        exchange.json(200, targets);
+        sendTargets(exchange, namespace, service, (name, instance) -> Target.ofNacos(instance));
     }
 
-    private List<ServiceName> services(Exchange exchange, @Nullable String namespace, @Nullable String service) {
+    private void sendTargets(
+            Exchange exchange,
+            @Nullable String namespace,
+            @Nullable String service,
+            BiFunction<ServiceName, Instance, Target> target) {
         Predicate<ServiceName> readable = access.readable(exchange.caller());
-        List<ServiceName> found = new ArrayList<>();
-        Iterator<ServiceName> names = registry.names(namespace, null, null);
-        int instances = 0;
-        while (names.hasNext()) {
+        List<Target> targets = new ArrayList<>();
+        int services = 0;
+        for (Iterator<ServiceName> names = registry.names(namespace, null, null); names.hasNext(); ) {
             ServiceName name = names.next();
             if ((service == null || name.name().equals(service)) && readable.test(name)) {
-                found.add(name);
-                instances += registry.snapshot(name).all().total();
-                if (instances > MAX_TARGETS && found.size() > 1) {
+                List<Instance> instances = registry.snapshot(name).all().instances();
+                if (++services > 1 && targets.size() + instances.size() > MAX_TARGETS) {
                     throw HttpError.illegal(
                             "serviceName",
                             "the services have more than " + MAX_TARGETS
                                     + " instances together. Ask for one service or one namespace.");
                 }
+                instances.forEach(instance -> targets.add(target.apply(name, instance)));
             }
         }
-        return found;
+        exchange.json(200, targets);
     }
 }

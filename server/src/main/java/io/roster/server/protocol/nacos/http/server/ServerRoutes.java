@@ -20,20 +20,16 @@ public final class ServerRoutes {
 
     private final HttpContext context;
     private final HealthCalls health;
-    private final ServerCalls server;
     private final ConsoleCalls console;
-    private final NamespaceCalls namespaces;
-    private final NamespaceCalls namespacesOfVersion3;
     private final UserCalls users;
 
     public ServerRoutes(HttpContext context) {
         this.context = context;
         ServerInfo info = context.shared().operator().server();
         this.health = new HealthCalls(info.state(), info.durableLog(), info.members());
-        this.server = new ServerCalls(context);
+
         this.console = new ConsoleCalls(context);
-        this.namespaces = new NamespaceCalls(context, NamespaceCalls.Version.VERSIONS_1_AND_2);
-        this.namespacesOfVersion3 = new NamespaceCalls(context, NamespaceCalls.Version.VERSION_3);
+
         this.users = new UserCalls(context);
     }
 
@@ -60,6 +56,9 @@ public final class ServerRoutes {
 
     public void addTo(Router router, String contextPath) {
         addHealthTo(router, contextPath);
+        ServerCalls server = new ServerCalls(context);
+        NamespaceCalls namespaces = new NamespaceCalls(context, NamespaceCalls.Version.VERSIONS_1_AND_2);
+        NamespaceCalls namespacesOfVersion3 = new NamespaceCalls(context, NamespaceCalls.Version.VERSION_3);
         MetricsCalls metrics = new MetricsCalls(context);
         new RouteGroup(router, "", PlainApi.INSTANCE, context)
                 .get("/metrics", READ_ALL, metrics::all)

@@ -21,7 +21,7 @@ class FormReaderTest {
     private final FormReader reader = new FormReader(new NacosDecoder(Limits.DEFAULT));
 
     private static Parameters parse(String query) {
-        return FormDecoder.decode(query, null);
+        return FormDecoder.decode(query, null, true);
     }
 
     @ParameterizedTest
@@ -46,8 +46,8 @@ class FormReaderTest {
     void metadataIsJsonOrPairs() {
         Map<String, String> expected = Map.of("a", "1", "b", "x=y");
 
-        assertThat(reader.metadata("{\"a\":1,\"b\":\"x=y\"}")).isEqualTo(expected);
-        assertThat(reader.metadata("a=1,b=x=y")).isEqualTo(expected);
+        assertThat(reader.decoder().metadata("{\"a\":1,\"b\":\"x=y\"}")).isEqualTo(expected);
+        assertThat(reader.decoder().metadata("a=1,b=x=y")).isEqualTo(expected);
     }
 
     @Test

@@ -1,24 +1,17 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-package io.roster.server.snapshot;
+package io.roster.server.files;
 
-import io.roster.server.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * A lock on a data directory, so that only one server uses it: two servers would overwrite each other's snapshot. The
+ * A lock on a data directory, so that only one server uses it: two servers would overwrite each other's files. The
  * operating system releases the lock when the process ends. Thread: any.
  */
 public final class DirectoryLock implements AutoCloseable {
-
-    private static final Logger log = LoggerFactory.getLogger(DirectoryLock.class);
-
-    private static final String NAME = "registry.lock";
 
     private final FileChannel channel;
 
@@ -31,9 +24,9 @@ public final class DirectoryLock implements AutoCloseable {
      *
      * @throws IOException if the directory cannot be created, or if another server has locked it
      */
-    public static DirectoryLock take(Path directory) throws IOException {
+    public static DirectoryLock take(Path directory, String file) throws IOException {
         PrivateFiles.createDirectories(directory);
-        FileChannel channel = PrivateFiles.open(directory.resolve(NAME));
+        FileChannel channel = PrivateFiles.open(directory.resolve(file));
         try {
             if (channel.tryLock() != null) {
                 return new DirectoryLock(channel);
@@ -45,16 +38,12 @@ public final class DirectoryLock implements AutoCloseable {
             throw failure;
         }
         channel.close();
-        throw new IOException("data-dir: " + directory
-                + " is in use by another server with warm-start (expected: an unused" + " directory)");
+        throw new IOException(
+                "data-dir: " + directory + " is in use by another server (expected: a directory of its own)");
     }
 
     @Override
-    public void close() {
-        try {
-            channel.close();
-        } catch (IOException failure) {
-            log.warn("cannot release the lock of the data directory before this process ends", failure);
-        }
+    public void close() throws IOException {
+        channel.close();
     }
 }
