@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.BiConsumer;
@@ -54,8 +55,9 @@ public final class Main implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "WORKLOAD",
+            completionCandidates = WorkloadNames.class,
             description =
-                    "register, heartbeat, query, fanout, churn, idle, kill, freeze, reconnect, startup, durable, configs, config-reads, config-publishes, polls, checks, million, growth, all, peers (compares other registries), or jmh (micro-benchmarks of the registry core).")
+                    "${COMPLETION-CANDIDATES}, growth, all, peers (compares other registries), or jmh (micro-benchmarks of the registry core).")
     private String workload = "";
 
     @Option(
@@ -276,5 +278,13 @@ public final class Main implements Callable<Integer> {
     /** Prints a line about each round. */
     static BiConsumer<MeasuredServer, Round> progress(String name) {
         return (server, round) -> System.err.println(name + ' ' + server.name() + "  " + Table.summary(round));
+    }
+
+    /** The names of the workloads, for the help. */
+    static final class WorkloadNames implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return Workloads.all().stream().map(Workload::name).iterator();
+        }
     }
 }
