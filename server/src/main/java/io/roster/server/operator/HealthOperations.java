@@ -96,7 +96,7 @@ public final class HealthOperations {
                 throw RegistryException.precondition("the health check of " + key
                         + " is still working (expected: roster.check=none, or the checker NONE of its cluster)");
             }
-            return Futures.<@Nullable Void>applied(ack -> commands.execute(caller, command, ack))
+            return Futures.<@Nullable Void>applied(ack -> commands.executeIfAuthorized(caller, command, ack))
                     .thenApply(Outcome::revision);
         });
     }

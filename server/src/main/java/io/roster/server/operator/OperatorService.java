@@ -259,7 +259,7 @@ public final class OperatorService {
     /** Executes a command; the outcome is recorded in the audit log. */
     public <T extends @Nullable Object> CompletableFuture<Outcome<T>> execute(
             Caller caller, RegistryCommand<T> command) {
-        return Futures.applied(ack -> commands.execute(caller, command, ack));
+        return Futures.applied(ack -> commands.executeIfAuthorized(caller, command, ack));
     }
 
     /**

@@ -97,7 +97,7 @@ public final class PropagationOperations {
         InstanceOverride patch =
                 isListed ? new InstanceOverride(null, 0.0, null) : new InstanceOverride(false, null, null);
         SetOverride command = new SetOverride(service, instance, patch, SetOverride.Condition.INSTANCE_REGISTERED);
-        return Futures.<InstanceOverride>applied(ack -> commands.execute(caller, command, ack))
+        return Futures.<InstanceOverride>applied(ack -> commands.executeIfAuthorized(caller, command, ack))
                 .thenCompose(outcome -> await(service, outcome.revision(), timeoutMs)
                         .thenApply(report -> new Drained(outcome.result(), report)));
     }

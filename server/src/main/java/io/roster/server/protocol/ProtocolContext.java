@@ -54,7 +54,7 @@ public record ProtocolContext(
 
     /** Executes a command if its caller may. */
     public <T extends @Nullable Object> void execute(Caller caller, RegistryCommand<T> command, Ack<T> ack) {
-        commands.execute(caller, command, ack);
+        commands.executeIfAuthorized(caller, command, ack);
     }
 
     /** The server's monotonic clock. */

@@ -41,7 +41,7 @@ public final class AuthorizedRegistry {
 
     /**
      * Checks that a caller may execute a kind of command on a service, before the rest of the request is decoded.
-     * {@link #execute} checks the command itself.
+     * {@link #executeIfAuthorized} checks the command itself.
      *
      * @throws RegistryException PERMISSION_DENIED or UNAUTHENTICATED
      */
@@ -56,7 +56,8 @@ public final class AuthorizedRegistry {
      * Executes a command if its caller may; else it is refused (PERMISSION_DENIED or UNAUTHENTICATED) at once on the
      * caller's thread.
      */
-    public <T extends @Nullable Object> void execute(Caller caller, RegistryCommand<T> command, Ack<T> ack) {
+    public <T extends @Nullable Object> void executeIfAuthorized(
+            Caller caller, RegistryCommand<T> command, Ack<T> ack) {
         Role role = CommandPermissions.of(command.getClass());
         if (access.isOn()) {
             try {

@@ -103,7 +103,7 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
         }
         ClientMessage message = ((InboundMessage.Decoded) inbound).message();
         try {
-            execute(message);
+            dispatch(message);
         } catch (RegistryException refusal) {
             replies.refuse(message.getRequestId(), refusal);
         } catch (RuntimeException failure) {
@@ -112,7 +112,7 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
         }
     }
 
-    private void execute(ClientMessage message) {
+    private void dispatch(ClientMessage message) {
         if (isLeaving) {
             throw RegistryException.unavailable("the server is stopping; connect again");
         }
