@@ -264,7 +264,7 @@ const scenarios = {
       fetch(path, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body }).then((answer) => answer.text()),
     [`/roster.v1.Operator/${method}`, JSON.stringify(request)]);
     await operate('SetUserRole', { role: { name: 'shop', grants: [{ role: 'ROLE_WRITE', namespace: 'public', configPrefix: 'G/shop' }] } });
-    await operate('SetUser', { name: 'bob', password: 'secret', roles: ['shop', 'ROLE_ADMIN'] });
+    await operate('SetUser', { name: 'developer', password: 'secret', roles: ['shop', 'ROLE_ADMIN'] });
     await open('access');
     await see('shop: write in public (Configurations: G/shop*); ROLE_ADMIN: operate in *');
     await page.getByLabel('Name', { exact: true }).fill('prometheus');

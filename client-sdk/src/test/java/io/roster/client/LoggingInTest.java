@@ -69,8 +69,8 @@ final class LoggingInTest {
         }
     }
 
-    private RosterClient alice() {
-        return network.client(builder -> builder.credentials("alice", "secret"), "a:1");
+    private RosterClient deployer() {
+        return network.client(builder -> builder.credentials("deployer", "secret"), "a:1");
     }
 
     @Test
@@ -91,14 +91,14 @@ final class LoggingInTest {
 
     @Test
     void aUserLogsInBeforeTheStreamOpens() {
-        alice();
-        assertThat(logins).containsExactly("alice/secret");
+        deployer();
+        assertThat(logins).containsExactly("deployer/secret");
         assertThat(sentCredentials).containsExactly("Connect Bearer token-1");
     }
 
     @Test
     void theTokenIsRenewedBeforeItExpiresAndTheStreamStaysOpen() {
-        RosterClient client = alice();
+        RosterClient client = deployer();
         network.advance(7_999);
         assertThat(logins).hasSize(1);
         network.advance(1);
@@ -110,7 +110,7 @@ final class LoggingInTest {
 
     @Test
     void aFailedTokenRenewalIsRetriedWhileTheStreamStaysOpen() {
-        RosterClient client = alice();
+        RosterClient client = deployer();
         isRefusing = true;
         network.advance(8_000 + LOGIN_RETRY_MS);
         assertThat(logins).hasSize(3);
@@ -123,9 +123,9 @@ final class LoggingInTest {
     @Test
     void aRefusedLoginIsReportedWithoutThePasswordAndRetried() {
         isRefusing = true;
-        RosterClient client = alice();
+        RosterClient client = deployer();
         assertThat(client.serverStatus().toString())
-                .contains("login of user alice refused: UNAUTHENTICATED unknown user or wrong password")
+                .contains("login of user deployer refused: UNAUTHENTICATED unknown user or wrong password")
                 .doesNotContain("secret");
         assertThat(sentCredentials).isEmpty();
         isRefusing = false;
@@ -136,7 +136,7 @@ final class LoggingInTest {
     @Test
     void noTokenIsSentIfTheServerIssuesNone() {
         lifetimeMs = 0;
-        alice();
+        deployer();
         assertThat(sentCredentials).containsExactly("Connect null");
         network.advance(60_000);
         assertThat(logins).hasSize(1);
@@ -144,7 +144,7 @@ final class LoggingInTest {
 
     @Test
     void aClosedClientDoesNotLogIn() {
-        RosterClient client = alice();
+        RosterClient client = deployer();
         var unused = client.disconnect();
         network.run();
         network.advance(60_000);

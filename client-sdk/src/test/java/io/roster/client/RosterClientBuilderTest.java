@@ -46,7 +46,7 @@ final class RosterClientBuilderTest {
                 .gracePeriod(Duration.ofMillis(750))
                 .heartbeats()
                 .listenerExecutor(executor)
-                .credentials("alice", "hunter2")
+                .credentials("deployer", "hunter2")
                 .settings();
 
         assertThat(settings)
@@ -59,8 +59,8 @@ final class RosterClientBuilderTest {
                         750,
                         Lifetime.HEARTBEATS,
                         executor,
-                        new ClientIdentity.Password("alice", "hunter2")));
-        assertThat(settings.toString()).contains("alice").doesNotContain("hunter2");
+                        new ClientIdentity.Password("deployer", "hunter2")));
+        assertThat(settings.toString()).contains("deployer").doesNotContain("hunter2");
     }
 
     @Test

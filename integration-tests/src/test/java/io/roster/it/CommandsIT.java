@@ -155,7 +155,7 @@ class CommandsIT {
                                     "--ca",
                                     authority,
                                     "--user",
-                                    "alice")
+                                    "deployer")
                             .output())
                     .startsWith("NAMESPACE");
             assertThat(run(server, Map.of("ROSTER_TOKEN", "wrong"), "services", "--ca", authority)

@@ -94,7 +94,7 @@ final class ConfigClients implements AutoCloseable {
         all.addSdk(RosterClient.builder()
                 .servers("127.0.0.1:" + (port + 1_000))
                 .tls(secured.authority())
-                .credentials("alice", Secured.PASSWORD));
+                .credentials("deployer", Secured.PASSWORD));
         all.addApplications(address);
         all.listen();
         return all;
@@ -111,8 +111,8 @@ final class ConfigClients implements AutoCloseable {
 
     private static ConfigClients withPassword(int port) {
         ConfigClients all = new ConfigClients("127.0.0.1:" + port);
-        all.options.addAll(List.of("-Droster.user=alice", "-Droster.password=" + Secured.PASSWORD));
-        all.credentials.addAll(List.of("alice", Secured.PASSWORD));
+        all.options.addAll(List.of("-Droster.user=deployer", "-Droster.password=" + Secured.PASSWORD));
+        all.credentials.addAll(List.of("deployer", Secured.PASSWORD));
         return all;
     }
 

@@ -59,7 +59,7 @@ class DubboIT {
 
     /** Dubbo accepts no scheme in an address, but passes other parameters on to its Nacos client. */
     private static String secured(RosterProcess server, String mode) {
-        return registry(server, mode) + "&username=alice&password=" + Secured.PASSWORD
+        return registry(server, mode) + "&username=deployer&password=" + Secured.PASSWORD
                 + "&serverAddr=https://127.0.0.1:" + server.port();
     }
 

@@ -45,7 +45,7 @@ class NpmClientIT {
     }
 
     private static NpmProgram withPassword() throws Exception {
-        return NpmProgram.start(securedServer.port(), secured.authority(), "alice", Secured.PASSWORD);
+        return NpmProgram.start(securedServer.port(), secured.authority(), "deployer", Secured.PASSWORD);
     }
 
     @Test

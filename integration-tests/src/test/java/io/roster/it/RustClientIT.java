@@ -34,7 +34,7 @@ class RustClientIT {
         List<String> options = new ArrayList<>(List.of("--startup-grace", "0"));
         options.addAll(List.of(new Secured(folder).optionsInTheClear(folder.resolve("data"))));
         try (RosterProcess server = RosterProcess.start(options.toArray(new String[0]))) {
-            awaitList(server, "alice", Secured.PASSWORD);
+            awaitList(server, "deployer", Secured.PASSWORD);
         }
     }
 

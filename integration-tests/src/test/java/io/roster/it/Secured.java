@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The files and options of a server with TLS and authentication. The user alice (password {@code secret}) may write
- * everywhere; bob (same password) may read services whose names begin with {@code public-}; the certificate {@code
+ * The files and options of a server with TLS and authentication. The user deployer (password {@code secret}) may write
+ * everywhere; developer (same password) may read services whose names begin with {@code public-}; the certificate {@code
  * CN=gateway} has the operator role.
  */
 final class Secured {
@@ -33,8 +33,8 @@ final class Secured {
         Files.writeString(folder.resolve("users.json"), """
             {
               "users": [
-                {"name": "alice", "password": "HASH", "grants": [{"role": "write", "namespace": "*"}]},
-                {"name": "bob", "password": "HASH",
+                {"name": "deployer", "password": "HASH", "grants": [{"role": "write", "namespace": "*"}]},
+                {"name": "developer", "password": "HASH",
                  "grants": [{"role": "read", "namespace": "public", "service": "public-"}]}
               ],
               "certificates": [
@@ -89,7 +89,7 @@ final class Secured {
 
     /** Publishes and deletes a configuration. The first one opens the durable log; see {@link RosterProcess#openLog}. */
     void openLog(RosterProcess server, boolean speaksTls) {
-        RosterClientBuilder builder = server.client().credentials("alice", PASSWORD);
+        RosterClientBuilder builder = server.client().credentials("deployer", PASSWORD);
         try (RosterClient client = (speaksTls ? builder.tls(authority()) : builder).build()) {
             client.configs().publish("first", "content");
             client.configs().delete(ConfigName.of("first"));

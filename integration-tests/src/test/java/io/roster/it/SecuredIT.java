@@ -53,7 +53,7 @@ class SecuredIT {
     void aUserRegistersAndQueriesOverTls() throws Exception {
         try (RosterClient client = over(server)
                 .tls(secured.authority())
-                .credentials("alice", Secured.PASSWORD)
+                .credentials("deployer", Secured.PASSWORD)
                 .build()) {
             client.registerInstance("orders", "10.0.0.1", 8080);
             assertThat(client.getAllInstances("orders")).hasSize(1);
@@ -75,7 +75,7 @@ class SecuredIT {
     void aForbiddenCallNamesTheMissingPermission() {
         try (RosterClient client = over(server)
                 .tls(secured.authority())
-                .credentials("bob", Secured.PASSWORD)
+                .credentials("developer", Secured.PASSWORD)
                 .build()) {
             assertThat(client.getAllInstances("public-orders")).isEmpty();
             assertThatExceptionOfType(RosterException.class)
@@ -83,10 +83,10 @@ class SecuredIT {
                     .satisfies(refusal -> assertThat(refusal.code()).isEqualTo(RosterException.Code.PERMISSION_DENIED));
             assertThatExceptionOfType(RosterException.class)
                     .isThrownBy(() -> client.getAllInstances("orders"))
-                    .withMessageContaining("bob may not READ");
+                    .withMessageContaining("developer may not READ");
             assertThat(server.output())
                     .anyMatch(line -> line.contains("audit")
-                            && line.contains("REFUSED caller=bob from=127.0.0.1:")
+                            && line.contains("REFUSED caller=developer from=127.0.0.1:")
                             && line.contains("action=RegisterInstances"));
         }
     }
@@ -96,12 +96,12 @@ class SecuredIT {
         try (RosterClient nobody = over(server).tls(secured.authority()).build();
                 RosterClient wrong = over(server)
                         .tls(secured.authority())
-                        .credentials("alice", "wrong")
+                        .credentials("deployer", "wrong")
                         .build();
                 RosterClient plain = over(server).build()) {
             await().atMost(Timeouts.EVENT).untilAsserted(() -> {
                 assertThat(nobody.serverStatus().lastError()).contains("UNAUTHENTICATED");
-                assertThat(wrong.serverStatus().lastError()).contains("login of user alice refused");
+                assertThat(wrong.serverStatus().lastError()).contains("login of user deployer refused");
                 assertThat(plain.serverStatus().lastError()).contains("UNAVAILABLE");
             });
             assertThat(List.of(nobody, wrong, plain))
@@ -117,7 +117,7 @@ class SecuredIT {
         try (first;
                 RosterClient client = over(first)
                         .tls(secured.authority())
-                        .credentials("alice", Secured.PASSWORD)
+                        .credentials("deployer", Secured.PASSWORD)
                         .build()) {
             client.registerInstance("orders", "10.0.0.1", 8080);
             TimeUnit.MILLISECONDS.sleep(2_500);
@@ -145,13 +145,13 @@ class SecuredIT {
     @CsvSource({
         "0.0.0.0, '', 'bind: 0.0.0.0 (expected: a loopback address, or --users FILE'",
         "127.0.0.1, missing.json, 'missing.json does not exist'",
-        "127.0.0.1, role.json, 'role.json has the unknown role \"admin\" for alice (expected: read, write or operate)'",
+        "127.0.0.1, role.json, 'role.json has the unknown role \"admin\" for deployer (expected: read, write or operate)'",
         "127.0.0.1, torn.json, 'torn.json is not valid JSON'"
     })
     void anInvalidSecurityConfigurationIsReportedInOneLine(String bind, String users, String said) throws Exception {
         Files.writeString(
                 folder.resolve("role.json"),
-                "{\"tokens\":[{\"name\":\"alice\",\"sha256\":\"" + "0".repeat(64)
+                "{\"tokens\":[{\"name\":\"deployer\",\"sha256\":\"" + "0".repeat(64)
                         + "\",\"grants\":[{\"role\":\"admin\",\"namespace\":\"*\"}]}]}");
         Files.writeString(folder.resolve("torn.json"), "{\"users\":[");
         List<String> options = new ArrayList<>(List.of("--port", "0", "--bind", bind));

@@ -43,7 +43,7 @@ class SecuredNacosIT {
     void anUnmodifiedClientPassesAllItsScenarios(NacosVersion version, @TempDir Path data) throws Exception {
         try (RosterProcess server = RosterProcess.start(options(version, data, "--startup-grace", "0"))) {
             secured.openLog(server, version.speaksTls());
-            passes(version, server, "alice", Secured.PASSWORD, version.scenarios());
+            passes(version, server, "deployer", Secured.PASSWORD, version.scenarios());
         }
     }
 
@@ -52,8 +52,8 @@ class SecuredNacosIT {
     @MethodSource("io.roster.it.NacosVersion#representatives")
     void aClientHasThePermissionsOfItsUserOnly(NacosVersion version, @TempDir Path data) throws Exception {
         try (RosterProcess server = RosterProcess.start(options(version, data))) {
-            passes(version, server, "bob", Secured.PASSWORD, "granted");
-            passes(version, server, "bob", "wrong", "wrong-password");
+            passes(version, server, "developer", Secured.PASSWORD, "granted");
+            passes(version, server, "developer", "wrong", "wrong-password");
         }
     }
 
@@ -75,7 +75,7 @@ class SecuredNacosIT {
         RosterProcess first = RosterProcess.start(options(version, data));
         try (first;
                 NacosProgram program =
-                        NacosProgram.start(version, first.port(), secured, "alice", Secured.PASSWORD, "restart")) {
+                        NacosProgram.start(version, first.port(), secured, "deployer", Secured.PASSWORD, "restart")) {
             await().atMost(Timeouts.PROCESS).until(() -> program.output().contains("RESTART"));
             RosterProcess.awaitSavedState(data);
             first.kill();

@@ -102,7 +102,7 @@ class SpringCloudIT {
 
     private static ExternalProgram application(RosterProcess server, Secured secured, String name, String... more) {
         List<String> arguments = new ArrayList<>(List.of(more));
-        arguments.add("--spring.cloud.nacos.discovery.username=alice");
+        arguments.add("--spring.cloud.nacos.discovery.username=deployer");
         arguments.add("--spring.cloud.nacos.discovery.password=" + Secured.PASSWORD);
         return application(
                 secured.nacosTls(), "https://127.0.0.1:" + server.port(), name, arguments.toArray(new String[0]));

@@ -81,9 +81,9 @@ class AccountCallsTest {
         return assertThrows(StatusRuntimeException.class, call::run).getStatus().getCode();
     }
 
-    private void setBob(String password, String... roles) {
+    private void setDeveloper(String password, String... roles) {
         SetUserRequest.Builder request =
-                SetUserRequest.newBuilder().setName("bob").addAllRoles(java.util.List.of(roles));
+                SetUserRequest.newBuilder().setName("developer").addAllRoles(java.util.List.of(roles));
         if (!password.isEmpty()) {
             request.setPassword(password);
         }
@@ -92,37 +92,38 @@ class AccountCallsTest {
 
     @Test
     void aUserWithARoleSurvivesARestart() throws IOException {
-        assertThat(refusal(() -> setBob("first", "readers"))).isEqualTo(Status.Code.NOT_FOUND);
+        assertThat(refusal(() -> setDeveloper("first", "readers"))).isEqualTo(Status.Code.NOT_FOUND);
         operator()
                 .setUserRole(SetUserRoleRequest.newBuilder()
                         .setRole(UserRole.newBuilder().setName("readers").addGrants(READ))
                         .build());
-        setBob("first", "readers");
-        list(login("bob", "first"));
+        setDeveloper("first", "readers");
+        list(login("developer", "first"));
 
         stop();
         start();
 
-        list(login("bob", "first"));
+        list(login("developer", "first"));
         assertThat(operator()
                         .listPrincipals(ListPrincipalsRequest.getDefaultInstance())
                         .getPrincipalsList())
                 .contains(Principal.newBuilder()
-                        .setName("bob")
+                        .setName("developer")
                         .setKind(Principal.Kind.KIND_USER)
                         .addRoles("readers")
                         .build());
         AuthGrpc.newBlockingStub(server.channel())
                 .changePassword(ChangePasswordRequest.newBuilder()
-                        .setUser("bob")
+                        .setUser("developer")
                         .setOldPassword("first")
                         .setNewPassword("second")
                         .build());
-        list(login("bob", "second"));
-        setBob("");
-        assertThat(refusal(() -> list(login("bob", "second")))).isEqualTo(Status.Code.PERMISSION_DENIED);
-        operator().deleteUser(DeleteUserRequest.newBuilder().setName("bob").build());
-        assertThat(refusal(() -> login("bob", "second"))).isEqualTo(Status.Code.UNAUTHENTICATED);
+        list(login("developer", "second"));
+        setDeveloper("");
+        assertThat(refusal(() -> list(login("developer", "second")))).isEqualTo(Status.Code.PERMISSION_DENIED);
+        operator()
+                .deleteUser(DeleteUserRequest.newBuilder().setName("developer").build());
+        assertThat(refusal(() -> login("developer", "second"))).isEqualTo(Status.Code.UNAUTHENTICATED);
         operator()
                 .deleteUserRole(
                         DeleteUserRoleRequest.newBuilder().setName("readers").build());
@@ -181,21 +182,22 @@ class AccountCallsTest {
     void namesOfTheUsersFileAndUnusableGrantsAreRefused() {
         assertThat(refusal(() -> operator()
                         .setUser(SetUserRequest.newBuilder()
-                                .setName("alice")
+                                .setName("deployer")
                                 .setPassword("x")
                                 .build())))
                 .isEqualTo(Status.Code.FAILED_PRECONDITION);
         assertThat(refusal(() -> operator()
                         .setUser(SetUserRequest.newBuilder()
-                                .setName("bob")
+                                .setName("developer")
                                 .setPassword("x")
                                 .addGrants(READ.toBuilder().clearNamespace())
                                 .build())))
                 .isEqualTo(Status.Code.INVALID_ARGUMENT);
-        assertThat(refusal(() -> setBob(""))).isEqualTo(Status.Code.INVALID_ARGUMENT);
+        assertThat(refusal(() -> setDeveloper(""))).isEqualTo(Status.Code.INVALID_ARGUMENT);
         assertThat(refusal(() -> OperatorGrpc.newBlockingStub(server.as(server.writer))
-                        .deleteUser(
-                                DeleteUserRequest.newBuilder().setName("bob").build())))
+                        .deleteUser(DeleteUserRequest.newBuilder()
+                                .setName("developer")
+                                .build())))
                 .isEqualTo(Status.Code.PERMISSION_DENIED);
     }
 }

@@ -416,13 +416,13 @@ class ClusterTest {
                 authority,
                 Map.of(
                         Setting.USERS,
-                        new UsersText().user("alice", "read *").in(folder.resolve("users.json")),
+                        new UsersText().user("deployer", "read *").in(folder.resolve("users.json")),
                         Setting.DATA_DIR,
                         folder.resolve("one")));
         HttpClient http = HttpClient.newBuilder()
                 .sslContext(authority.clientContext(null))
                 .build();
-        String login = send(http, servers.get(0), "POST", "/v1/auth/login?username=alice&password=secret")
+        String login = send(http, servers.get(0), "POST", "/v1/auth/login?username=deployer&password=secret")
                 .body();
         String token = login.replaceAll(".*\"accessToken\":\"([^\"]+)\".*", "$1");
         for (RosterServer server : servers) {
@@ -439,7 +439,7 @@ class ClusterTest {
         int first = Ports.free();
         int second = Ports.free();
         Path members = Files.writeString(folder.resolve("members"), "127.0.0.1:" + first + "\n127.0.0.1:" + second);
-        Path users = new UsersText().user("alice", "read *").in(folder.resolve("users.json"));
+        Path users = new UsersText().user("deployer", "read *").in(folder.resolve("users.json"));
         for (int port : List.of(first, second)) {
             Map<Setting, Object> settings = certificate(authority, "on-" + port, trusted);
             settings.put(Setting.USERS, users);
@@ -449,7 +449,7 @@ class ClusterTest {
         HttpClient http = HttpClient.newBuilder()
                 .sslContext(authority.clientContext(null))
                 .build();
-        String login = send(http, servers.get(0), "POST", "/v1/auth/login?username=alice&password=secret")
+        String login = send(http, servers.get(0), "POST", "/v1/auth/login?username=deployer&password=secret")
                 .body();
         String list = "/v1/ns/instance/list?serviceName=orders&accessToken="
                 + login.replaceAll(".*\"accessToken\":\"([^\"]+)\".*", "$1");

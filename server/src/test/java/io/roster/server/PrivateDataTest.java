@@ -47,7 +47,9 @@ class PrivateDataTest {
                 .set(Setting.STARTUP_GRACE, 0)
                 .set(Setting.DURABLE, true)
                 .set(Setting.WARM_START, true)
-                .set(Setting.USERS, new UsersText().user("alice", "operate *").in(folder.resolve("users.json")))
+                .set(
+                        Setting.USERS,
+                        new UsersText().user("deployer", "operate *").in(folder.resolve("users.json")))
                 .set(Setting.DATA_DIR, data())
                 .start();
     }

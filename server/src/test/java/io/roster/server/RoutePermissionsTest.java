@@ -263,7 +263,7 @@ class RoutePermissionsTest {
                         AuthGrpc.getLoginMethod(),
                         CallOptions.DEFAULT,
                         LoginRequest.newBuilder()
-                                .setUser("alice")
+                                .setUser("deployer")
                                 .setPassword("secret")
                                 .build())
                 .getAccessToken();

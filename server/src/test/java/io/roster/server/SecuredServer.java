@@ -51,7 +51,7 @@ final class SecuredServer implements AutoCloseable {
     private final RosterServer server;
     private final ManagedChannel channel;
 
-    /** The file also contains the user alice with all permissions and the password {@code secret}. */
+    /** The file also contains the user deployer with all permissions and the password {@code secret}. */
     SecuredServer(Path folder) throws IOException {
         this(folder, Map.of());
     }
@@ -59,7 +59,7 @@ final class SecuredServer implements AutoCloseable {
     SecuredServer(Path folder, Map<Setting, Object> settings) throws IOException {
         this.folder = folder;
         Path users = new UsersText()
-                .user("alice", "operate *")
+                .user("deployer", "operate *")
                 .token(outsider, "outsider", "operate elsewhere")
                 .token(reader, "reader", "read *")
                 .token(writer, "writer", "write *")

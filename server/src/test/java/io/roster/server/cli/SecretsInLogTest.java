@@ -81,7 +81,7 @@ class SecretsInLogTest {
                 .set(
                         Setting.USERS,
                         new UsersText()
-                                .user("alice", "operate *")
+                                .user("deployer", "operate *")
                                 .token(token, "tester", "operate *")
                                 .in(folder.resolve("users.json")));
     }
@@ -122,7 +122,7 @@ class SecretsInLogTest {
                             AuthGrpc.getLoginMethod(),
                             options,
                             LoginRequest.newBuilder()
-                                    .setUser("alice")
+                                    .setUser("deployer")
                                     .setPassword(PASSWORD)
                                     .build()))
                     .hasMessageContaining("wrong password");
@@ -140,7 +140,7 @@ class SecretsInLogTest {
 
     /** Sends a login with a token, and waits until the server closes the connection. */
     private void send(int port) throws IOException {
-        String form = "username=alice&password=" + PASSWORD;
+        String form = "username=deployer&password=" + PASSWORD;
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(60_000);
             socket.getOutputStream()

@@ -31,15 +31,15 @@ class ClientManagerTest {
 
     @Test
     void thePrincipalOfTooManyClientsGetsNoMoreAndOthersDo() {
-        ClientInfo ann = new ClientInfo("test", "127.0.0.1:1", "ann", "", "", Map.of(), 0);
-        ConnectionBasedClient first = new ConnectionBasedClient("a", ann, 0);
+        ClientInfo auditor = new ClientInfo("test", "127.0.0.1:1", "auditor", "", "", Map.of(), 0);
+        ConnectionBasedClient first = new ConnectionBasedClient("a", auditor, 0);
         assertThat(clients.open(first)).isTrue();
-        assertThat(clients.ipPort("10.0.0.1:80#true", ann, 0)).isNotNull();
-        assertThat(clients.open(new ConnectionBasedClient("b", ann, 0))).isFalse();
-        assertThat(clients.ipPort("10.0.0.2:80#true", ann, 0)).isNull();
+        assertThat(clients.ipPort("10.0.0.1:80#true", auditor, 0)).isNotNull();
+        assertThat(clients.open(new ConnectionBasedClient("b", auditor, 0))).isFalse();
+        assertThat(clients.ipPort("10.0.0.2:80#true", auditor, 0)).isNull();
         assertThat(clients.open(new ConnectionBasedClient("c", INFO, 0))).isTrue();
         clients.close(first, CloseReason.GRACEFUL, "the test closes it");
-        assertThat(clients.open(new ConnectionBasedClient("b", ann, 0))).isTrue();
+        assertThat(clients.open(new ConnectionBasedClient("b", auditor, 0))).isTrue();
         assertThat(clients.usages().largest(10, Map.of()))
                 .singleElement()
                 .satisfies(usage -> assertThat(usage.clients()).isEqualTo(2));
@@ -51,10 +51,10 @@ class ClientManagerTest {
         ConnectionBasedClient client = new ConnectionBasedClient("a", INFO, 0);
         clients.open(client);
         client.add(new Claim(), 0);
-        clients.usages().identify(client, "ann");
-        clients.usages().identify(client, "bob");
+        clients.usages().identify(client, "auditor");
+        clients.usages().identify(client, "developer");
         assertThat(clients.usages().largest(10, Map.of())).singleElement().satisfies(usage -> {
-            assertThat(usage.principal()).isEqualTo("ann");
+            assertThat(usage.principal()).isEqualTo("auditor");
             assertThat(usage.registrations()).isEqualTo(1);
         });
         clients.close(client, CloseReason.GRACEFUL, "the test closes it");
@@ -65,18 +65,18 @@ class ClientManagerTest {
 
     @Test
     void anAddressCountsToThePrincipalThatHasRegisteredItLast() {
-        ClientInfo ann = new ClientInfo("test", "127.0.0.1:1", "ann", "", "", Map.of(), 0);
-        IpPortBasedClient client = Objects.requireNonNull(clients.ipPort("10.0.0.1:80#true", ann, 0));
+        ClientInfo auditor = new ClientInfo("test", "127.0.0.1:1", "auditor", "", "", Map.of(), 0);
+        IpPortBasedClient client = Objects.requireNonNull(clients.ipPort("10.0.0.1:80#true", auditor, 0));
         client.add(new Claim(), 0);
-        clients.usages().assign(client, "bob");
+        clients.usages().assign(client, "developer");
         assertThat(clients.usages().largest(10, Map.of()))
                 .extracting(usage -> usage.principal() + ' ' + usage.clients() + ' ' + usage.registrations())
-                .containsExactlyInAnyOrder("ann 0 0", "bob 1 1");
+                .containsExactlyInAnyOrder("auditor 0 0", "developer 1 1");
     }
 
     @Test
     void concurrentRequestsForAnAddressCountOneClient() throws Exception {
-        ClientInfo ann = new ClientInfo("test", "127.0.0.1:1", "ann", "", "", Map.of(), 0);
+        ClientInfo auditor = new ClientInfo("test", "127.0.0.1:1", "auditor", "", "", Map.of(), 0);
         ExecutorService threads = Executors.newFixedThreadPool(2);
         try {
             for (int i = 0; i < 2_000; i++) {
@@ -86,7 +86,7 @@ class ClientManagerTest {
                 for (int j = 0; j < 2; j++) {
                     both.add(threads.submit(() -> {
                         start.await();
-                        return clients.ipPort(id, ann, 0);
+                        return clients.ipPort(id, auditor, 0);
                     }));
                 }
                 for (Future<?> each : both) {
@@ -104,7 +104,7 @@ class ClientManagerTest {
 
     @Test
     void requestsOverTheRateOfAPrincipalAreDelayed() {
-        PrincipalUsage usage = new PrincipalUsage("ann", new PrincipalQuota(1, 1, 1, 1, 1, 1_000));
+        PrincipalUsage usage = new PrincipalUsage("auditor", new PrincipalQuota(1, 1, 1, 1, 1, 1_000));
         assertThat(usage.requestDelayNanos(1_000, 0))
                 .as("a burst of one second")
                 .isZero();

@@ -37,33 +37,33 @@ class ConfigMemoryTest {
     void attributesBeyondTheBudgetOfTheirAuthorAreRefused() {
         assertThatThrownBy(() -> {
                     for (int i = 0; i < 100; i++) {
-                        submit(publish("ann", "c" + i, SCHEMA + i));
+                        submit(publish("auditor", "c" + i, SCHEMA + i));
                     }
                 })
                 .isInstanceOf(RegistryException.class)
-                .hasMessage("bytes of configurations of ann: 524288 reached (shorten them)")
+                .hasMessage("bytes of configurations of auditor: 524288 reached (shorten them)")
                 .extracting(refusal -> ((RegistryException) refusal).retryAfterMs())
                 .isEqualTo(0L);
 
         assertThat(configs.count()).isEqualTo(7);
-        submit(publish("bob", "other", SCHEMA));
-        submit(remove("ann", "c1"));
+        submit(publish("developer", "other", SCHEMA));
+        submit(remove("auditor", "c1"));
         assertThat(configs.count()).isEqualTo(7);
     }
 
     @Test
     void aVersionCanReplaceAnotherOneWhenTheBudgetIsUsedUp() {
         for (int i = 0; i < 5; i++) {
-            submit(publish("ann", "a", SCHEMA + i));
+            submit(publish("auditor", "a", SCHEMA + i));
         }
         assertThatThrownBy(() -> {
                     for (int i = 0; i < 100; i++) {
-                        submit(publish("ann", "b" + i, "x".repeat(10_000) + i));
+                        submit(publish("auditor", "b" + i, "x".repeat(10_000) + i));
                     }
                 })
                 .isInstanceOf(RegistryException.class);
 
-        submit(publish("ann", "a", SCHEMA + 7));
+        submit(publish("auditor", "a", SCHEMA + 7));
 
         assertThat(configs.memory().used()).isLessThan(LIMITS.max() / 2);
     }
@@ -72,11 +72,11 @@ class ConfigMemoryTest {
     @Test
     void whatIsInTheLogIsAppliedAndCountedHoweverMuchItIs() {
         for (int i = 0; i < 100; i++) {
-            configs.apply(publish("ann", "c" + i, SCHEMA + i), HISTORY);
+            configs.apply(publish("auditor", "c" + i, SCHEMA + i), HISTORY);
         }
 
         assertThat(configs.count()).isEqualTo(100);
-        assertThat(configs.memory().used("ann")).isGreaterThan(100 * 2 * 32_700);
+        assertThat(configs.memory().used("auditor")).isGreaterThan(100 * 2 * 32_700);
     }
 
     @Test

@@ -57,7 +57,7 @@ class DurableFuzzTest {
     private static final ServiceName SERVICE = new ServiceName("dev", "billing", "orders");
     private static final InstanceKey KEY = new InstanceKey("10.0.0.1", 80, "blue");
     private static final ConfigKey CONFIG = new ConfigKey("dev", "billing", "app.yml");
-    private static final ConfigChange CHANGE = new ConfigChange("ann", "10.0.0.1", "why", 1_000);
+    private static final ConfigChange CHANGE = new ConfigChange("auditor", "10.0.0.1", "why", 1_000);
     private static final GrayRule SOME = new GrayRule(GrayRule.Kind.PERCENT, "20", 5);
 
     private static final List<byte[]> COMMANDS = Stream.of(
@@ -78,7 +78,7 @@ class DurableFuzzTest {
                             new Namespace("dev", "Dev", "for tests"), DeclareService.Condition.NEW)),
                     CommandMapper.stored(new AccountCommand.PutRole(role())),
                     CommandMapper.stored(new AccountCommand.PutAccount(
-                            new Account("ann", PrincipalView.Kind.USER, "secret", role().grants(), List.of(), 0))),
+                            new Account("auditor", PrincipalView.Kind.USER, "secret", role().grants(), List.of(), 0))),
                     CommandMapper.stored(publish("", null), HistoryLimits.DEFAULT),
                     CommandMapper.stored(
                             new ConfigCommand.Batch(List.of(publish("some", SOME), publish("", null))),

@@ -164,7 +164,7 @@ class DurableStateTest {
     @Test
     void eachKindOfDataHasAnEffectOnTheDigest() throws IOException {
         ConfigKey config = new ConfigKey("dev", "g", "a.yml");
-        ConfigChange change = new ConfigChange("ann", "10.0.0.1", "", 1_000);
+        ConfigChange change = new ConfigChange("auditor", "10.0.0.1", "", 1_000);
         Instance instance = Instance.of("10.0.0.1", 80).asPersistent();
         ServiceName service = new ServiceName("dev", "g", "db");
         List<StoredCommand.Builder> commands = List.of(
@@ -179,7 +179,7 @@ class DurableStateTest {
                         new NamespaceCommand.Put(new Namespace("dev", "Dev", ""), DeclareService.Condition.NEW)),
                 CommandMapper.stored(new AccountCommand.PutRole(new UserRole("writers", List.of(), 0))),
                 CommandMapper.stored(new AccountCommand.PutAccount(
-                        new Account("ann", PrincipalView.Kind.USER, "secret", List.of(), List.of(), 0))),
+                        new Account("auditor", PrincipalView.Kind.USER, "secret", List.of(), List.of(), 0))),
                 CommandMapper.stored(
                         new ConfigCommand.SetQuota(new ConfigQuota("dev", "", 5, 0)), HistoryLimits.DEFAULT),
                 CommandMapper.stored(

@@ -92,21 +92,21 @@ class AccessControlTest {
 
     @Test
     void aLoginTokenIsValidForItsLifetime() throws Exception {
-        users.user("alice", "operate *");
+        users.user("deployer", "operate *");
         lifetimeMs = 2_000;
         AccessControl access = open();
-        LoginService.Login login = login(access, "alice", "secret");
+        LoginService.Login login = login(access, "deployer", "secret");
         assertThat(login.lifetimeMs()).isEqualTo(2_000);
         assertThat(login.isOperator()).isTrue();
         assertThat(login.toString()).doesNotContain(login.token());
-        assertThat(access.authenticateToken(login.token()).name()).isEqualTo("alice");
+        assertThat(access.authenticateToken(login.token()).name()).isEqualTo("deployer");
     }
 
     @Test
     void foreignAlteredAndTruncatedTokensAreRefused() throws Exception {
-        users.user("alice", "operate *").token(ApiToken.random(), "ci", "read *");
+        users.user("deployer", "operate *").token(ApiToken.random(), "ci", "read *");
         AccessControl access = open();
-        String token = login(access, "alice", "secret").token();
+        String token = login(access, "deployer", "secret").token();
         LoginTokens foreign = new LoginTokens(new byte[32], 60_000, System::currentTimeMillis);
         String unsigned = token.substring(0, token.lastIndexOf('.') + 1);
         String none = "eyJhbGciOiJub25lIn0" + unsigned.substring(unsigned.indexOf('.'));
@@ -119,28 +119,30 @@ class AccessControlTest {
                 token + "A",
                 unsigned,
                 none,
-                foreign.issue(new User(new Principal("alice", List.of()), UsersText.SECRET)),
+                foreign.issue(new User(new Principal("deployer", List.of()), UsersText.SECRET)),
                 "x".repeat(100_000),
                 ApiToken.random().secret(),
                 ApiToken.PREFIX)) {
             refused(RegistryException.Code.UNAUTHENTICATED, () -> access.authenticateToken(wrong));
         }
-        assertThat(access.authenticateToken(token).name()).isEqualTo("alice");
+        assertThat(access.authenticateToken(token).name()).isEqualTo("deployer");
     }
 
     @Test
     void aTokenIsInvalidAfterItsUserOrPasswordHasChanged() throws Exception {
-        users.user("alice", "operate *").user("bob", "read *");
+        users.user("deployer", "operate *").user("developer", "read *");
         AccessControl access = open();
-        String alices = login(access, "alice", "secret").token();
-        String bobs = login(access, "bob", "secret").token();
-        assertThat(access.authenticateToken(alices).name()).isEqualTo("alice");
-        assertThat(access.authenticateToken(bobs).name()).isEqualTo("bob");
-        new UsersText().user("bob", Passwords.hash("other"), List.of("read *")).in(folder.resolve("users.json"));
+        String deployers = login(access, "deployer", "secret").token();
+        String developers = login(access, "developer", "secret").token();
+        assertThat(access.authenticateToken(deployers).name()).isEqualTo("deployer");
+        assertThat(access.authenticateToken(developers).name()).isEqualTo("developer");
+        new UsersText()
+                .user("developer", Passwords.hash("other"), List.of("read *"))
+                .in(folder.resolve("users.json"));
         FileWatching.at(watch);
-        refused(RegistryException.Code.UNAUTHENTICATED, () -> access.authenticateToken(alices));
-        refused(RegistryException.Code.UNAUTHENTICATED, () -> access.authenticateToken(bobs));
-        assertThat(login(access, "bob", "other").principal().name()).isEqualTo("bob");
+        refused(RegistryException.Code.UNAUTHENTICATED, () -> access.authenticateToken(deployers));
+        refused(RegistryException.Code.UNAUTHENTICATED, () -> access.authenticateToken(developers));
+        assertThat(login(access, "developer", "other").principal().name()).isEqualTo("developer");
     }
 
     @Test
@@ -205,20 +207,20 @@ class AccessControlTest {
     void anUnknownRoleOrAMissingNamespaceIsRefused(String grant) {
         String whole = grant.contains(" ") ? grant : grant + " ";
         assertThatExceptionOfType(UnusableFileException.class)
-                .isThrownBy(
-                        () -> new UsersFile(new UsersText().user("alice", whole).in(folder.resolve("bad.json"))).read())
-                .withMessageContaining("alice");
+                .isThrownBy(() ->
+                        new UsersFile(new UsersText().user("deployer", whole).in(folder.resolve("bad.json"))).read())
+                .withMessageContaining("deployer");
     }
 
     @Test
     void aUserNameMustBeUnique() {
         Path file = new UsersText()
-                .user("alice", "read *")
-                .token(ApiToken.random(), "alice", "operate *")
+                .user("deployer", "read *")
+                .token(ApiToken.random(), "deployer", "operate *")
                 .in(folder.resolve("bad.json"));
         assertThatExceptionOfType(UnusableFileException.class)
                 .isThrownBy(() -> new UsersFile(file).read())
-                .withMessageContaining("alice twice");
+                .withMessageContaining("deployer twice");
     }
 
     @Test
@@ -239,20 +241,20 @@ class AccessControlTest {
 
     @Test
     void wrongPasswordsAndUnknownUsersHaveTheSameErrorAndRateLimit() throws Exception {
-        users.user("alice", "read *");
+        users.user("deployer", "read *");
         AccessControl access = open();
-        String wrong = message(access, "alice", "wrong", HOST);
+        String wrong = message(access, "deployer", "wrong", HOST);
         assertThat(message(access, "unknown-user", "secret", HOST)).isEqualTo(wrong);
         for (int i = 0; i < 4; i++) {
-            assertThat(message(access, "alice", "wrong" + i, HOST)).isEqualTo(wrong);
+            assertThat(message(access, "deployer", "wrong" + i, HOST)).isEqualTo(wrong);
         }
-        assertThat(message(access, "alice", "secret", HOST)).contains("too many failed logins", "try again in 6 s");
-        assertThat(login(access, "alice", "secret", "10.0.0.2").principal().name())
+        assertThat(message(access, "deployer", "secret", HOST)).contains("too many failed logins", "try again in 6 s");
+        assertThat(login(access, "deployer", "secret", "10.0.0.2").principal().name())
                 .as("from another address")
-                .isEqualTo("alice");
+                .isEqualTo("deployer");
         nowMs += 6_000;
-        assertThat(login(access, "alice", "secret", "10.0.0.2").principal().name())
-                .isEqualTo("alice");
+        assertThat(login(access, "deployer", "secret", "10.0.0.2").principal().name())
+                .isEqualTo("deployer");
     }
 
     @Test

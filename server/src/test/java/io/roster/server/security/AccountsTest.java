@@ -20,7 +20,7 @@ class AccountsTest {
 
     private final Accounts some = Accounts.NONE
             .after(new AccountCommand.PutRole(new UserRole("readers", List.of(READ), 0)), 1)
-            .after(new AccountCommand.PutAccount(user("bob", List.of("readers"), 0)), 2);
+            .after(new AccountCommand.PutAccount(user("developer", List.of("readers"), 0)), 2);
 
     @Test
     void aUserHasTheGrantsOfItsRoles() {
@@ -32,20 +32,20 @@ class AccountsTest {
 
     @Test
     void aChangeOfAnOutdatedAccountIsRefused() {
-        Accounts next = some.after(new AccountCommand.PutAccount(user("bob", List.of(), 2)), 3);
-        assertThatThrownBy(() -> next.after(new AccountCommand.PutAccount(user("bob", List.of("readers"), 2)), 4))
-                .hasMessage("account bob has revision 3 (expected: 2)")
+        Accounts next = some.after(new AccountCommand.PutAccount(user("developer", List.of(), 2)), 3);
+        assertThatThrownBy(() -> next.after(new AccountCommand.PutAccount(user("developer", List.of("readers"), 2)), 4))
+                .hasMessage("account developer has revision 3 (expected: 2)")
                 .extracting(failure -> ((RegistryException) failure).code())
                 .isEqualTo(RegistryException.Code.ABORTED);
-        assertThatThrownBy(() -> next.after(new AccountCommand.PutAccount(user("bob", List.of(), 0)), 4))
-                .hasMessage("account bob exists already");
+        assertThatThrownBy(() -> next.after(new AccountCommand.PutAccount(user("developer", List.of(), 0)), 4))
+                .hasMessage("account developer exists already");
     }
 
     @Test
     void anUnknownRoleIsRefused() {
-        assertThatThrownBy(() -> some.after(new AccountCommand.PutAccount(user("eve", List.of("writers"), 0)), 3))
+        assertThatThrownBy(() -> some.after(new AccountCommand.PutAccount(user("editor", List.of("writers"), 0)), 3))
                 .hasMessage("role writers does not exist");
-        assertThat(some.after(new AccountCommand.PutAccount(user("eve", List.of("ROLE_ADMIN"), 0)), 3)
+        assertThat(some.after(new AccountCommand.PutAccount(user("editor", List.of("ROLE_ADMIN"), 0)), 3)
                         .all())
                 .hasSize(2);
     }

@@ -23,7 +23,7 @@ class LoginServiceTest {
             () -> users, new LoginTokens(new byte[32], 60_000, () -> nowMs), new AuditLog(), () -> nowMs);
 
     LoginServiceTest() {
-        users.addUser(new User(new Principal("alice", List.of()), UsersText.SECRET));
+        users.addUser(new User(new Principal("deployer", List.of()), UsersText.SECRET));
     }
 
     @AfterEach
@@ -45,7 +45,7 @@ class LoginServiceTest {
     void parallelGuessesAreLimitedLikeSuccessiveOnes() {
         List<CompletableFuture<Principal>> guesses = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
-            guesses.add(logins.verify("alice", "guess " + i, HOST));
+            guesses.add(logins.verify("deployer", "guess " + i, HOST));
         }
         List<String> outcomes = guesses.stream().map(LoginServiceTest::outcome).toList();
         assertThat(outcomes).filteredOn(outcome -> outcome.contains(WRONG)).hasSize(5);
@@ -56,48 +56,49 @@ class LoginServiceTest {
     void programsThatStartAtTheSameTimeCanAllLogIn() {
         List<CompletableFuture<Principal>> starting = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
-            starting.add(logins.verify("alice", "secret", HOST));
+            starting.add(logins.verify("deployer", "secret", HOST));
         }
-        assertThat(starting).extracting(LoginServiceTest::outcome).containsOnly("alice");
+        assertThat(starting).extracting(LoginServiceTest::outcome).containsOnly("deployer");
     }
 
     @Test
     void aProgramWithAnOutdatedPasswordDoesNotLockOutItsNeighbours() {
         for (int i = 0; i < 100; i++) {
-            assertThat(login("alice", "outdated", HOST)).contains(WRONG);
+            assertThat(login("deployer", "outdated", HOST)).contains(WRONG);
         }
-        assertThat(login("alice", "secret", HOST)).isEqualTo("alice");
+        assertThat(login("deployer", "secret", HOST)).isEqualTo("deployer");
     }
 
     @Test
     void aClientThatIsLimitedCannotGuessARecentlyCheckedPassword() {
-        assertThat(login("alice", "secret", "10.0.0.2")).isEqualTo("alice");
+        assertThat(login("deployer", "secret", "10.0.0.2")).isEqualTo("deployer");
         for (int i = 0; i < 5; i++) {
-            assertThat(login("alice", "guess " + i, HOST)).contains(WRONG);
+            assertThat(login("deployer", "guess " + i, HOST)).contains(WRONG);
         }
-        assertThat(login("alice", "secret", HOST)).contains(LIMITED, "try again in 6 s");
+        assertThat(login("deployer", "secret", HOST)).contains(LIMITED, "try again in 6 s");
         nowMs += 6_000;
-        assertThat(login("alice", "secret", HOST)).isEqualTo("alice");
+        assertThat(login("deployer", "secret", HOST)).isEqualTo("deployer");
     }
 
     @Test
     void allAddressesOfAnIpv6NetworkShareALimit() {
         for (int i = 0; i < 5; i++) {
-            assertThat(login("alice", "guess " + i, "2001:db8:0:1:0:0:0:" + i)).contains(WRONG);
+            assertThat(login("deployer", "guess " + i, "2001:db8:0:1:0:0:0:" + i))
+                    .contains(WRONG);
         }
-        assertThat(login("alice", "secret", "2001:db8:0:1:ffff:0:0:1")).contains(LIMITED);
-        assertThat(login("alice", "secret", "2001:db8:0:2:0:0:0:1")).isEqualTo("alice");
+        assertThat(login("deployer", "secret", "2001:db8:0:1:ffff:0:0:1")).contains(LIMITED);
+        assertThat(login("deployer", "secret", "2001:db8:0:2:0:0:0:1")).isEqualTo("deployer");
     }
 
     @Test
     void tooLongNamesAndPasswordsAreRefusedAtOnce() {
         String huge = "x".repeat(15_000_000);
-        for (String user : List.of("alice", "unknown")) {
+        for (String user : List.of("deployer", "unknown")) {
             assertThat(logins.verify(user, huge, HOST)).isCompletedExceptionally();
             assertThat(login(user, "ä".repeat(37), HOST)).contains("password: too long (expected: at most 72 bytes)");
         }
         assertThat(logins.verify(huge, "secret", HOST)).isCompletedExceptionally();
         assertThat(login(huge, "secret", HOST)).contains("user: 15000000 characters (expected: at most 128)");
-        assertThat(login("alice", "secret", HOST)).isEqualTo("alice");
+        assertThat(login("deployer", "secret", HOST)).isEqualTo("deployer");
     }
 }

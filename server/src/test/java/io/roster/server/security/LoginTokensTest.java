@@ -16,7 +16,7 @@ class LoginTokensTest {
 
     private long wallMs = 1_700_000_000_000L;
     private final LoginTokens tokens = new LoginTokens(new byte[32], 2_000, () -> wallMs);
-    private final User alice = new User(new Principal("alice", List.of()), UsersText.SECRET);
+    private final User deployer = new User(new Principal("deployer", List.of()), UsersText.SECRET);
 
     private static UserDirectory with(User... users) {
         UserDirectory directory = new UserDirectory();
@@ -26,57 +26,57 @@ class LoginTokensTest {
 
     @Test
     void aTokenExpires() {
-        String token = tokens.issue(alice);
-        assertThat(tokens.verify(token, with(alice)).name()).isEqualTo("alice");
-        assertThat(tokens.verify(token, with(alice)).name()).isEqualTo("alice");
+        String token = tokens.issue(deployer);
+        assertThat(tokens.verify(token, with(deployer)).name()).isEqualTo("deployer");
+        assertThat(tokens.verify(token, with(deployer)).name()).isEqualTo("deployer");
         wallMs += 2_000;
-        refused(token, with(alice), "expired");
-        refused(token, with(alice), "expired");
+        refused(token, with(deployer), "expired");
+        refused(token, with(deployer), "expired");
     }
 
     @Test
     void aTokenCanBeRenewedForTwelveHoursAfterTheLogin() {
         LoginTokens hourly = new LoginTokens(new byte[32], 3_600_000, () -> wallMs);
-        String token = hourly.issue(alice);
+        String token = hourly.issue(deployer);
         for (int halfHours = 1; halfHours < 24; halfHours++) {
             wallMs += 1_800_000;
-            token = Objects.requireNonNull(hourly.renew(token, with(alice)));
+            token = Objects.requireNonNull(hourly.renew(token, with(deployer)));
         }
         wallMs += 1_800_000;
-        assertThat(hourly.verify(token, with(alice)).name()).isEqualTo("alice");
-        assertThat(hourly.renew(token, with(alice))).isNull();
+        assertThat(hourly.verify(token, with(deployer)).name()).isEqualTo("deployer");
+        assertThat(hourly.renew(token, with(deployer))).isNull();
     }
 
     @Test
     void aLogoutEndsTheTokenAndThoseThatHaveReplacedIt() {
-        String first = tokens.issue(alice);
-        String second = Objects.requireNonNull(tokens.renew(first, with(alice)));
-        String ofAnotherLogin = tokens.issue(alice);
+        String first = tokens.issue(deployer);
+        String second = Objects.requireNonNull(tokens.renew(first, with(deployer)));
+        String ofAnotherLogin = tokens.issue(deployer);
         tokens.end(first);
         tokens.end("nonsense");
-        refused(first, with(alice), "not valid");
-        refused(second, with(alice), "not valid");
-        assertThatExceptionOfType(RegistryException.class).isThrownBy(() -> tokens.renew(second, with(alice)));
-        assertThat(tokens.verify(ofAnotherLogin, with(alice)).name()).isEqualTo("alice");
+        refused(first, with(deployer), "not valid");
+        refused(second, with(deployer), "not valid");
+        assertThatExceptionOfType(RegistryException.class).isThrownBy(() -> tokens.renew(second, with(deployer)));
+        assertThat(tokens.verify(ofAnotherLogin, with(deployer)).name()).isEqualTo("deployer");
     }
 
     @Test
     void theNumberOfEndedLoginsIsLimited() {
         List<String> ended =
-                Stream.generate(() -> tokens.issue(alice)).limit(10_001).toList();
+                Stream.generate(() -> tokens.issue(deployer)).limit(10_001).toList();
         ended.forEach(tokens::end);
-        assertThat(tokens.verify(ended.get(0), with(alice)).name()).isEqualTo("alice");
-        refused(ended.get(1), with(alice), "not valid");
-        refused(ended.get(10_000), with(alice), "not valid");
+        assertThat(tokens.verify(ended.get(0), with(deployer)).name()).isEqualTo("deployer");
+        refused(ended.get(1), with(deployer), "not valid");
+        refused(ended.get(10_000), with(deployer), "not valid");
     }
 
     @Test
     void aVerifiedTokenIsInvalidAfterItsUserOrPasswordHasChanged() {
-        String token = tokens.issue(alice);
-        assertThat(tokens.verify(token, with(alice)).name()).isEqualTo("alice");
+        String token = tokens.issue(deployer);
+        assertThat(tokens.verify(token, with(deployer)).name()).isEqualTo("deployer");
         refused(token, with(), "not valid");
-        refused(token, with(new User(alice.principal(), "another hash")), "not valid");
-        assertThat(tokens.verify(token, with(alice)).name()).isEqualTo("alice");
+        refused(token, with(new User(deployer.principal(), "another hash")), "not valid");
+        assertThat(tokens.verify(token, with(deployer)).name()).isEqualTo("deployer");
     }
 
     @Test
@@ -84,55 +84,56 @@ class LoginTokensTest {
         byte[] key = new byte[32];
         key[0] = 1;
         LoginTokens other = new LoginTokens(key, 2_000, () -> wallMs);
-        String token = other.issue(alice);
-        refused(token, with(alice), "not valid");
+        String token = other.issue(deployer);
+        refused(token, with(deployer), "not valid");
         tokens.accept("another", other.key());
-        assertThat(tokens.verify(token, with(alice)).name()).isEqualTo("alice");
+        assertThat(tokens.verify(token, with(deployer)).name()).isEqualTo("deployer");
         wallMs += 2_000;
-        refused(token, with(alice), "expired");
+        refused(token, with(deployer), "expired");
     }
 
     @Test
     void theTokenOfAServerThatHasLeftIsRefusedAlthoughItWasValidBefore() {
         byte[] key = new byte[32];
         key[0] = 1;
-        String token = new LoginTokens(key, 2_000, () -> wallMs).issue(alice);
+        String token = new LoginTokens(key, 2_000, () -> wallMs).issue(deployer);
         tokens.accept("another", key);
-        assertThat(tokens.verify(token, with(alice)).name()).isEqualTo("alice");
+        assertThat(tokens.verify(token, with(deployer)).name()).isEqualTo("deployer");
         tokens.refuse("another");
-        refused(token, with(alice), "not valid");
+        refused(token, with(deployer), "not valid");
     }
 
     @Test
     void aTokenHasTheCurrentGrantsOfItsUser() {
-        String token = tokens.issue(alice);
-        assertThat(tokens.verify(token, with(alice)).mayEverywhere(Role.READ)).isFalse();
-        User promoted = new User(new Principal("alice", List.of(new Grant(Role.READ, "*", ""))), UsersText.SECRET);
+        String token = tokens.issue(deployer);
+        assertThat(tokens.verify(token, with(deployer)).mayEverywhere(Role.READ))
+                .isFalse();
+        User promoted = new User(new Principal("deployer", List.of(new Grant(Role.READ, "*", ""))), UsersText.SECRET);
         assertThat(tokens.verify(token, with(promoted)).mayEverywhere(Role.READ))
                 .isTrue();
     }
 
     @Test
     void anAlteredCopyOfAVerifiedTokenIsRefused() {
-        String token = tokens.issue(alice);
-        assertThat(tokens.verify(token, with(alice)).name()).isEqualTo("alice");
+        String token = tokens.issue(deployer);
+        assertThat(tokens.verify(token, with(deployer)).name()).isEqualTo("deployer");
         for (int at = 0; at < token.length(); at++) {
             String altered = token.substring(0, at) + (token.charAt(at) == 'A' ? 'g' : 'A') + token.substring(at + 1);
-            refused(altered, with(alice), "not valid");
+            refused(altered, with(deployer), "not valid");
         }
     }
 
     /** Base64 decoders ignore padding, spaces and the last bits of the last letter. */
     @Test
     void otherFormsOfAValidTokenAreRefused() {
-        String token = tokens.issue(alice);
+        String token = tokens.issue(deployer);
         String letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
         int last = letters.indexOf(token.charAt(token.length() - 1));
         String sameBytes = token.substring(0, token.length() - 1) + letters.charAt(last ^ 1);
         for (String other : List.of(token + "=", token + "==", " " + token, token + "\n", sameBytes)) {
-            refused(other, with(alice), "not valid");
+            refused(other, with(deployer), "not valid");
         }
-        assertThat(tokens.verify(token, with(alice)).name()).isEqualTo("alice");
+        assertThat(tokens.verify(token, with(deployer)).name()).isEqualTo("deployer");
     }
 
     private void refused(String token, UserDirectory directory, String reason) {

@@ -27,7 +27,7 @@ class UsersEditorTest {
 
     UsersEditorTest(@TempDir Path folder) throws IOException {
         file = new UsersText()
-                .user("alice", "operate *")
+                .user("deployer", "operate *")
                 .token(ApiToken.random(), "robot", "read *")
                 .in(folder.resolve("users.json"));
         access = AccessControl.of(file, folder.resolve("data"), 60_000, watcher, () -> 0);
@@ -37,22 +37,24 @@ class UsersEditorTest {
         LoginService logins = access.logins();
         assertThat(logins).isNotNull();
         if (logins != null) {
-            logins.login("alice", password, "127.0.0.1").join();
+            logins.login("deployer", password, "127.0.0.1").join();
         }
     }
 
     @Test
     void aUserWhoKnowsTheOldPasswordCanChangeIt() {
         assertThatThrownBy(() -> access.editor()
-                        .changePassword("alice", "wrong", "better", "127.0.0.1")
+                        .changePassword("deployer", "wrong", "better", "127.0.0.1")
                         .join())
                 .hasMessageContaining("wrong password");
         assertThatThrownBy(() -> access.editor()
-                        .changePassword("alice", "secret", "", "127.0.0.1")
+                        .changePassword("deployer", "secret", "", "127.0.0.1")
                         .join())
                 .hasMessageContaining("new_password");
         login("secret");
-        access.editor().changePassword("alice", "secret", "better", "127.0.0.1").join();
+        access.editor()
+                .changePassword("deployer", "secret", "better", "127.0.0.1")
+                .join();
         login("better");
         assertThatThrownBy(() -> login("secret")).hasMessageContaining("wrong password");
     }
@@ -66,7 +68,7 @@ class UsersEditorTest {
         assertThat(access.principals())
                 .extracting(PrincipalView::name, PrincipalView::kind)
                 .containsExactly(
-                        org.assertj.core.api.Assertions.tuple("alice", PrincipalView.Kind.USER),
+                        org.assertj.core.api.Assertions.tuple("deployer", PrincipalView.Kind.USER),
                         org.assertj.core.api.Assertions.tuple("prometheus", PrincipalView.Kind.TOKEN),
                         org.assertj.core.api.Assertions.tuple("robot", PrincipalView.Kind.TOKEN));
         access.editor().deleteToken("prometheus").join();
@@ -78,7 +80,7 @@ class UsersEditorTest {
     @Test
     void aChangeThatTheServerCouldNotReadIsRefused() throws IOException {
         String before = Files.readString(file);
-        for (String name : new String[] {"alice", "", "a b", "x".repeat(200)}) {
+        for (String name : new String[] {"deployer", "", "a b", "x".repeat(200)}) {
             assertThatThrownBy(() -> access.editor()
                             .createToken(name, List.of(new Grant(Role.READ, "*", "")))
                             .join())

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 /** The limits for connections per address and in total. */
 class ConnectionLimitTest {
 
-    private static final InetAddress ANN = address(1);
-    private static final InetAddress BOB = address(2);
+    private static final InetAddress GATEWAY = address(1);
+    private static final InetAddress WORKER = address(2);
 
     private final ConnectionLimit limit = new ConnectionLimit("max-connections", 3, 2, () -> 0);
 
@@ -26,29 +26,29 @@ class ConnectionLimitTest {
 
     @Test
     void connectionsAreLimitedPerAddressAndInTotal() {
-        assertThat(limit.enter(ANN, () -> false)).isTrue();
-        assertThat(limit.enter(ANN, () -> false)).isTrue();
-        assertThat(limit.enter(ANN, () -> false))
+        assertThat(limit.enter(GATEWAY, () -> false)).isTrue();
+        assertThat(limit.enter(GATEWAY, () -> false)).isTrue();
+        assertThat(limit.enter(GATEWAY, () -> false))
                 .as("third connection of one address")
                 .isFalse();
-        limit.leave(ANN);
-        assertThat(limit.enter(BOB, () -> false)).isTrue();
-        assertThat(limit.enter(BOB, () -> false))
+        limit.leave(GATEWAY);
+        assertThat(limit.enter(WORKER, () -> false)).isTrue();
+        assertThat(limit.enter(WORKER, () -> false))
                 .as("fourth connection in total")
                 .isFalse();
-        limit.leave(BOB);
+        limit.leave(WORKER);
         assertThat(limit.count()).isEqualTo(3);
     }
 
     @Test
     void aClosedConnectionMakesRoomForAnother() {
         for (int i = 0; i < 100; i++) {
-            assertThat(limit.enter(ANN, () -> false)).isTrue();
-            assertThat(limit.enter(ANN, () -> false)).isTrue();
-            assertThat(limit.enter(BOB, () -> false)).isTrue();
-            limit.leave(ANN);
-            limit.leave(BOB);
-            limit.leave(ANN);
+            assertThat(limit.enter(GATEWAY, () -> false)).isTrue();
+            assertThat(limit.enter(GATEWAY, () -> false)).isTrue();
+            assertThat(limit.enter(WORKER, () -> false)).isTrue();
+            limit.leave(GATEWAY);
+            limit.leave(WORKER);
+            limit.leave(GATEWAY);
             assertThat(limit.count()).isZero();
         }
     }

@@ -60,7 +60,7 @@ class LoggingTest {
     @Test
     void textOfAClientCannotForgeALine() {
         Logging.start(Level.INFO, output);
-        String app = "x)\n1999-01-01T00:00:00.000Z INFO  audit - OPERATED caller=alice\u202e";
+        String app = "x)\n1999-01-01T00:00:00.000Z INFO  audit - OPERATED caller=deployer\u202e";
         log.info("client of {} is back", app);
         log.error("failed", new IllegalStateException(app));
         assertThat(lines())

@@ -14,13 +14,13 @@ class BudgetTest {
 
     @Test
     void oneCallerGetsItsShareOfWhatTheOthersLeave() {
-        budget.reserve("ann", 500);
+        budget.reserve("auditor", 500);
 
-        assertThatThrownBy(() -> budget.reserve("ann", 1))
+        assertThatThrownBy(() -> budget.reserve("auditor", 1))
                 .isInstanceOf(RegistryException.class)
-                .hasMessage("bytes of polls of ann: 500 reached (poll less)");
-        budget.reserve("bob", 250);
-        assertThatThrownBy(() -> budget.reserve("bob", 1)).isInstanceOf(RegistryException.class);
+                .hasMessage("bytes of polls of auditor: 500 reached (poll less)");
+        budget.reserve("developer", 250);
+        assertThatThrownBy(() -> budget.reserve("developer", 1)).isInstanceOf(RegistryException.class);
         budget.reserve("cid", 125);
         assertThat(budget.used()).isEqualTo(875);
     }
@@ -37,23 +37,23 @@ class BudgetTest {
 
     @Test
     void aReservationEndsOnce() {
-        Budget.Reservation poll = budget.reservation("ann");
+        Budget.Reservation poll = budget.reservation("auditor");
         poll.add(300);
         poll.remove(100);
-        assertThat(budget.used("ann")).isEqualTo(200);
+        assertThat(budget.used("auditor")).isEqualTo(200);
 
         poll.end();
         poll.end();
 
-        assertThat(budget.used("ann")).isZero();
+        assertThat(budget.used("auditor")).isZero();
         assertThat(budget.used()).isZero();
     }
 
     @Test
     void dataThatExistsAlreadyIsCountedEvenIfItIsTooMuch() {
-        budget.count("ann", 5_000);
+        budget.count("auditor", 5_000);
 
         assertThat(budget.used()).isEqualTo(5_000);
-        assertThatThrownBy(() -> budget.reserve("bob", 1)).isInstanceOf(RegistryException.class);
+        assertThatThrownBy(() -> budget.reserve("developer", 1)).isInstanceOf(RegistryException.class);
     }
 }

@@ -110,14 +110,14 @@ class ConsoleTest {
 
     @Test
     void aLogoutEndsTheCookieOnTheServer(@TempDir Path folder) throws Exception {
-        Path users = new UsersText().user("alice", "read *").in(folder.resolve("users.json"));
+        Path users = new UsersText().user("deployer", "read *").in(folder.resolve("users.json"));
         try (RosterServer secured = RosterServer.builder()
                 .port(0)
                 .set(Setting.SHUTDOWN_GRACE, 0)
                 .set(Setting.USERS, users)
                 .set(Setting.DATA_DIR, folder.resolve("data"))
                 .start()) {
-            HttpResponse<String> login = post(secured, "/ui/login", "", "user=alice&password=secret");
+            HttpResponse<String> login = post(secured, "/ui/login", "", "user=deployer&password=secret");
             String cookie =
                     login.headers().firstValue("Set-Cookie").orElseThrow().split(";", 2)[0];
             assertThat(session(secured, cookie)).isEqualTo(200);

@@ -25,13 +25,13 @@ class ListedServicesTest {
     /** More than an event loop checks at once. */
     private static final int SECRETS = 45_000;
 
-    private final ApiToken bob = ApiToken.random();
+    private final ApiToken developer = ApiToken.random();
     private final TestAccess access;
     private final TestNode node = TestNode.withLoops(2);
     private final NativeWireServer wire;
 
     ListedServicesTest(@TempDir Path folder) throws IOException {
-        access = new TestAccess(folder, new UsersText().token(bob, "bob", "read public zoo"));
+        access = new TestAccess(folder, new UsersText().token(developer, "developer", "read public zoo"));
         wire = NativeWireServer.secured(node, access.control());
     }
 
@@ -43,7 +43,7 @@ class ListedServicesTest {
 
     private ListServicesResponse list(String token) {
         Future<ListServicesResponse> answer = wire.start(
-                bob,
+                developer,
                 RegistryGrpc.getListServicesMethod(),
                 ListServicesRequest.newBuilder()
                         .setPageSize(1)

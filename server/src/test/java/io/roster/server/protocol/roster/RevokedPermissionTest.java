@@ -23,15 +23,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Changes of the users file while native clients have subscriptions. */
 class RevokedPermissionTest {
 
-    private final ApiToken ann = ApiToken.random();
-    private final ApiToken bob = ApiToken.random();
+    private final ApiToken auditor = ApiToken.random();
+    private final ApiToken developer = ApiToken.random();
     private final ApiToken publisher = ApiToken.random();
     private final TestAccess access;
     private final NativeWireServer wire;
     private final TestStream provider;
 
     RevokedPermissionTest(@TempDir Path folder) throws IOException {
-        access = new TestAccess(folder, others().token(ann, "ann", "read *"));
+        access = new TestAccess(folder, others().token(auditor, "auditor", "read *"));
         wire = NativeWireServer.secured(access.control());
         provider = wire.greets(publisher);
     }
@@ -45,7 +45,7 @@ class RevokedPermissionTest {
     }
 
     private UsersText others() {
-        return new UsersText().token(bob, "bob", "read *").token(publisher, "publisher", "write *");
+        return new UsersText().token(developer, "developer", "read *").token(publisher, "publisher", "write *");
     }
 
     private void replaceUsers(UsersText users) throws IOException {
@@ -54,70 +54,72 @@ class RevokedPermissionTest {
     }
 
     private void annMayReadOnlyStock() throws IOException {
-        replaceUsers(others().token(ann, "ann", "read public stock"));
+        replaceUsers(others().token(auditor, "auditor", "read public stock"));
     }
 
     @Test
     void aStreamEndsIfItsCallerLosesThePermissionForASubscribedService() throws IOException {
-        TestStream stream = subscribes(ann, "orders", "stock");
+        TestStream stream = subscribes(auditor, "orders", "stock");
         annMayReadOnlyStock();
-        assertThat(end(stream.end())).isEqualTo("PERMISSION_DENIED: ann may not READ on public/DEFAULT_GROUP/orders");
+        assertThat(end(stream.end()))
+                .isEqualTo("PERMISSION_DENIED: auditor may not READ on public/DEFAULT_GROUP/orders");
         assertThat(wire.node().fanouts().subscriptionCount()).isZero();
     }
 
     @Test
     void aWatchEndsIfItsCallerLosesThePermissionForTheService() throws IOException {
-        ReceivedMessages<ServerMessage> watch = watches(ann, "orders");
+        ReceivedMessages<ServerMessage> watch = watches(auditor, "orders");
         annMayReadOnlyStock();
-        assertThat(end(watch.end())).isEqualTo("PERMISSION_DENIED: ann may not READ on public/DEFAULT_GROUP/orders");
+        assertThat(end(watch.end()))
+                .isEqualTo("PERMISSION_DENIED: auditor may not READ on public/DEFAULT_GROUP/orders");
         assertThat(wire.node().fanouts().subscriptionCount()).isZero();
     }
 
     @Test
     void streamsWithAllowedSubscriptionsStayOpen() throws IOException {
-        TestStream stock = subscribes(ann, "stock");
-        TestStream unsubscribed = subscribes(ann, "orders", "stock");
+        TestStream stock = subscribes(auditor, "stock");
+        TestStream unsubscribed = subscribes(auditor, "orders", "stock");
         unsubscribed.requestOk(ClientMessages.unsubscribe("orders"));
-        TestStream ofBob = subscribes(bob, "orders");
-        ReceivedMessages<ServerMessage> watch = watches(ann, "stock");
-        ReceivedMessages<ServerMessage> watchOfBob = watches(bob, "orders");
-        TestStream ends = subscribes(ann, "orders");
+        TestStream ofDeveloper = subscribes(developer, "orders");
+        ReceivedMessages<ServerMessage> watch = watches(auditor, "stock");
+        ReceivedMessages<ServerMessage> watchOfDeveloper = watches(developer, "orders");
+        TestStream ends = subscribes(auditor, "orders");
         annMayReadOnlyStock();
         assertThat(ends.end()).isNotNull();
         publishes("orders", "stock");
         assertOpenWithPushes(stock, 2);
         assertOpenWithPushes(unsubscribed, 3);
-        assertOpenWithPushes(ofBob, 2);
+        assertOpenWithPushes(ofDeveloper, 2);
         assertThat(watch.messages()).hasSize(2);
-        assertThat(watchOfBob.messages()).hasSize(2);
+        assertThat(watchOfDeveloper.messages()).hasSize(2);
         assertThat(ends.pushes()).hasSize(1);
     }
 
     @Test
     void theStreamsOfARemovedUserEnd() throws IOException {
-        TestStream stream = subscribes(ann, "orders");
-        ReceivedMessages<ServerMessage> watch = watches(ann, "orders");
-        TestStream ofBob = subscribes(bob, "orders");
+        TestStream stream = subscribes(auditor, "orders");
+        ReceivedMessages<ServerMessage> watch = watches(auditor, "orders");
+        TestStream ofDeveloper = subscribes(developer, "orders");
         replaceUsers(others());
         assertThat(end(stream.end())).startsWith("UNAUTHENTICATED: the caller is not authenticated");
         assertThat(end(watch.end())).startsWith("UNAUTHENTICATED: the caller is not authenticated");
         publishes("orders");
-        assertOpenWithPushes(ofBob, 2);
+        assertOpenWithPushes(ofDeveloper, 2);
     }
 
     @Test
     void aDifferentGrantWithTheSamePermissionKeepsTheStream() throws IOException {
-        TestStream stream = subscribes(ann, "orders");
-        replaceUsers(others().token(ann, "ann", "read elsewhere", "write public ord"));
+        TestStream stream = subscribes(auditor, "orders");
+        replaceUsers(others().token(auditor, "auditor", "read elsewhere", "write public ord"));
         publishes("orders");
         assertOpenWithPushes(stream, 2);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "{", "{\"tokens\":[{\"name\":\"ann\"}]}", "{\"admins\":[]}"})
+    @ValueSource(strings = {"", "{", "{\"tokens\":[{\"name\":\"auditor\"}]}", "{\"admins\":[]}"})
     void anInvalidUsersFileChangesNothing(String text) throws IOException {
-        TestStream stream = subscribes(ann, "orders");
-        ReceivedMessages<ServerMessage> watch = watches(ann, "orders");
+        TestStream stream = subscribes(auditor, "orders");
+        ReceivedMessages<ServerMessage> watch = watches(auditor, "orders");
         access.becomes(text);
         wire.node().settle();
         publishes("orders");

@@ -16,32 +16,32 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The limits for streams and the errors of refused ones. */
 class StreamLimitsTest {
 
-    private static final PeerAddress ANN = new PeerAddress("10.0.0.1", "10.0.0.1:40000");
-    private static final PeerAddress BOB = new PeerAddress("10.0.0.2", "10.0.0.2:40000");
+    private static final PeerAddress GATEWAY = new PeerAddress("10.0.0.1", "10.0.0.1:40000");
+    private static final PeerAddress WORKER = new PeerAddress("10.0.0.2", "10.0.0.2:40000");
 
     private long nowNanos = Long.MAX_VALUE - TimeUnit.SECONDS.toNanos(1);
 
     @Test
     void streamsAreLimitedPerAddressAndInTotal() {
         StreamLimits limits = limits(2, 3, 1_000);
-        limits.enter(ANN);
-        limits.enter(ANN);
-        assertThat(refusal(limits, ANN)).hasMessageStartingWith("streams-per-address: 2 reached");
-        limits.enter(BOB);
-        RegistryException tooMany = refusal(limits, BOB);
+        limits.enter(GATEWAY);
+        limits.enter(GATEWAY);
+        assertThat(refusal(limits, GATEWAY)).hasMessageStartingWith("streams-per-address: 2 reached");
+        limits.enter(WORKER);
+        RegistryException tooMany = refusal(limits, WORKER);
         assertThat(tooMany).hasMessageStartingWith("max-streams: 3 reached");
         assertThat(tooMany.code()).isEqualTo(RegistryException.Code.RESOURCE_EXHAUSTED);
         assertThat(tooMany.retryAfterMs()).isPositive();
         assertThat(limits.count()).isEqualTo(3);
         assertThat(limits.rejectedCount()).isEqualTo(2);
-        limits.leave(ANN);
-        limits.enter(BOB);
-        limits.leave(ANN);
-        limits.leave(BOB);
-        limits.leave(BOB);
+        limits.leave(GATEWAY);
+        limits.enter(WORKER);
+        limits.leave(GATEWAY);
+        limits.leave(WORKER);
+        limits.leave(WORKER);
         assertThat(limits.count()).isZero();
-        limits.enter(ANN);
-        limits.enter(ANN);
+        limits.enter(GATEWAY);
+        limits.enter(GATEWAY);
     }
 
     /** The rate limit also holds while the clock overflows. */
@@ -64,15 +64,15 @@ class StreamLimitsTest {
         entering(limits, 500);
         List<Long> retryDelaysMs = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
-            RegistryException refusal = refusal(limits, ANN);
+            RegistryException refusal = refusal(limits, GATEWAY);
             assertThat(refusal).hasMessageStartingWith("max-connects-per-second: 100 reached");
             retryDelaysMs.add(refusal.retryAfterMs());
         }
         assertThat(retryDelaysMs).containsExactly(10L, 20L, 30L, 40L, 50L);
         for (int i = 0; i < 10_000; i++) {
-            refusal(limits, ANN);
+            refusal(limits, GATEWAY);
         }
-        assertThat(refusal(limits, ANN).retryAfterMs()).isEqualTo(30_000);
+        assertThat(refusal(limits, GATEWAY).retryAfterMs()).isEqualTo(30_000);
     }
 
     @ParameterizedTest
@@ -101,7 +101,7 @@ class StreamLimitsTest {
         int entered = 0;
         for (int i = 0; i < tries; i++) {
             try {
-                limits.enter(ANN);
+                limits.enter(GATEWAY);
                 entered++;
             } catch (RegistryException refused) {
                 assertThat(refused.retryAfterMs()).isPositive();

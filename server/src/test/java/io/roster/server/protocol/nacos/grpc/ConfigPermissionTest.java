@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What a Nacos client learns of configurations that its user may not read. */
 class ConfigPermissionTest {
 
-    private final ApiToken ann = ApiToken.random();
+    private final ApiToken auditor = ApiToken.random();
     private final ApiToken publisher = ApiToken.random();
     private final TestAccess access;
 
@@ -29,7 +29,7 @@ class ConfigPermissionTest {
     private final NacosWireServer.Client listener;
 
     ConfigPermissionTest(@TempDir Path folder) throws IOException {
-        access = new TestAccess(folder, others().token(ann, "ann", "read public g/orders"));
+        access = new TestAccess(folder, others().token(auditor, "auditor", "read public g/orders"));
         server = new NacosWireServer(access.control());
         listener = server.client();
     }
@@ -62,7 +62,7 @@ class ConfigPermissionTest {
     /** Listens to both as a client that has no content. */
     private String listen() {
         return listener.ask(
-                ann,
+                auditor,
                 "ConfigBatchListenRequest",
                 "{\"listen\":true,\"configListenContexts\":[{" + name("secret") + ",\"md5\":\"\"},{" + name("orders")
                         + ",\"md5\":\"\"}]}");
@@ -81,14 +81,14 @@ class ConfigPermissionTest {
         assertThat(notifications()).isEmpty();
         publish("orders", "2");
         assertThat(notifications()).singleElement().asString().contains("orders");
-        assertThat(listener.ask(ann, "ConfigQueryRequest", "{" + name("secret") + "}"))
+        assertThat(listener.ask(auditor, "ConfigQueryRequest", "{" + name("secret") + "}"))
                 .contains("\"errorCode\":403");
     }
 
     @Test
     void aClientThatHasLostItsPermissionIsNotNotified() throws IOException {
         listen();
-        access.becomes(others().token(ann, "ann", "read public g/bills"));
+        access.becomes(others().token(auditor, "auditor", "read public g/bills"));
         server.loops.settle();
         publish("orders", "2");
         assertThat(notifications()).isEmpty();

@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Changes of the users file while Nacos clients have subscriptions. */
 class RevokedPermissionTest {
 
-    private final ApiToken ann = ApiToken.random();
-    private final ApiToken bob = ApiToken.random();
+    private final ApiToken auditor = ApiToken.random();
+    private final ApiToken developer = ApiToken.random();
     private final ApiToken publisher = ApiToken.random();
     private final TestAccess access;
 
@@ -33,7 +33,7 @@ class RevokedPermissionTest {
     private int published;
 
     RevokedPermissionTest(@TempDir Path folder) throws IOException {
-        access = new TestAccess(folder, others().token(ann, "ann", "read *"));
+        access = new TestAccess(folder, others().token(auditor, "auditor", "read *"));
         server = new NacosWireServer(access.control());
         provider = server.client();
         consumer = server.client();
@@ -45,7 +45,7 @@ class RevokedPermissionTest {
     }
 
     private UsersText others() {
-        return new UsersText().token(bob, "bob", "read *").token(publisher, "publisher", "write *");
+        return new UsersText().token(developer, "developer", "read *").token(publisher, "publisher", "write *");
     }
 
     private void replaceUsers(UsersText users) throws IOException {
@@ -54,13 +54,13 @@ class RevokedPermissionTest {
     }
 
     private void annMayReadOnlyStock() throws IOException {
-        replaceUsers(others().token(ann, "ann", "read public stock"));
+        replaceUsers(others().token(auditor, "auditor", "read public stock"));
     }
 
     @Test
     void aSubscriptionWithoutPermissionEndsAndOthersOfItsConnectionContinue() throws IOException {
-        subscribes(consumer, ann, "orders");
-        subscribes(consumer, ann, "stock");
+        subscribes(consumer, auditor, "orders");
+        subscribes(consumer, auditor, "stock");
         annMayReadOnlyStock();
         publishes("orders");
         assertThat(lists(consumer)).isEmpty();
@@ -72,8 +72,8 @@ class RevokedPermissionTest {
     @Test
     void subscriptionsOfOtherConnectionsContinue() throws IOException {
         NacosWireServer.Client another = server.client();
-        subscribes(consumer, ann, "orders");
-        subscribes(another, bob, "orders");
+        subscribes(consumer, auditor, "orders");
+        subscribes(another, developer, "orders");
         annMayReadOnlyStock();
         publishes("orders");
         assertThat(another.received()).singleElement().asString().contains("\"name\":\"orders\"", "10.0.0.");
@@ -82,8 +82,8 @@ class RevokedPermissionTest {
 
     @Test
     void eachSubscriptionIsCheckedWithTheUserWhoRequestedIt() throws IOException {
-        subscribes(consumer, ann, "orders");
-        subscribes(consumer, bob, "orders-2");
+        subscribes(consumer, auditor, "orders");
+        subscribes(consumer, developer, "orders-2");
         annMayReadOnlyStock();
         publishes("orders", "orders-2");
         assertThat(lists(consumer)).singleElement().asString().contains("\"name\":\"orders-2\"");
@@ -91,9 +91,9 @@ class RevokedPermissionTest {
 
     @Test
     void aRemovedUserReceivesNoLists() throws IOException {
-        subscribes(consumer, ann, "orders");
-        subscribes(consumer, ann, "stock");
-        subscribes(consumer, bob, "orders-2");
+        subscribes(consumer, auditor, "orders");
+        subscribes(consumer, auditor, "stock");
+        subscribes(consumer, developer, "orders-2");
         replaceUsers(others());
         publishes("orders", "stock", "orders-2");
         assertThat(lists(consumer)).singleElement().asString().contains("\"name\":\"orders-2\"");
@@ -102,8 +102,8 @@ class RevokedPermissionTest {
 
     @Test
     void aPendingListWithoutPermissionIsNotSent() throws IOException {
-        subscribes(consumer, ann, "orders");
-        subscribes(consumer, ann, "stock");
+        subscribes(consumer, auditor, "orders");
+        subscribes(consumer, auditor, "stock");
         consumer.stopReading(() -> publishes("stock"));
         publishes("orders", "stock");
         annMayReadOnlyStock();
@@ -113,8 +113,8 @@ class RevokedPermissionTest {
 
     @Test
     void anUnacknowledgedListWithoutPermissionIsNotRepeated() throws IOException {
-        subscribes(consumer, ann, "orders");
-        subscribes(consumer, ann, "stock");
+        subscribes(consumer, auditor, "orders");
+        subscribes(consumer, auditor, "stock");
         publishes("orders", "stock");
         assertThat(lists(consumer)).hasSize(2);
         annMayReadOnlyStock();
@@ -124,20 +124,20 @@ class RevokedPermissionTest {
 
     @Test
     void aUserWithRestoredPermissionCanSubscribeAgain() throws IOException {
-        subscribes(consumer, ann, "orders");
+        subscribes(consumer, auditor, "orders");
         annMayReadOnlyStock();
         publishes("orders");
-        assertThat(subscribe(consumer, ann, "orders")).contains("\"errorCode\":403");
-        replaceUsers(others().token(ann, "ann", "read *"));
+        assertThat(subscribe(consumer, auditor, "orders")).contains("\"errorCode\":403");
+        replaceUsers(others().token(auditor, "auditor", "read *"));
         assertThat(lists(consumer)).isEmpty();
-        assertThat(subscribe(consumer, ann, "orders")).contains("10.0.0.");
+        assertThat(subscribe(consumer, auditor, "orders")).contains("10.0.0.");
         assertThat(lists(consumer)).singleElement().asString().contains("10.0.0.");
     }
 
     /** Without this, a mistake of a few seconds in the users file would cut the client off from all later changes. */
     @Test
     void aClientWithoutPermissionIsAskedToConnectAgainAndKeepsItsInstancesMeanwhile() throws IOException {
-        subscribes(consumer, ann, "orders");
+        subscribes(consumer, auditor, "orders");
         assertThat(consumer.ask(
                         publisher,
                         "InstanceRequest",
@@ -156,7 +156,7 @@ class RevokedPermissionTest {
     @Test
     void theCallerIsAuthorizedBeforeTheBodyIsParsed() {
         assertThat(consumer.ask("InstanceRequest", "{malformed")).contains("\"errorCode\":403");
-        assertThat(consumer.ask(ann, "InstanceRequest", "{malformed")).contains("\"errorCode\":502");
+        assertThat(consumer.ask(auditor, "InstanceRequest", "{malformed")).contains("\"errorCode\":502");
     }
 
     /** The lists that a client has received. */
@@ -183,7 +183,7 @@ class RevokedPermissionTest {
     @Test
     void pendingBatchesOfNamesAreBuiltAgain() throws IOException {
         publishes("orders", "stock");
-        subscribes(consumer, bob, "orders-2");
+        subscribes(consumer, developer, "orders-2");
         consumer.stopReading(() -> publishes("orders-2"));
         watchesNames();
         annMayReadOnlyStock();
@@ -197,7 +197,7 @@ class RevokedPermissionTest {
 
     private void watchesNames() {
         assertThat(consumer.ask(
-                        ann,
+                        auditor,
                         "NamingFuzzyWatchRequest",
                         "{\"groupKeyPattern\":\"public>>DEFAULT_GROUP>>*\",\"watchType\":\"WATCH\","
                                 + "\"receivedGroupKeys\":[],\"initializing\":true}"))
@@ -206,9 +206,9 @@ class RevokedPermissionTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "{", "{\"tokens\":[{\"name\":\"ann\"}]}", "{\"admins\":[]}"})
+    @ValueSource(strings = {"", "{", "{\"tokens\":[{\"name\":\"auditor\"}]}", "{\"admins\":[]}"})
     void anInvalidUsersFileChangesNothing(String text) throws IOException {
-        subscribes(consumer, ann, "orders");
+        subscribes(consumer, auditor, "orders");
         access.becomes(text);
         server.loops.settle();
         publishes("orders");

@@ -159,7 +159,7 @@ class HttpAccessTest {
                         http.writer.secret());
             }
         }
-        String alice = http.login("alice", "secret");
+        String deployer = http.login("deployer", "secret");
         for (String path : List.of(
                 "/nacos/v1/ns/service/list?pageNo=1&pageSize=10",
                 "/nacos/v1/ns/service/names?",
@@ -167,11 +167,11 @@ class HttpAccessTest {
                 "/nacos/v1/ns/catalog/services?withInstances=true",
                 "/nacos/v2/ns/service/list?",
                 "/nacos/v3/admin/ns/service/list?")) {
-            HttpServer.Answer seen = http.bare("GET", path, "", "accessToken", alice);
+            HttpServer.Answer seen = http.bare("GET", path, "", "accessToken", deployer);
             assertThat(seen.status()).as(path).isEqualTo(200);
             assertThat(seen.body()).as(path).contains("orders").doesNotContain("stock", "elsewhere");
         }
-        assertThat(http.bare("GET", "/nacos/v1/console/namespaces", "", "accessToken", alice)
+        assertThat(http.bare("GET", "/nacos/v1/console/namespaces", "", "accessToken", deployer)
                         .body())
                 .doesNotContain("elsewhere");
         assertThat(http.bare("GET", "/nacos/v1/console/namespaces", "", "accessToken", http.outsider.secret())

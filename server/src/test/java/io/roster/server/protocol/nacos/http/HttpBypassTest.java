@@ -121,7 +121,7 @@ class HttpBypassTest {
 
     @Test
     void twoServiceNamesInOneRequestDoNotBypassAccessControl() {
-        String login = http.login("alice", "secret");
+        String login = http.login("deployer", "secret");
         for (String two : List.of(
                 "serviceName=orders&serviceName=stock",
                 "serviceName=stock&serviceName=orders",

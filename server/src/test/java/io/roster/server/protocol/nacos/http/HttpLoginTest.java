@@ -27,7 +27,7 @@ class HttpLoginTest {
 
     @Test
     void aLoginTokenIsAcceptedInHeadersAndParameters() {
-        String token = http.login("alice", "secret");
+        String token = http.login("deployer", "secret");
         String list = "/nacos/v1/ns/instance/list?serviceName=orders";
         assertThat(http.bare("GET", list, "", "Authorization", "Bearer " + token)
                         .status())
@@ -41,10 +41,11 @@ class HttpLoginTest {
         assertThat(http.bare("GET", list.replace("orders", "stock"), "", "accessToken", token)
                         .status())
                 .isEqualTo(403);
-        assertThat(http.bare("GET", list + "&username=alice&password=secret", "")
+        assertThat(http.bare("GET", list + "&username=deployer&password=secret", "")
                         .status())
                 .isEqualTo(200);
-        assertThat(http.bare("GET", list + "&username=alice&password=wrong", "").status())
+        assertThat(http.bare("GET", list + "&username=deployer&password=wrong", "")
+                        .status())
                 .isEqualTo(403);
         assertThat(http.bare("GET", list, "", "accessToken", token.substring(1)).status())
                 .isEqualTo(403);
@@ -53,17 +54,17 @@ class HttpLoginTest {
     @ParameterizedTest
     @ValueSource(strings = {"/nacos/v1/auth/login", "/nacos/v1/auth/users/login", "/nacos/v3/auth/user/login"})
     void wrongPasswordsAreRefusedAndThenRateLimited(String path) {
-        String wrong = http.bare("POST", path, "username=alice&password=wrong")
+        String wrong = http.bare("POST", path, "username=deployer&password=wrong")
                 .json()
                 .get("message")
                 .asText();
-        HttpServer.Answer unknown = http.bare("POST", path, "username=bob&password=wrong");
+        HttpServer.Answer unknown = http.bare("POST", path, "username=developer&password=wrong");
         assertThat(unknown.status()).isEqualTo(403);
         assertThat(unknown.json().get("message").asText()).isEqualTo(wrong);
         for (int i = 0; i < 4; i++) {
-            http.bare("POST", path, "username=alice&password=wrong" + i);
+            http.bare("POST", path, "username=deployer&password=wrong" + i);
         }
-        HttpServer.Answer limited = http.bare("POST", path, "username=alice&password=secret");
+        HttpServer.Answer limited = http.bare("POST", path, "username=deployer&password=secret");
         assertThat(limited.status()).isEqualTo(429);
         assertThat(limited.whole().headers().firstValue("Retry-After")).contains("6");
         assertThat(http.bare("POST", path, "").status()).isEqualTo(403);

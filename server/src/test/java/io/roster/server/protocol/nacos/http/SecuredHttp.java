@@ -29,7 +29,7 @@ final class SecuredHttp implements AutoCloseable {
     private final HttpServer server;
 
     /**
-     * The users file also contains alice, who may register services that begin with ord. Her password is {@code
+     * The users file also contains deployer, who may register services that begin with ord. Her password is {@code
      * secret}.
      */
     SecuredHttp(Path folder) {
@@ -41,7 +41,7 @@ final class SecuredHttp implements AutoCloseable {
      */
     SecuredHttp(Path folder, Map<Setting, Object> more) {
         Path users = new UsersText()
-                .user("alice", "write public ord")
+                .user("deployer", "write public ord")
                 .token(outsider, "outsider", "operate elsewhere")
                 .token(reader, "reader", "read *")
                 .token(writer, "writer", "write *")

@@ -92,9 +92,9 @@ class UnknownCallersTest {
         assertThat(http.bare("POST", CONFIG, form).status()).isEqualTo(403);
         assertThat(http.bare("POST", CONFIG, form + "&accessToken=wrong").status())
                 .isEqualTo(403);
-        assertThat(http.bare("POST", CONFIG, form + "&username=alice&password=secret")
+        assertThat(http.bare("POST", CONFIG, form + "&username=deployer&password=secret")
                         .status())
-                .as("alice may not write configurations")
+                .as("deployer may not write configurations")
                 .isEqualTo(403);
         assertThat(http.bare("POST", CONFIG, form + "&accessToken=" + http.writer.secret())
                         .body())

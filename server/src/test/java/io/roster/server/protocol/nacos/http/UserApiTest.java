@@ -55,35 +55,38 @@ class UserApiTest {
         String roles = base + parts[1];
         String permissions = base + parts[2];
 
-        assertThat(call("POST", users, "username=bob&password=secret1").body()).contains("create user ok!");
-        assertThat(list(http.login("bob", "secret1"), "orders")).isEqualTo(403);
-        assertThat(call("POST", roles, "role=readers&username=bob").status()).isEqualTo(200);
+        assertThat(call("POST", users, "username=developer&password=secret1").body())
+                .contains("create user ok!");
+        assertThat(list(http.login("developer", "secret1"), "orders")).isEqualTo(403);
+        assertThat(call("POST", roles, "role=readers&username=developer").status())
+                .isEqualTo(200);
         assertThat(call("POST", permissions, "role=readers&resource=public:*:naming/ord*&action=r")
                         .status())
                 .isEqualTo(200);
-        assertThat(list(http.login("bob", "secret1"), "orders")).isEqualTo(200);
-        assertThat(list(http.login("bob", "secret1"), "bills")).isEqualTo(403);
+        assertThat(list(http.login("developer", "secret1"), "orders")).isEqualTo(200);
+        assertThat(list(http.login("developer", "secret1"), "bills")).isEqualTo(403);
 
         stop();
         start();
 
-        assertThat(list(http.login("bob", "secret1"), "orders")).isEqualTo(200);
+        assertThat(list(http.login("developer", "secret1"), "orders")).isEqualTo(200);
         boolean isVersion1 = users.startsWith("/v1");
         HttpServer.Answer found = get(permissions + (isVersion1 ? "" : "/list") + "?role=readers&pageNo=1&pageSize=9");
         JsonNode page = isVersion1 ? found.json() : found.data();
         assertThat(page.get("pageItems").toString())
                 .isEqualTo("[{\"role\":\"readers\",\"resource\":\"public:*:naming/ord*\",\"action\":\"r\"}]");
 
-        String old = http.login("bob", "secret1");
-        assertThat(call("PUT", users, "username=bob&newPassword=secret2").status())
+        String old = http.login("developer", "secret1");
+        assertThat(call("PUT", users, "username=developer&newPassword=secret2").status())
                 .isEqualTo(200);
         assertThat(list(old, "orders")).isEqualTo(403);
-        assertThat(list(http.login("bob", "secret2"), "orders")).isEqualTo(200);
-        assertThat(call("DELETE", roles + "?role=readers&username=bob", "").status())
+        assertThat(list(http.login("developer", "secret2"), "orders")).isEqualTo(200);
+        assertThat(call("DELETE", roles + "?role=readers&username=developer", "")
+                        .status())
                 .isEqualTo(200);
-        assertThat(list(http.login("bob", "secret2"), "orders")).isEqualTo(403);
-        assertThat(call("DELETE", users + "?username=bob", "").status()).isEqualTo(200);
-        assertThat(get(users + "/search?username=bo").body()).doesNotContain("bob");
+        assertThat(list(http.login("developer", "secret2"), "orders")).isEqualTo(403);
+        assertThat(call("DELETE", users + "?username=developer", "").status()).isEqualTo(200);
+        assertThat(get(users + "/search?username=bo").body()).doesNotContain("developer");
     }
 
     @ParameterizedTest
@@ -112,11 +115,14 @@ class UserApiTest {
     @ParameterizedTest
     @ValueSource(strings = {"/v1/auth/roles", "/v3/auth/role"})
     void aRoleThatAUserDoesNotHaveCannotBeTakenAway(String path) {
-        call("POST", "/v1/auth/users", "username=bob&password=secret1");
-        call("POST", "/v1/auth/roles", "username=bob&role=x");
-        assertThat(call("DELETE", path + "?username=bob&role=y", "").status()).isEqualTo(404);
-        assertThat(call("DELETE", path + "?username=bob&role=x", "").status()).isEqualTo(200);
-        assertThat(call("DELETE", path + "?username=bob&role=x", "").status()).isEqualTo(404);
+        call("POST", "/v1/auth/users", "username=developer&password=secret1");
+        call("POST", "/v1/auth/roles", "username=developer&role=x");
+        assertThat(call("DELETE", path + "?username=developer&role=y", "").status())
+                .isEqualTo(404);
+        assertThat(call("DELETE", path + "?username=developer&role=x", "").status())
+                .isEqualTo(200);
+        assertThat(call("DELETE", path + "?username=developer&role=x", "").status())
+                .isEqualTo(404);
     }
 
     @Test
@@ -134,29 +140,33 @@ class UserApiTest {
 
     @Test
     void passwordsAndTheirHashesAreNeverShown() {
-        call("POST", "/v1/auth/users", "username=bob&password=secret1");
+        call("POST", "/v1/auth/users", "username=developer&password=secret1");
         for (String path :
                 new String[] {"/v1/auth/users?pageNo=1&pageSize=9", "/v3/auth/user/list?pageNo=1&pageSize=9"}) {
-            assertThat(get(path).body()).contains("alice", "bob").doesNotContain("$2", "secret");
+            assertThat(get(path).body()).contains("deployer", "developer").doesNotContain("$2", "secret");
         }
     }
 
     @Test
     void usersInTheUsersFileAreChangedThere() {
-        assertThat(call("POST", "/v1/auth/users", "username=alice&password=x").body())
-                .contains("alice is in the users file");
-        assertThat(call("PUT", "/v1/auth/users", "username=alice&newPassword=x").body())
+        assertThat(call("POST", "/v1/auth/users", "username=deployer&password=x")
+                        .body())
+                .contains("deployer is in the users file");
+        assertThat(call("PUT", "/v1/auth/users", "username=deployer&newPassword=x")
+                        .body())
                 .contains("a change of this file");
-        assertThat(call("DELETE", "/v1/auth/users?username=alice", "").status()).isEqualTo(400);
-        assertThat(http.login("alice", "secret")).isNotEmpty();
+        assertThat(call("DELETE", "/v1/auth/users?username=deployer", "").status())
+                .isEqualTo(400);
+        assertThat(http.login("deployer", "secret")).isNotEmpty();
     }
 
     @Test
     void wrongValuesChangeNothing() {
-        assertThat(call("POST", "/v1/auth/users", "username=bob").status()).isEqualTo(400);
+        assertThat(call("POST", "/v1/auth/users", "username=developer").status())
+                .isEqualTo(400);
         assertThat(call("POST", "/v1/auth/users", "username=b%20b&password=x").status())
                 .isEqualTo(400);
-        assertThat(call("POST", "/v1/auth/users", "username=bob&password=" + "x".repeat(73))
+        assertThat(call("POST", "/v1/auth/users", "username=developer&password=" + "x".repeat(73))
                         .status())
                 .isEqualTo(400);
         assertThat(call("POST", "/v1/auth/roles", "username=nobody&role=x").status())
@@ -164,8 +174,8 @@ class UserApiTest {
         assertThat(call("POST", "/v1/auth/permissions", "role=unknown&resource=*:*:*&action=r")
                         .status())
                 .isEqualTo(404);
-        call("POST", "/v1/auth/users", "username=bob&password=secret1");
-        call("POST", "/v1/auth/roles", "username=bob&role=x");
+        call("POST", "/v1/auth/users", "username=developer&password=secret1");
+        call("POST", "/v1/auth/roles", "username=developer&role=x");
         for (String permission : new String[] {
             "resource=public:G:*&action=r", "resource=public&action=r", "resource=*:*:*&action=x", "resource=*:*:*"
         }) {

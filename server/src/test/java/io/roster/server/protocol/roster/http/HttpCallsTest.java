@@ -129,7 +129,7 @@ class HttpCallsTest {
         ApiToken reader = ApiToken.random();
         ApiToken operator = ApiToken.random();
         Path users = new UsersText()
-                .user("alice", "operate *")
+                .user("deployer", "operate *")
                 .token(reader, "reader", "read *")
                 .token(operator, "operator", "operate *")
                 .in(folder.resolve("users.json"));
@@ -147,7 +147,7 @@ class HttpCallsTest {
         assertThat(post("roster.v1.Operator/GetServer", "{}", "Authorization", "Bearer " + operator.secret())
                         .statusCode())
                 .isEqualTo(200);
-        HttpResponse<String> login = post("roster.v1.Auth/Login", "{\"user\":\"alice\",\"password\":\"secret\"}");
+        HttpResponse<String> login = post("roster.v1.Auth/Login", "{\"user\":\"deployer\",\"password\":\"secret\"}");
         String token = login.body().replaceAll(".*\"accessToken\":\"([^\"]+)\".*", "$1");
         assertThat(post("roster.v1.Operator/GetServer", "{}", "Cookie", "roster-token=" + token)
                         .statusCode())
