@@ -32,7 +32,7 @@ public final class ListeningClients implements ConfigListener {
     /** For each configuration its clients, with the MD5 of what they have. */
     private final ConcurrentMap<ConfigKey, Map<Waiter, String>> byKey = new ConcurrentHashMap<>();
 
-    /** The clients that name the beginnings of names. */
+    /** The clients that select configurations by a prefix. */
     private final Map<Waiter, Predicate<ConfigKey>> byPrefix = new ConcurrentHashMap<>();
 
     /** The clients without a loop that were notified since the last {@link #onReported}. */
@@ -49,7 +49,7 @@ public final class ListeningClients implements ConfigListener {
         /** The address without the port. */
         String address();
 
-        /** What it has of a configuration; null if it is not shown to operators any more. */
+        /** The version that the client has; null if operators no longer see the client. */
         @Nullable
         ListeningClient describe(ConfigKey key, String md5);
 
@@ -58,7 +58,7 @@ public final class ListeningClients implements ConfigListener {
             return null;
         }
 
-        /** Whether it has learned of a change and has not listened again. */
+        /** Whether the client was notified of a change and has not listened again. */
         default boolean isAbsent() {
             return false;
         }
@@ -69,7 +69,7 @@ public final class ListeningClients implements ConfigListener {
         }
     }
 
-    /** Adds a client, or replaces what it has. */
+    /** Adds a client, or replaces the MD5 of the content that it has. */
     public void add(ConfigKey key, Waiter client, String md5) {
         byKey.compute(key, (same, present) -> {
             Map<Waiter, String> clients = present == null ? new ConcurrentHashMap<>(2) : present;

@@ -56,7 +56,7 @@ public final class Threads {
         return await(future, Long.MAX_VALUE, activity);
     }
 
-    /** The same within a time. */
+    /** Waits for the result of a future, at most for {@code timeoutMs}. */
     public static <T> T await(Future<T> future, long timeoutMs, String activity) throws IOException {
         try {
             return future.get(timeoutMs, TimeUnit.MILLISECONDS);

@@ -44,7 +44,7 @@ public final class Futures {
         }
     }
 
-    /** A task that runs another one when it is called for the last time. */
+    /** Returns a task that runs {@code last} when it has been called {@code count} times. */
     public static Runnable afterCalls(int count, Runnable last) {
         AtomicInteger missing = new AtomicInteger(count);
         return () -> {

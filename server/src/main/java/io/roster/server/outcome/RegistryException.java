@@ -86,7 +86,7 @@ public final class RegistryException extends RuntimeException {
         return of(Code.ABORTED, message);
     }
 
-    /** What a caller is told about a failure that was logged. */
+    /** The refusal for an internal failure. The details are only in the log. */
     public static RegistryException serverFailed() {
         return of(Code.INTERNAL, "the server failed; see its log");
     }

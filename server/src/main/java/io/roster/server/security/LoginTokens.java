@@ -259,7 +259,7 @@ final class LoginTokens {
                 "the token is not valid (expected: a login token of this server or its cluster)");
     }
 
-    /** A map that drops its oldest entry when it is full. */
+    /** A map that drops the least recently used entry when it is full. */
     private static <V> Map<String, V> newCache() {
         return CacheBuilder.newBuilder()
                 .concurrencyLevel(1)

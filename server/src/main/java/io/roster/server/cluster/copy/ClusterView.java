@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * What a server knew of its cluster at one moment, at most half a second ago. Immutable.
  *
  * @param members all of them, this server first
- * @param beacon what this server tells the others
+ * @param beacon what this server sends to the others
  * @param problem why this server does not know what the whole cluster knows, or what it cannot do therefore; empty if there is none
  * @param copies what this server has of the other members
  * @param clocks the times of day on the other members

@@ -60,7 +60,7 @@ public record Limits(
             HeartbeatLimits.DEFAULT,
             CheckedNetworks.REMOTE);
 
-    /** These limits with one length for all texts: for saved data, which other limits have accepted. */
+    /** These limits with one maximum length for all texts. Saved data needs it: other limits may have accepted it. */
     public Limits withLengths(int length) {
         return new Limits(
                 length,

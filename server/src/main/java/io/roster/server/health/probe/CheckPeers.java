@@ -34,7 +34,7 @@ public interface CheckPeers {
     void confirm(InstanceKey instance, HealthCheck check, Consumer<ProbeResult> done);
 
     /**
-     * Tells the other servers whether the check of a persistent instance fails.
+     * Sends the result of the check of a persistent instance to the other servers.
      *
      * @param ifNotUnderstood called for each server that is too old for this: it learns of health only from the durable log
      */

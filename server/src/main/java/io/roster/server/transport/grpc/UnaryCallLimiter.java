@@ -19,7 +19,7 @@ import io.roster.server.transport.UnreadResponses;
  * for it. Streams count their messages themselves; see {@link GrpcOutboundStream}. Thread: any.
  *
  * @param callsPerSecond the maximum number of unary calls per second of one connection
- * @param isAuthorized Whether a call shows that its client is authorized.
+ * @param isAuthorized whether a call shows that its client is authorized.
  */
 record UnaryCallLimiter(boolean isAuthorized, int callsPerSecond) implements ServerInterceptor {
 
