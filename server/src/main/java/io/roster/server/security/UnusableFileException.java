@@ -4,7 +4,6 @@ package io.roster.server.security;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
@@ -25,17 +24,5 @@ public final class UnusableFileException extends IOException {
                         ? "cannot be read (no access)"
                         : "cannot be read: " + failure;
         return new UnusableFileException(setting, file, reason, expected);
-    }
-
-    /** The content of the file that a setting names. */
-    public static byte[] read(String setting, Path file, int maxBytes, String expected) throws UnusableFileException {
-        try {
-            if (Files.size(file) <= maxBytes) {
-                return Files.readAllBytes(file);
-            }
-        } catch (IOException failure) {
-            throw unreadable(setting, file, failure, expected);
-        }
-        throw new UnusableFileException(setting, file, "is longer than " + maxBytes + " bytes", expected);
     }
 }

@@ -100,7 +100,7 @@ record UsersFile(Path path) {
     }
 
     private Content content() throws UnusableFileException {
-        byte[] json = UnusableFileException.read(SETTING, path, MAX_BYTES, EXPECTED);
+        byte[] json = SettingFiles.read(SETTING, path, MAX_BYTES, EXPECTED);
         Content content;
         try {
             content = JSON.readValue(json, Content.class);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security.tls;
 
+import io.roster.server.security.SettingFiles;
 import io.roster.server.security.UnusableFileException;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
@@ -78,7 +79,7 @@ record PemFile(String setting, Path path) {
     }
 
     private byte[] bytes(String expected) throws UnusableFileException {
-        return UnusableFileException.read(setting, path, MAX_BYTES, expected);
+        return SettingFiles.read(setting, path, MAX_BYTES, expected);
     }
 
     UnusableFileException unusable(String problem, String expected) {
