@@ -221,7 +221,7 @@ class DnsIT {
         }
     }
 
-    /** The measured rate is in BENCHMARKS.md; here only the answers count. */
+    /** Only the answers count here, not their rate. */
     @Test
     void dnsperfGetsAnAnswerToNearlyEveryQuery() throws Exception {
         register(10);

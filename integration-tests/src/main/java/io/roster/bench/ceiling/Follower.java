@@ -21,7 +21,7 @@ final class Follower extends ClientCall.Listener<byte[]> {
     static final MethodDescriptor<byte[], byte[]> REPLICATE =
             RawMessages.method(MethodDescriptor.MethodType.CLIENT_STREAMING, "roster.bench.Ceiling/Replicate");
 
-    /** What a server sends to each other member for one change; BENCHMARKS.md has the measurement. */
+    /** What a server sends to each other member for one registration, as {@code ss -ti} counts it. */
     static final int CHANGE_BYTES = 75;
 
     /** The maximum number of changes in one message of a real server. */
