@@ -3,6 +3,7 @@
 package io.roster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -10,6 +11,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.roster.client.RosterClient;
 import io.roster.proto.v1.Instance;
 import io.roster.proto.v1.ListInstancesRequest;
 import io.roster.proto.v1.RegisterInstanceRequest;
@@ -149,6 +151,22 @@ class DurableIT {
                     .extracting(Instance::getPort)
                     .containsExactly(1, 2, 3);
             channel.shutdownNow();
+        }
+    }
+
+    /** A write that fails would end the log, and with it all changes that wait. */
+    @Test
+    void aLongConfigurationIsRefusedIfOnlyShortOnesFit() throws Exception {
+        assumeTrue(RosterProcess.canHaveDisk());
+        try (RosterProcess server = RosterProcess.startWithDisk(8 << 20);
+                RosterClient client = server.client().build()) {
+            client.configs().publish("short", "1");
+
+            assertThatThrownBy(() -> client.configs().publish("long", "x".repeat(3_500_000)))
+                    .hasMessageContaining("is full");
+
+            client.configs().publish("short", "2");
+            assertThat(server.output()).noneMatch(line -> line.contains("No space left"));
         }
     }
 

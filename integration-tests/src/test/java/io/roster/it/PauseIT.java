@@ -22,10 +22,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class PauseIT {
 
-    /**
-     * Longer than the 30 s after which silent instances are removed, and longer than clients keep a silent connection.
-     */
-    private static final long PAUSE_S = 40;
+    /** Longer than silent instances and connections are kept, and than the 60 s after which Ratis closes the durable log. */
+    private static final long PAUSE_S = 65;
 
     /** By then all clients have reconnected, and the additional time to return after a pause has ended. */
     private static final long AFTERWARDS_S = 15;
@@ -43,6 +41,7 @@ class PauseIT {
             List<ServiceEvent> events = new CopyOnWriteArrayList<>();
             consumer.subscribe("orders", events::add);
             await().atMost(Timeouts.EVENT).until(() -> !events.isEmpty());
+            provider.configs().publish("limits", "before");
             signal(server, "-STOP");
             TimeUnit.SECONDS.sleep(PAUSE_S);
             signal(server, "-CONT");
@@ -54,6 +53,8 @@ class PauseIT {
                                     instance -> assertThat(instance.healthy()).isTrue()));
             assertThat(events.get(events.size() - 1).isStale()).isFalse();
             assertThat(server.output()).anyMatch(line -> line.contains("the server was paused for "));
+            provider.configs().publish("limits", "after");
+            assertThat(consumer.configs().get("limits").orElseThrow().content()).isEqualTo("after");
             provider.deregisterInstance("orders", "10.0.0.1", 1);
             await().atMost(Timeouts.EVENT)
                     .until(() -> events.get(events.size() - 1).instances().size() == 2);

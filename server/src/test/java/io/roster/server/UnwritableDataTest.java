@@ -174,6 +174,16 @@ class UnwritableDataTest {
         assertThat(list()).hasSize(1);
     }
 
+    @Test
+    void aDirectoryThatWasRemovedIsCalledMissing() throws IOException, InterruptedException {
+        Files.delete(obstacle);
+        register(1, false);
+
+        Files.move(obstacle, folder.resolve("elsewhere"));
+
+        assertThat(post("&port=2&ephemeral=false").body()).contains("is missing");
+    }
+
     private HttpResponse<String> post(String more) throws IOException, InterruptedException {
         URI uri = URI.create(
                 "http://127.0.0.1:" + server.port() + "/nacos/v1/ns/instance?serviceName=database&ip=10.0.0.1" + more);

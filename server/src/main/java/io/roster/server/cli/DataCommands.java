@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Level;
 import io.roster.server.cli.logging.Logging;
 import io.roster.server.durable.DurableFiles;
 import io.roster.server.durable.ratis.RatisLog;
+import io.roster.server.files.PrivateFiles;
 import io.roster.server.settings.ConfigException;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;
@@ -88,7 +89,7 @@ final class DataCommands {
                 System.out.println("restored " + files.restore(file, data) + " in " + data);
             }
         } catch (IOException failure) {
-            throw new ConfigException(name + ": " + failure.getMessage());
+            throw new ConfigException(name + ": " + PrivateFiles.problem(failure));
         } finally {
             Logging.stop();
         }

@@ -2,10 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
+import io.roster.server.files.PrivateFiles;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
+import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -124,7 +126,8 @@ final class WaitingCommands {
             refuse(number, RegistryException.Code.FAILED_PRECONDITION, String.valueOf(failure.getMessage()));
             return;
         }
-        String reason = failure.getMessage() == null ? "unknown" : failure.getMessage();
+        String reason =
+                failure instanceof IOException file ? PrivateFiles.problem(file) : String.valueOf(failure.getMessage());
         if (problem.isEmpty()) {
             log.error("durable data cannot be written: {}", reason);
         }

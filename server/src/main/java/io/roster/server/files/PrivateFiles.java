@@ -5,6 +5,9 @@ package io.roster.server.files;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.FileSystems;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -131,5 +134,39 @@ public final class PrivateFiles {
 
     private static boolean isPosix() {
         return FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
+    }
+
+    /**
+     * Gives a complete file its name, also on the disk. The caller deletes the former name.
+     *
+     * @throws FileAlreadyExistsException if another file has the name
+     */
+    public static void publish(Path complete, Path name) throws IOException {
+        try {
+            // An atomic move would replace another file.
+            Files.createLink(name, complete);
+        } catch (UnsupportedOperationException | FileSystemException noLink) {
+            Files.move(complete, name);
+        }
+        forceDirectoryOf(name);
+    }
+
+    /** Forces the names in the directory of a file to the disk. Windows cannot do that. */
+    public static void forceDirectoryOf(Path file) throws IOException {
+        if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent(), StandardOpenOption.READ)) {
+                directory.force(true);
+            }
+        }
+    }
+
+    /** Why a file cannot be used, in words. The messages of the JDK often have only its name. */
+    public static String problem(IOException failure) {
+        String reason = failure instanceof NoSuchFileException
+                ? ": no such file or directory"
+                : failure instanceof AccessDeniedException
+                        ? ": no access"
+                        : failure instanceof FileAlreadyExistsException ? ": exists already" : "";
+        return failure.getMessage() + reason;
     }
 }

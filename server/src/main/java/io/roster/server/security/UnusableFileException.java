@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security;
 
+import io.roster.server.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
@@ -22,7 +23,7 @@ public final class UnusableFileException extends IOException {
                 ? "does not exist"
                 : failure instanceof AccessDeniedException
                         ? "cannot be read (no access)"
-                        : "cannot be read: " + failure;
+                        : "cannot be read: " + PrivateFiles.problem(failure);
         return new UnusableFileException(setting, file, reason, expected);
     }
 }

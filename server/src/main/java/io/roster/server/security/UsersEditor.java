@@ -107,7 +107,7 @@ record UsersEditor(Path file, Executor thread, LoginService logins, FileWatcher.
                         throw RegistryException.invalid("entry", "unusable", String.valueOf(unusable.getMessage()));
                     } catch (IOException failure) {
                         throw RegistryException.precondition(
-                                "the users file cannot be changed: " + failure.getMessage());
+                                "the users file cannot be changed: " + PrivateFiles.problem(failure));
                     }
                 },
                 thread);

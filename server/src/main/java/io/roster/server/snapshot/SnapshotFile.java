@@ -34,7 +34,7 @@ final class SnapshotFile extends RecordFile {
     void setOutdated(boolean isOutdated) throws IOException {
         if (isOutdated) {
             PrivateFiles.write(outdated, new byte[0]);
-            forceDirectory();
+            PrivateFiles.forceDirectoryOf(path());
         } else {
             Files.deleteIfExists(outdated);
         }

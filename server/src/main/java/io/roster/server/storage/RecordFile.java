@@ -68,14 +68,7 @@ public class RecordFile {
         } finally {
             Files.deleteIfExists(next);
         }
-        forceDirectory();
-    }
-
-    /** Forces the names of the files in its directory to the disk. */
-    public void forceDirectory() throws IOException {
-        try (FileChannel directory = FileChannel.open(path.toAbsolutePath().getParent(), StandardOpenOption.READ)) {
-            directory.force(true);
-        }
+        PrivateFiles.forceDirectoryOf(path);
     }
 
     private void writeNext(Iterator<Record> records) throws IOException {

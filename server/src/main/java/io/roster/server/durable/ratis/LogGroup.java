@@ -278,9 +278,9 @@ final class LogGroup {
         try {
             return server.transferLeadershipAsync(new TransferLeadershipRequest(
                             client, self, RatisLog.GROUP, CallId.getAndIncrement(), next.getId(), timeoutMs))
-                    .thenApply(reply -> reply.isSuccess() ? "" : String.valueOf(reply.getException()));
+                    .thenApply(reply -> reply.isSuccess() ? "" : Refusals.text(reply.getException()));
         } catch (IOException notNow) {
-            return CompletableFuture.completedFuture(String.valueOf(notNow.getMessage()));
+            return CompletableFuture.completedFuture(Refusals.text(notNow));
         }
     }
 

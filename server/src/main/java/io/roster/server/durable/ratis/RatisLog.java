@@ -48,9 +48,6 @@ public final class RatisLog implements CommandLog {
 
     private static final long SNAPSHOT_TIMEOUT_MS = 60_000;
 
-    /** The disk must have room for the preallocated part of a new segment and for one command. */
-    private static final long MIN_FREE_BYTES = 2L << 20;
-
     private static final long OPEN_TIMEOUT_MS = 60_000;
     private static final long POLL_MS = 2;
 
@@ -136,7 +133,7 @@ public final class RatisLog implements CommandLog {
         Path parent = directory.toAbsolutePath().getParent();
         if (parent != null && !Files.exists(directory)) {
             PrivateFiles.createDirectories(parent);
-            checkSpace(parent);
+            DiskSpace.check(parent, 0);
         }
         LogPreparation.setAsideIfDamaged(directory, peers);
         DirectoryUse use = DirectoryUse.begin(directory);
@@ -174,7 +171,9 @@ public final class RatisLog implements CommandLog {
                 server.close();
             }
             use.close();
-            throw unusable instanceof IOException failure ? failure : new IOException(unusable);
+            throw unusable instanceof IOException failure
+                    ? failure
+                    : new IOException(Refusals.text(unusable), unusable);
         }
     }
 
@@ -294,7 +293,7 @@ public final class RatisLog implements CommandLog {
     @Override
     public CompletableFuture<Void> append(byte[] command) {
         try {
-            checkSpace(directory);
+            DiskSpace.check(directory, command.length);
         } catch (IOException full) {
             return CompletableFuture.failedFuture(full);
         }
@@ -313,16 +312,6 @@ public final class RatisLog implements CommandLog {
     private void requestSnapshot() {
         var unused = server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
                 ClientId.randomId(), server.getId(), GROUP, CallId.getAndIncrement(), SNAPSHOT_TIMEOUT_MS, 1));
-    }
-
-    /** After a failed write the log must be opened again, so it is better not to try. */
-    private static void checkSpace(Path directory) throws IOException {
-        // Path has no such method, and FileStore reads the list of all mounted file systems each time.
-        long free = directory.toFile().getUsableSpace();
-        if (free < MIN_FREE_BYTES) {
-            throw new IOException("the disk of " + directory + " is full: " + free
-                    + " bytes are free (expected: at least " + MIN_FREE_BYTES + ")");
-        }
     }
 
     @Override

@@ -336,8 +336,7 @@ final class Writes {
                             .build())
                     .thenApply(Writes::result);
         } catch (IOException | RuntimeException notWritten) {
-            return CompletableFuture.completedFuture(
-                    result(Outcome.OUTCOME_NOT_LEADER, String.valueOf(notWritten.getMessage())));
+            return CompletableFuture.completedFuture(result(Outcome.OUTCOME_NOT_LEADER, Refusals.text(notWritten)));
         }
     }
 
@@ -351,7 +350,7 @@ final class Writes {
         // A former leader may have written the command to its log, and the next one may commit it.
         return LogWriteResult.newBuilder()
                 .setOutcome(isOtherLeader ? Outcome.OUTCOME_NOT_LEADER : Outcome.OUTCOME_FAILED)
-                .setReason(String.valueOf(reply.getException()))
+                .setReason(Refusals.text(reply.getException()))
                 .setUncertain(true)
                 .build();
     }

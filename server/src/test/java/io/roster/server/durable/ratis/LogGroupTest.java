@@ -122,7 +122,9 @@ class LogGroupTest {
         logs.disconnect(first);
         append(second, "during");
         assertThatThrownBy(() -> first.append("alone").get(60, TimeUnit.SECONDS))
-                .hasCauseInstanceOf(IOException.class);
+                .hasCauseInstanceOf(IOException.class)
+                .cause()
+                .hasMessageNotContainingAny("Exception", "group-");
         assertThat(first.applied()).containsOnly("before");
         logs.reconnect();
         append(first, "after");
@@ -144,6 +146,24 @@ class LogGroupTest {
         }
         assertThatThrownBy(() -> first.log().transferLead("server-9:1").get(60, TimeUnit.SECONDS))
                 .hasMessageContaining("server-9:1 cannot lead the durable log (expected: one of [server-1:1");
+    }
+
+    @Test
+    void aMemberThatHasRestartedCanTakeTheLeadOfAnIdleLog() throws Exception {
+        logs.openAll();
+        append(first, "before");
+        Member follower = logs.members().stream()
+                .filter(member -> !member.self().equals(first.log().view().leader()))
+                .findFirst()
+                .orElseThrow();
+        eventually(() -> follower.applied().contains("before"));
+        follower.closeLog();
+        follower.open();
+        eventually(() -> !follower.log().view().leader().isEmpty());
+
+        follower.log().transferLead(follower.self()).get(60, TimeUnit.SECONDS);
+
+        eventually(() -> follower.log().view().leader().equals(follower.self()));
     }
 
     /** Otherwise the thread that writes, perhaps an event loop, would call it without end. */
