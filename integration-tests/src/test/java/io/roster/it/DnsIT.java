@@ -169,7 +169,10 @@ class DnsIT {
                   port: %1$d
                   do-daemonize: no
                   do-not-query-localhost: no
-                  module-config: "iterator"
+                  trust-anchor: ". DS 1 8 2 0000000000000000000000000000000000000000000000000000000000000000"
+                  trust-anchor-signaling: no
+                  domain-insecure: "roster"
+                  domain-insecure: "10.in-addr.arpa"
                   username: ""
                   chroot: ""
                   directory: "%2$s"

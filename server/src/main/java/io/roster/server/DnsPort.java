@@ -37,7 +37,8 @@ record DnsPort(DnsServer server, DnsEndpoint endpoint) {
                 context.registry(),
                 settings,
                 reachable(address.getAddress()),
-                context.queries().overDns());
+                context.queries().overDns(),
+                context.startupGrace()::mayMissInstances);
         try {
             return new DnsPort(server, DnsEndpoint.open(address, config.eventLoops(), server));
         } catch (IOException failure) {

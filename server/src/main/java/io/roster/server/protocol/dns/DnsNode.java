@@ -9,8 +9,12 @@ import org.xbill.DNS.Name;
 /** What a DNS name of this server stands for. */
 sealed interface DnsNode {
 
-    /** The instances of a service. */
-    record Service(ServiceName name) implements DnsNode {}
+    /**
+     * The instances of a service.
+     *
+     * @param isLocation whether the name is written as in RFC 2782, for SRV records
+     */
+    record Service(ServiceName name, boolean isLocation) implements DnsNode {}
 
     /** An IP address. */
     record Address(InetAddress address) implements DnsNode {}

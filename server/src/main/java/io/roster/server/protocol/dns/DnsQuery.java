@@ -78,13 +78,14 @@ record DnsQuery(Header header, Name name, int type, int dclass, int edns, int da
                 options = found;
             }
         }
-        boolean isLong = options != null && options.getPayloadSize() >= LONG_BYTES;
+        int datagramBytes =
+                options == null ? SHORT_BYTES : Math.max(SHORT_BYTES, Math.min(LONG_BYTES, options.getPayloadSize()));
         return new DnsQuery(
                 header,
                 question.getName(),
                 question.getType(),
                 question.getDClass(),
                 options == null ? -1 : options.getVersion(),
-                isLong ? LONG_BYTES : SHORT_BYTES);
+                datagramBytes);
     }
 }

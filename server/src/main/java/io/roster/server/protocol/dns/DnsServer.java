@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.HINFORecord;
@@ -44,18 +45,26 @@ public final class DnsServer implements DnsHandler {
     private final ServiceRecords records;
     private final AnswerLimit limit;
     private final LongAdder queries;
+    private final BooleanSupplier mayMissInstances;
 
     /** The serial number of the zones before the first change: later than that of an earlier run, as a rule. */
     private final long firstSerial = TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis());
 
     /** The cached records of a type. */
-    private record RecordsKey(int type) {}
+    private record RecordsKey(int type, boolean isLocation) {}
 
     /**
      * @param self the address of this server
      * @param queries counts the queries
+     * @param mayMissInstances whether services may only be late after a restart
      */
-    public DnsServer(Registry registry, DnsSettings settings, InetAddress self, LongAdder queries) {
+    public DnsServer(
+            Registry registry,
+            DnsSettings settings,
+            InetAddress self,
+            LongAdder queries,
+            BooleanSupplier mayMissInstances) {
+        this.mayMissInstances = mayMissInstances;
         ServiceIndex services = new ServiceIndex(settings.hiddenNamespaces());
         this.registry = registry;
         this.settings = settings;
@@ -123,6 +132,11 @@ public final class DnsServer implements DnsHandler {
             return Rcode.REFUSED;
         }
         DnsNode node = zones.find(query.name(), zone);
+        if (node == DnsNode.Other.MISSING && mayMissInstances.getAsBoolean()) {
+            // Resolvers would remember that the name does not exist. Now they ask another server, or use what they
+            // have.
+            return Rcode.SERVFAIL;
+        }
         RecordSet found = records(node, query.type());
         if (found.isEmpty()) {
             answer.add(Section.AUTHORITY, start(zone).toWireCanonical());
@@ -142,8 +156,8 @@ public final class DnsServer implements DnsHandler {
             ServiceSnapshot snapshot = registry.snapshot(service.name());
             return snapshot.derived(VIEW)
                     .get(
-                            new RecordsKey(type),
-                            () -> records.of(snapshot.select(VIEW).instances(), type));
+                            new RecordsKey(type, service.isLocation()),
+                            () -> records.of(snapshot.select(VIEW).instances(), type, service.isLocation()));
         } else if (node instanceof DnsNode.Address address && type == ServiceRecords.typeOf(address.address())) {
             return one(records.address(Name.root, address.address()));
         } else if (node instanceof DnsNode.Reverse reverse && type == Type.PTR) {

@@ -115,7 +115,7 @@ final class DnsZones {
             ServiceName found = last == 0 ? null : service(labels.subList(0, last), labels.subList(last, last + 1));
             return found == null
                     ? below(List.of(labels.get(last), ServiceName.DEFAULT_NAMESPACE))
-                    : new DnsNode.Service(found);
+                    : new DnsNode.Service(found, false);
         }
         List<String> rest = labels.subList(0, last);
         return switch (labels.get(last)) {
@@ -141,7 +141,7 @@ final class DnsZones {
             int end = Math.max(1, size - 2);
             found = service(labels.subList(0, end), labels.subList(end, size));
         }
-        return found == null ? below(labels) : new DnsNode.Service(found);
+        return found == null ? below(labels) : new DnsNode.Service(found, protocol > 0);
     }
 
     /**

@@ -4,7 +4,9 @@ package io.roster.server.protocol.dns;
 
 import com.google.common.primitives.Bytes;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Record;
@@ -48,13 +50,15 @@ final class RecordSet {
         additional = new byte[records.length][];
         weights = new double[records.length];
         double sum = 0;
+        Set<Record> seen = new HashSet<>();
         for (int i = 0; i < weights.length; i++) {
             Entry entry = entries.get(i);
             sum += entry.weight();
             weights[i] = sum;
             records[i] = encode(entry.record());
-            additional[i] =
-                    entry.additional() == null ? NOTHING : entry.additional().toWireCanonical();
+            additional[i] = entry.additional() == null || !seen.add(entry.additional())
+                    ? NOTHING
+                    : entry.additional().toWireCanonical();
         }
     }
 

@@ -4,6 +4,7 @@ package io.roster.server.protocol.dns;
 
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.IpNetwork;
+import io.roster.server.text.Text;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
@@ -42,9 +43,15 @@ record ServiceRecords(DnsZones zones, DnsSettings settings) {
     private static final int MAX_WEIGHT = 65_535;
 
     /** The records of a type; empty if the service has none. */
-    RecordSet of(List<Instance> listed, int type) {
+    RecordSet of(List<Instance> listed, int type, boolean isLocation) {
         List<Instance> instances =
                 listed.stream().filter(instance -> instance.weight() > 0).toList();
+        // An alias can have no other records (RFC 2181, 10.1).
+        if (!isLocation
+                && instances.stream()
+                        .allMatch(instance -> IpNetwork.literal(instance.key().ip()) == null)) {
+            return aliases(instances);
+        }
         return switch (type) {
             case Type.A, Type.AAAA -> addresses(instances, type);
             case Type.SRV -> locations(instances);
@@ -56,17 +63,15 @@ record ServiceRecords(DnsZones zones, DnsSettings settings) {
     /** One record for each address, however many instances it has. */
     private RecordSet addresses(List<Instance> instances, int type) {
         Map<InetAddress, Double> weights = new LinkedHashMap<>();
-        boolean hasAddress = false;
+
         for (Instance instance : instances) {
             InetAddress address = IpNetwork.literal(instance.key().ip());
-            hasAddress |= address != null;
+
             if (address != null && type == typeOf(address)) {
                 weights.merge(address, instance.weight(), Double::sum);
             }
         }
-        if (!hasAddress) {
-            return aliases(instances);
-        }
+
         List<RecordSet.Entry> entries = new ArrayList<>();
         weights.forEach((address, weight) -> entries.add(new RecordSet.Entry(weight, address(Name.root, address))));
         return new RecordSet(entries);
@@ -117,7 +122,7 @@ record ServiceRecords(DnsZones zones, DnsSettings settings) {
                     texts,
                     room,
                     "address",
-                    instance.key().ip() + ':' + instance.key().port());
+                    Text.address(instance.key().ip(), instance.key().port()));
             for (Map.Entry<String, String> entry : instance.metadata().entrySet()) {
                 room -= add(texts, room, entry.getKey(), entry.getValue());
             }

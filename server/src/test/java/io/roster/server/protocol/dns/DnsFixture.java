@@ -35,6 +35,8 @@ final class DnsFixture {
     private final StreamClient provider = node.provider("provider");
     private DnsServer server = server(0, false);
 
+    boolean mayMissInstances;
+
     /** Replaces the server by one with other settings; the registry stays. */
     void configure(int answersPerSecond, boolean hasMetadata) {
         server = server(answersPerSecond, hasMetadata);
@@ -51,7 +53,8 @@ final class DnsFixture {
                         hasMetadata,
                         answersPerSecond),
                 address("10.9.9.9"),
-                new LongAdder());
+                new LongAdder(),
+                () -> mayMissInstances);
     }
 
     static InetAddress address(String text) {

@@ -49,7 +49,8 @@ class DnsFuzzTest {
             new DnsSettings(
                     "roster", 5, List.of(Objects.requireNonNull(IpNetwork.parse("127.0.0.1"))), Set.of(), true, 0),
             CLIENT,
-            new LongAdder());
+            new LongAdder(),
+            () -> false);
 
     private static byte[] query(String name, int type) {
         Message query = Message.newQuery(Record.newRecord(Name.fromConstantString(name), type, DClass.IN));
@@ -87,7 +88,7 @@ class DnsFuzzTest {
                 assertThat(text).isEqualTo(text.toLowerCase(Locale.ROOT)).matches("[a-z0-9_.-]+");
                 Name whole = Name.fromConstantString(text);
                 assertThat(zones.find(whole, Objects.requireNonNull(zones.zoneOf(whole))))
-                        .isEqualTo(new DnsNode.Service(service));
+                        .isEqualTo(new DnsNode.Service(service, false));
             }
         });
     }

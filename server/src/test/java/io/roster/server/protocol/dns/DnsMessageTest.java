@@ -105,4 +105,17 @@ class DnsMessageTest {
                 .as("over TCP")
                 .hasSize(1);
     }
+
+    /** glibc announces this length. */
+    @Test
+    void aClientThatAccepts1200BytesGetsThem() {
+        dns.register(
+                "orders",
+                IntStream.range(0, 60).mapToObj(i -> "10.0.0." + i + ":80").toArray(String[]::new));
+        Message query = DnsFixture.query("orders.svc.roster", Type.A);
+        query.removeAllRecords(Section.ADDITIONAL);
+        query.addRecord(new OPTRecord(1_200, 0, 0), Section.ADDITIONAL);
+
+        assertThat(dns.answer(query, true).getSection(Section.ANSWER)).hasSize(60);
+    }
 }

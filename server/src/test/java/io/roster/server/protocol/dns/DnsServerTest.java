@@ -211,7 +211,10 @@ class DnsServerTest {
                 InstanceText.service("orders"),
                 new Instance(new InstanceKey("db.example.com", 80, "DEFAULT"), 1, true, true, Map.of()));
         assertThat(dns.records("orders.svc.roster", Type.A)).containsExactly("db.example.com.");
-        assertThat(dns.records("orders.svc.roster", Type.SRV)).containsExactly("0 100 80 db.example.com.");
+        assertThat(dns.records("orders.svc.roster", Type.SRV))
+                .as("an alias has no other records")
+                .containsExactly("db.example.com.");
+        assertThat(dns.records("_orders._tcp.svc.roster", Type.SRV)).containsExactly("0 100 80 db.example.com.");
     }
 
     @Test
@@ -240,5 +243,23 @@ class DnsServerTest {
                         + " providers--3acom.x.orders--3a1.0--3a.default_group.public.svc.roster.");
         assertThat(dns.server().describe(InstanceText.service("x".repeat(64))))
                 .isEqualTo("the name of its service is too long for DNS");
+    }
+
+    @Test
+    void anAddressWithSeveralPortsIsAddedOnce() {
+        dns.register("orders", "10.0.0.1:80", "10.0.0.1:81");
+
+        assertThat(DnsFixture.data(dns.answer("_orders._tcp.svc.roster", Type.SRV), Section.ADDITIONAL))
+                .containsExactly("10.0.0.1");
+    }
+
+    /** Resolvers would remember that the name does not exist. */
+    @Test
+    void aServiceThatMayOnlyBeLateIsAFailure() {
+        dns.mayMissInstances = true;
+        dns.register("orders", "10.0.0.1:80");
+
+        assertThat(dns.answer("bills.svc.roster", Type.A).getRcode()).isEqualTo(Rcode.SERVFAIL);
+        assertThat(dns.records("orders.svc.roster", Type.A)).containsExactly("10.0.0.1");
     }
 }
