@@ -5,4 +5,5 @@
 FROM eclipse-temurin:17-jre
 COPY server/target/roster-server.jar /opt/roster-server.jar
 WORKDIR /data
-ENTRYPOINT ["java", "-jar", "/opt/roster-server.jar"]
+# By default the heap would get a quarter of the memory. The rest is for the JVM and the buffers of connections.
+ENTRYPOINT ["java", "-XX:MaxRAMPercentage=60", "-jar", "/opt/roster-server.jar"]

@@ -71,10 +71,23 @@ spec:
       containers:
         - name: roster
           image: roster:latest
+          # Otherwise an image with this tag would be pulled even if the node has it.
+          imagePullPolicy: IfNotPresent
+          env:
+            - name: POD
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
           args:
             - --bind=0.0.0.0
             - --data-dir=/data
             - --cluster-members=roster-0.roster-members:7848,roster-1.roster-members:7848,roster-2.roster-members:7848
+            # Clients in other namespaces do not find the short names.
+            - --cluster-advertise=$(POD).roster-members.$(NAMESPACE).svc
             - --users=/etc/roster/users/users.json
             - --tls-cert=/etc/roster/tls/tls.crt
             - --tls-key=/etc/roster/tls/tls.key
