@@ -12,6 +12,8 @@ public enum Figure {
     MAX("latency max", "us"),
     NOTIFIED_P50("last client notified p50", "us"),
     NOTIFIED_MAX("last client notified max", "us"),
+    ANSWER_P50("answer to the publisher p50", "us"),
+    ANSWER_P99("answer to the publisher p99", "us"),
     LAST_P50("last subscriber p50", "us"),
     LAST_P99("last subscriber p99", "us"),
     LAST_MAX("last subscriber max", "us"),

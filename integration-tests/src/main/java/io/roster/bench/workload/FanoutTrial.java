@@ -36,6 +36,7 @@ final class FanoutTrial implements Trial {
     private final double seconds;
     private final AtomicInteger missing = new AtomicInteger();
     private final AtomicInteger changes = new AtomicInteger();
+    private final ConcurrentHistogram answers = new ConcurrentHistogram(LONGEST_NS, 3);
     private volatile long sentNs;
 
     /**
@@ -80,12 +81,15 @@ final class FanoutTrial implements Trial {
                 }
             });
         }
+        answers.reset();
         measurement.start();
         sendChange();
         group.await(finished, "the last change");
         measurement.stop();
         return measurement
                 .round(stats)
+                .with(Figure.ANSWER_P50, answers.getValueAtPercentile(50) / NS_PER_US)
+                .with(Figure.ANSWER_P99, answers.getValueAtPercentile(99) / NS_PER_US)
                 .with(Figure.LAST_P50, last.getValueAtPercentile(50) / NS_PER_US)
                 .with(Figure.LAST_P99, last.getValueAtPercentile(99) / NS_PER_US)
                 .with(Figure.LAST_MAX, last.getMaxValue() / NS_PER_US);
@@ -105,7 +109,10 @@ final class FanoutTrial implements Trial {
         byte[] request = group.wire().change(Names.service(0), Address.of(0), Names.version(changes.incrementAndGet()));
         publisher.execute(() -> {
             sentNs = System.nanoTime();
-            publisher.request(request, sentNs, (client, timedFromNs, reply) -> {});
+            publisher.request(
+                    request,
+                    sentNs,
+                    (client, timedFromNs, reply) -> answers.recordValue(System.nanoTime() - timedFromNs));
         });
     }
 
