@@ -80,6 +80,7 @@ export const chinese = {
   'If a service loses many instances at once, a broken network is more likely than so many dead programs. The server then keeps some of them listed for a while. If you know better, decide here.':
     '如果一个服务同时失去大量实例，更可能是网络故障，而不是这么多程序同时停止。此时服务器会在一段时间内保留其中一部分。如果您了解实际情况，可以在此处理。',
   'Import': '导入',
+  'Left out: {0}': '已忽略：{0}',
   'Import configurations': '导入配置',
   'Incomplete messages': '未接收完的消息',
   'Instance': '实例',

@@ -12,6 +12,9 @@ const PAGE = 100;
 /** Browsers keep about 5 MB for all drafts together. */
 const MAX_DRAFT = 200_000;
 const TYPES = ['text', 'yaml', 'json', 'properties', 'toml', 'xml', 'html'];
+
+/** The type that the end of a name stands for. */
+const typeOf = (name) => TYPES.find((type) => name.toLowerCase().replace(/\.yml$/, '.yaml').endsWith(`.${type}`)) ?? 'text';
 const pathOf = ({ namespace, group, dataId }) => `#/config/${[namespace, group, dataId].map(encodeURIComponent).join('/')}`;
 
 /** Asks for the name of a configuration and opens its page, where it can be published. */
@@ -70,6 +73,7 @@ function Import({ onClose }) {
       [t('Effect'), (row) => effects[row.effect]],
       [t('Problem'), (row) => html`<span class="bad">${row.problem}</span>`],
     ]} />
+      ${(preview.result.leftOut ?? []).map((entry) => html`<p class="soft">${t('Left out: {0}', entry)}</p>`)}
       ${preview.result.refused
         ? html`<p class="bad" role="status">${t('Some exist already, so nothing would be published.')}</p>`
         : html`<${Action} main run=${publish}>${t('Import')}<//>`}`}
@@ -168,7 +172,7 @@ function Editor({ id, current }) {
     if (next.length < MAX_DRAFT) localStorage.setItem(draft, next);
   };
   const load = async () => {
-    const found = current ? await call('Config/Get', { key: id, revision }) : { content: '', type: 'text' };
+    const found = current ? await call('Config/Get', { key: id, revision }) : { content: '', type: typeOf(id.dataId) };
     setBase({ revision, content: found.content ?? '', encryptedDataKey: found.encryptedDataKey });
     setText(found.content ?? '');
     setType(found.type ?? 'text');

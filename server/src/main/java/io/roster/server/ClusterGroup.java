@@ -53,7 +53,7 @@ final class ClusterGroup implements ServerGroup {
                         members,
                         config.cluster().of(members.self()),
                         tls,
-                        config.dataDirectory(),
+                        config.tokenKey(),
                         base.loops(),
                         node.registry(),
                         node.clients(),

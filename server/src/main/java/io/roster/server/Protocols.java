@@ -52,6 +52,7 @@ final class Protocols implements AutoCloseable {
                 context,
                 kinds,
                 new Switches(healthChecks, config.limits().heartbeats().intervalMs()),
+                nacos::move,
                 config.contextPath(),
                 new InetSocketAddress(config.bind(), 0),
                 config.count(Setting.MAX_UDP_SUBSCRIBERS));

@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server;
 
+import io.roster.server.client.Client;
 import io.roster.server.client.ClientManager;
+import io.roster.server.client.CloseReason;
 import io.roster.server.client.EarlierState;
 import io.roster.server.client.PauseDetector;
 import io.roster.server.client.PrincipalUsages;
@@ -74,15 +76,8 @@ public final class RegistryNode implements AutoCloseable {
         this.settings = settings;
         registry = new Registry(loops, settings.limits(), epoch);
         pauses = new PauseDetector(loops, settings.pauseGraceMs());
-        clients = new ClientManager(
-                settings.maxClients(),
-                (client, reason) -> {
-                    if (!isStopping) {
-                        registry.release(client, reason);
-                    }
-                },
-                pauses,
-                new PrincipalUsages(settings.quota()));
+        clients =
+                new ClientManager(settings.maxClients(), this::release, pauses, new PrincipalUsages(settings.quota()));
         fanouts = new Fanouts(registry, loops);
         propagation = new Propagation(registry, fanouts);
         startupGrace = new StartupGrace(
@@ -93,6 +88,14 @@ public final class RegistryNode implements AutoCloseable {
         healthChecks = new AtomicBoolean(settings.isHealthChecked());
         activeChecks = new ActiveChecks(registry, clients, settings.checks(), () -> healthChecks.get() && !isStopping);
         startupGrace.whenOver(fanouts::endStartupGrace);
+    }
+
+    private void release(Client client, CloseReason reason) {
+        activeChecks.release(client, reason, () -> {
+            if (!isStopping) {
+                registry.release(client, reason);
+            }
+        });
     }
 
     /**

@@ -82,7 +82,7 @@ record ServerBase(
         }
         return AccessControl.of(
                 users,
-                config.dataDirectory(),
+                config.tokenKey(),
                 config.millis(Setting.TOKEN_LIFETIME),
                 files,
                 () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));

@@ -23,6 +23,7 @@ import io.roster.proto.v1.Hello;
 import io.roster.proto.v1.Instance;
 import io.roster.proto.v1.InstanceKey;
 import io.roster.proto.v1.ListInstancesRequest;
+import io.roster.proto.v1.ListSubscribersRequest;
 import io.roster.proto.v1.OperatorGrpc;
 import io.roster.proto.v1.RegisterInstanceRequest;
 import io.roster.proto.v1.RegistryGrpc;
@@ -250,6 +251,14 @@ class ClusterTest {
             Iterator<ServerMessage> watched = RegistryGrpc.newBlockingStub(toOne)
                     .watch(WatchRequest.newBuilder().setService(SERVICE).build());
             assertThat(watched.next().getSnapshot().getInstancesCount()).isEqualTo(1);
+            assertThat(OperatorGrpc.newBlockingStub(toOther)
+                            .listSubscribers(ListSubscribersRequest.newBuilder()
+                                    .setService(SERVICE)
+                                    .build())
+                            .getSubscribersList())
+                    .as("the subscribers of the whole cluster")
+                    .singleElement()
+                    .satisfies(subscriber -> assertThat(subscriber.getServer()).startsWith("127.0.0.1:"));
             DrainResponse drained = OperatorGrpc.newBlockingStub(toOther)
                     .drain(DrainRequest.newBuilder()
                             .setService(SERVICE)

@@ -8,12 +8,18 @@ import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.roster.proto.v1.ClientKind;
+import io.roster.proto.v1.ClientMessage;
 import io.roster.proto.v1.DiscoveryClient;
+import io.roster.proto.v1.Hello;
 import io.roster.proto.v1.Instance;
 import io.roster.proto.v1.ListDiscoveryClientsRequest;
 import io.roster.proto.v1.OperatorGrpc;
+import io.roster.proto.v1.Register;
 import io.roster.proto.v1.RegisterInstanceRequest;
 import io.roster.proto.v1.RegistryGrpc;
+import io.roster.proto.v1.Reply;
+import io.roster.proto.v1.ServerMessage;
 import io.roster.proto.xds.AggregatedDiscoveryServiceGrpc;
 import io.roster.proto.xds.ClusterLoadAssignment;
 import io.roster.proto.xds.DeltaDiscoveryRequest;
@@ -24,6 +30,7 @@ import io.roster.proto.xds.HealthStatus;
 import io.roster.proto.xds.Listener;
 import io.roster.proto.xds.LocalityLbEndpoints;
 import io.roster.proto.xds.Node;
+import io.roster.server.settings.Setting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,6 +39,8 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The xDS protocol, message by message. Stock gRPC clients use it in {@code XdsIT}. */
 class DiscoveryTest {
@@ -215,6 +224,71 @@ class DiscoveryTest {
         assertThat(responses.end().getCode()).isEqualTo(Status.Code.UNIMPLEMENTED);
         delta().onNext(subscribe(CLUSTERS, "*").build());
         assertThat(changes.end().getCode()).isEqualTo(Status.Code.UNIMPLEMENTED);
+    }
+
+    @Test
+    void aFirstDeltaRequestWithoutNamesAsksForAll() throws Exception {
+        delta().onNext(subscribe(LISTENERS).build());
+
+        assertThat(changes.end().getCode()).isEqualTo(Status.Code.UNIMPLEMENTED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {LISTENERS, ENDPOINTS})
+    void aNameThatIsAskedForAgainIsAnsweredAgain(String type) throws Exception {
+        StreamObserver<DeltaDiscoveryRequest> stream = delta();
+        for (int i = 0; i < 2; i++) {
+            stream.onNext(subscribe(type, "shop").build());
+            assertThat(changes.next().getResources(0).getName()).isEqualTo("shop");
+        }
+    }
+
+    /** grpc-go refuses a list that has an address twice. */
+    @Test
+    void anAddressInTwoClustersIsOneEndpoint() throws Exception {
+        List<Instance> both = List.of(
+                instance(1).setCluster("a").build(),
+                instance(1).setCluster("b").setWeight(2).build());
+        ReceivedStream<ServerMessage> replies = new ReceivedStream<>();
+        StreamObserver<ClientMessage> provider =
+                RegistryGrpc.newStub(server.as(server.operator)).connect(replies);
+        provider.onNext(ClientMessage.newBuilder()
+                .setHello(Hello.newBuilder().setClientKind(ClientKind.CLIENT_KIND_CONNECTION))
+                .build());
+        replies.next();
+        provider.onNext(ClientMessage.newBuilder()
+                .setRequestId(1)
+                .setRegister(Register.newBuilder()
+                        .setService(SecuredServer.service("shop"))
+                        .addAllInstances(both))
+                .build());
+        assertThat(replies.next().getReply().getCode()).isEqualTo(Reply.Code.CODE_OK);
+
+        full().onNext(request(ENDPOINTS, "shop").build());
+
+        Any list = responses.next().getResources(0);
+        assertThat(ports(list)).containsExactly(1);
+        assertThat(endpoints(list).getEndpoints(0).getLoadBalancingWeight().getValue())
+                .isEqualTo(300);
+    }
+
+    @Test
+    void afterARestartOnlyTheListsThatAClientHasWait(@TempDir Path other) throws Exception {
+        try (SecuredServer restarted =
+                new SecuredServer(other, Map.of(Setting.STARTUP_GRACE, 600_000, Setting.WARM_START, false))) {
+            StreamObserver<DiscoveryRequest> stream = AggregatedDiscoveryServiceGrpc.newStub(
+                            restarted.as(restarted.partly))
+                    .streamAggregatedResources(responses);
+
+            stream.onNext(
+                    request(ENDPOINTS, "shop-old").setVersionInfo("earlier").build());
+            stream.onNext(request(ENDPOINTS, "shop-old", "shop-new")
+                    .setVersionInfo("earlier")
+                    .build());
+
+            assertThat(endpoints(responses.next().getResources(0)).getClusterName())
+                    .isEqualTo("shop-new");
+        }
     }
 
     /** Whatever the requests contain, the stream answers the next valid one, or ends with a status. */

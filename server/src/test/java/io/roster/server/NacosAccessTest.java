@@ -4,6 +4,8 @@ package io.roster.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.stub.ClientCalls;
@@ -15,6 +17,10 @@ import io.roster.proto.v1.ListSubscribersRequest;
 import io.roster.proto.v1.OperatorGrpc;
 import io.roster.server.security.UsersText;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -110,6 +116,47 @@ class NacosAccessTest {
                 .contains("\"resultCode\":200");
         assertThat(ask("ServiceListRequest", server.writer.secret(), body, gzip))
                 .contains("\"resultCode\":200");
+    }
+
+    /** The Go client repeats its registrations only on a new connection. */
+    @Test
+    void aClientWhoseTokenWasRefusedIsAskedToConnectAgainAfterItsNextLogin() throws Exception {
+        ReceivedStream<Payload> inbox = setUp();
+        String ended = login() + 'x';
+        assertThat(ask("InstanceRequest", ended, about("orders", "\"type\":\"registerInstance\"")))
+                .contains("\"errorCode\":403");
+
+        login();
+
+        assertThat(inbox.next().getMetadata().getType()).isEqualTo("ConnectResetRequest");
+    }
+
+    @Test
+    void anOperatorMovesClientsToAnotherServer() throws Exception {
+        ReceivedStream<Payload> inbox = setUp();
+        String loader = "/v3/admin/core/loader/";
+        String token = "accessToken=" + server.operator.secret();
+        assertThat(http("GET", loader + "current?" + token).get("data")).hasSize(1);
+
+        http("POST", loader + "reloadCurrent?count=0&redirectAddress=127.0.0.2:8848&" + token);
+
+        assertThat(text(inbox.next())).contains("\"serverIp\":\"127.0.0.2\",\"serverPort\":\"8848\"");
+    }
+
+    private String login() throws Exception {
+        return http("POST", "/v1/auth/login?username=deployer&password=secret")
+                .get("accessToken")
+                .asText();
+    }
+
+    private JsonNode http(String method, String path) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/nacos" + path))
+                .method(method, HttpRequest.BodyPublishers.noBody())
+                .build();
+        return new ObjectMapper()
+                .readTree(HttpClient.newHttpClient()
+                        .send(request, HttpResponse.BodyHandlers.ofString())
+                        .body());
     }
 
     private int subscribersOf(String service) {

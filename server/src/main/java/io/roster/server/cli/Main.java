@@ -8,6 +8,7 @@ import io.roster.server.RosterServer;
 import io.roster.server.cli.client.ClientCommands;
 import io.roster.server.cli.client.ServerCommand;
 import io.roster.server.cli.jvm.ClassArchive;
+import io.roster.server.cli.jvm.NameCache;
 import io.roster.server.cli.jvm.NettyProperties;
 import io.roster.server.cli.jvm.OutOfMemoryExit;
 import io.roster.server.cli.jvm.StartupHeap;
@@ -46,7 +47,9 @@ public final class Main {
     /** Runs the server. The exit code is 2 if the configuration is invalid or the server cannot start. */
     public static void main(String[] args) throws InterruptedException {
         CommandLine commandLine = new CommandLine(CommandLineConfig.spec());
-        if (!startsServer(args)) {
+        if (startsServer(args)) {
+            NameCache.shorten();
+        } else {
             ClientCommands.addTo(commandLine);
         }
         try {

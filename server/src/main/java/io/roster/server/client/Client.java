@@ -206,7 +206,8 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
         return !closed;
     }
 
-    final synchronized boolean isClosed() {
+    /** Whether it has ended. Its registrations may stay a little longer. */
+    public final synchronized boolean isClosed() {
         return closed;
     }
 

@@ -22,8 +22,7 @@ public final class RemoteClient extends Client {
     }
 
     /** The session by which a stream to this server may take the client over, or null if none may. */
-    @Nullable
-    SessionHash session() {
+    public @Nullable SessionHash session() {
         return session;
     }
 

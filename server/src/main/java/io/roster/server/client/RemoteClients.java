@@ -81,6 +81,11 @@ public final class RemoteClients {
         return present;
     }
 
+    /** A client that only subscribes, to show it to operators; it is not kept. */
+    public RemoteClient describe(String id, ClientInfo info) {
+        return new RemoteClient(new ClientIdentity(id, "", false, null), this, info, 0);
+    }
+
     /** The client with this id, or null. */
     @Nullable
     RemoteClient find(String id) {

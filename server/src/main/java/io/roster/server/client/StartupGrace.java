@@ -3,6 +3,7 @@
 package io.roster.server.client;
 
 import io.roster.server.loop.EventLoop;
+import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -100,6 +101,12 @@ public final class StartupGrace {
     /** Whether lists may lack most instances, because no earlier state was restored. */
     public boolean mayMissMostInstances() {
         return !isOver && earlier == EarlierState.UNKNOWN;
+    }
+
+    /** The refusal of a request whose caller would replace a complete list. */
+    public RegistryException refusal() {
+        return RegistryException.unavailable("the server has just started and its lists may be incomplete; try again")
+                .retryAfter(remainingMs());
     }
 
     /** How long it may still last if no client connects: 0 if it is over, else at least 1. */

@@ -19,6 +19,7 @@ import io.roster.server.cluster.ask.LogMembers;
 import io.roster.server.cluster.ask.LogProgress;
 import io.roster.server.cluster.ask.MemberCalls;
 import io.roster.server.cluster.ask.MemberChanges;
+import io.roster.server.cluster.ask.MemberSubscribers;
 import io.roster.server.cluster.ask.SharedChecks;
 import io.roster.server.cluster.ask.SharedDecisions;
 import io.roster.server.cluster.ask.SubscriberReports;
@@ -49,13 +50,13 @@ import io.roster.server.operator.Members;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.Propagation;
 import io.roster.server.push.SubscriberReport;
+import io.roster.server.push.SubscriptionView;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.TokenKey;
 import io.roster.server.security.tls.ServerTls;
 import io.roster.server.transport.netty.NettyEventLoops;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -106,7 +107,7 @@ public final class Cluster implements Members, AutoCloseable {
      * @param source returns later lists of members
      * @param members the first list
      * @param tls null for plain text
-     * @param data the data directory; without TLS, the members recognize each other by its key
+     * @param keys without TLS, the members recognize each other by this key
      * @param checks connects to instances for other members
      * @param propagation reports to other members which of this server's subscribers have a list
      * @param configClients the clients of this server that listen to configurations
@@ -119,7 +120,7 @@ public final class Cluster implements Members, AutoCloseable {
             MemberList members,
             ClusterConfig config,
             @Nullable ServerTls tls,
-            Path data,
+            TokenKey keys,
             NettyEventLoops loops,
             Registry registry,
             ClientManager clients,
@@ -137,7 +138,7 @@ public final class Cluster implements Members, AutoCloseable {
 
         this.logMembers = new LogMembers(members, calls);
         this.watcher = new MemberWatcher(source, members, this::update);
-        this.port = new ClusterPort(loops, tls, tls == null ? proofs(data) : null);
+        this.port = new ClusterPort(members.self(), loops, tls, tls == null ? proofs(keys, access) : null);
         this.membership = new Membership(
                 members,
                 config,
@@ -148,7 +149,7 @@ public final class Cluster implements Members, AutoCloseable {
                 tls == null ? AccessControl.off() : access,
                 streams,
                 access::auditJoin);
-        this.saved = new SavedCopies(data, () -> membership.view().copies());
+        this.saved = new SavedCopies(keys.directory(), () -> membership.view().copies());
         this.progress = new LogProgress(loops.all().get(0));
         this.subscribers = new SubscriberReports(
                 membership, calls, registry, propagation, loops.all().get(0), progress);
@@ -157,14 +158,15 @@ public final class Cluster implements Members, AutoCloseable {
         Majority.warnIfEven(members.size());
     }
 
-    private @Nullable KeyProofs proofs(Path data) throws IOException {
-        byte[] key = TokenKey.readIfPresent(data);
+    private @Nullable KeyProofs proofs(TokenKey keys, AccessControl access) throws IOException {
+        byte[] key = access.isOn() ? access.tokenKey() : keys.readIfPresent();
         if (key == null) {
             log.warn(
-                    "the cluster port accepts every caller (expected: the same token.key in all data directories, or cluster-ca)");
+                    "the cluster port accepts every caller (expected: the same token-key on all servers, or cluster-ca)");
             return null;
         }
-        return new KeyProofs(new ClusterKey(key, data, logMembers::list, watcher.thread()), logMembers.self());
+        return new KeyProofs(
+                new ClusterKey(key, keys.directory(), logMembers::list, watcher.thread()), logMembers.self());
     }
 
     private GrpcTransport connect(Member member) {
@@ -216,6 +218,11 @@ public final class Cluster implements Members, AutoCloseable {
     @Override
     public CompletableFuture<SubscriberReport> awaitSubscribers(ServiceName service, long timeoutMs) {
         return subscribers.ofOthers(service, timeoutMs);
+    }
+
+    @Override
+    public CompletableFuture<List<SubscriptionView>> subscriptionsTo(ServiceName service) {
+        return MemberSubscribers.ask(calls, membership.view().connected(), service);
     }
 
     @Override

@@ -5,6 +5,7 @@ package io.roster.server.config;
 import io.roster.server.outcome.RegistryException;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -23,35 +24,29 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  */
 final class ArchiveMetadata {
 
-    /** The name of the file. */
-    static final String FILE = ".metadata.yml";
-
     private static final Set<String> FIELDS =
             Set.of("group", "dataId", "type", "appName", "configTags", "desc", "encryptedDataKey");
 
     private final Iterator<Event> events;
-    private final Set<String> names;
-    private final Map<String, ConfigAttributes.Patch> attributes = new HashMap<>();
+    private final Map<String, ConfigAttributes.Patch> attributes = new LinkedHashMap<>();
 
-    private ArchiveMetadata(String yaml, Set<String> names) {
+    private ArchiveMetadata(String yaml) {
         this.events = ConfigSyntax.yamlEvents(yaml);
-        this.names = names;
     }
 
     /**
-     * The attributes of some configurations.
+     * The attributes of the configurations by their names, {@code group/dataId}.
      *
-     * @param names their names as {@code group/dataId}; others are left out
      * @throws RegistryException with INVALID_ARGUMENT if the file has other content
      */
-    static Map<String, ConfigAttributes.Patch> read(String yaml, Set<String> names) {
-        ArchiveMetadata metadata = new ArchiveMetadata(yaml, names);
+    static Map<String, ConfigAttributes.Patch> read(String yaml) {
+        ArchiveMetadata metadata = new ArchiveMetadata(yaml);
         try {
             if (!metadata.readRoot()) {
-                throw ConfigArchive.invalid(FILE + " without a list", "metadata: [...]");
+                throw invalid("no list", "metadata: [...]");
             }
         } catch (YamlEngineException damaged) {
-            throw ConfigArchive.invalid(FILE + ", " + ConfigSyntax.problem(damaged), "YAML");
+            throw invalid(ConfigSyntax.problem(damaged), "YAML");
         }
         return metadata.attributes;
     }
@@ -92,7 +87,7 @@ final class ArchiveMetadata {
         int count = 0;
         for (Event item = events.next(); !(item instanceof CollectionEndEvent); item = events.next()) {
             if (++count > ConfigArchive.MAX_ENTRIES) {
-                throw ConfigArchive.invalid("too many entries in " + FILE, "at most " + ConfigArchive.MAX_ENTRIES);
+                throw invalid("too many entries", "at most " + ConfigArchive.MAX_ENTRIES);
             }
             if (!(item instanceof MappingStartEvent)) {
                 throw unexpected(item, "a map for each configuration");
@@ -105,25 +100,25 @@ final class ArchiveMetadata {
                     fields.put(name, value);
                 }
             }
-            add(fields);
+            add(item, fields);
         }
     }
 
-    private void add(Map<String, String> fields) {
-        String name = fields.get("group") + "/" + fields.get("dataId");
-        if (names.contains(name)) {
-            attributes.put(
-                    name,
-                    new ConfigAttributes.Patch(
-                            fields.get("type"),
-                            fields.get("appName"),
-                            fields.get("configTags"),
-                            fields.get("desc"),
-                            null,
-                            null,
-                            null,
-                            fields.getOrDefault("encryptedDataKey", "")));
+    private void add(Event start, Map<String, String> fields) {
+        if (!fields.containsKey("group") || !fields.containsKey("dataId")) {
+            throw invalid(ConfigSyntax.at(start, "an entry without a name"), "group and dataId");
         }
+        attributes.put(
+                fields.get("group") + "/" + fields.get("dataId"),
+                new ConfigAttributes.Patch(
+                        fields.get("type"),
+                        fields.get("appName"),
+                        fields.get("configTags"),
+                        fields.get("desc"),
+                        null,
+                        null,
+                        null,
+                        fields.getOrDefault("encryptedDataKey", "")));
     }
 
     /** A text as it is written, also if it looks like a number; null for null. */
@@ -136,6 +131,10 @@ final class ArchiveMetadata {
     }
 
     private static RegistryException unexpected(Event event, String expected) {
-        return ConfigArchive.invalid(FILE + ", " + ConfigSyntax.at(event, "a list, a map or an alias"), expected);
+        return invalid(ConfigSyntax.at(event, "a list, a map or an alias"), expected);
+    }
+
+    private static RegistryException invalid(String problem, String expected) {
+        return RegistryException.invalid(ConfigArchive.METADATA, problem, expected);
     }
 }

@@ -3,19 +3,15 @@
 package io.roster.server.config;
 
 import io.roster.server.outcome.RegistryException;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Dump;
@@ -26,14 +22,13 @@ import org.snakeyaml.engine.v2.api.DumpSettings;
  * attributes of all. Stateless; thread: any.
  */
 public final class ConfigArchive {
+    /** The entry with the attributes. It is also the field of a refusal that is about this entry. */
+    public static final String METADATA = ".metadata.yml";
 
     /** The applications alone, in lines such as {@code group.dataId~yaml.app=orders}: the format of Nacos 1. */
-    private static final String APPS = ".meta.yml";
+    static final String APPS = ".meta.yml";
 
     static final int MAX_ENTRIES = 10_000;
-
-    /** All contents take effect together, so they must fit into one change. */
-    private static final int MAX_BYTES = ConfigRules.MAX_CONTENT_BYTES;
 
     private static final byte[] NOTHING = {};
 
@@ -46,6 +41,29 @@ public final class ConfigArchive {
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     public record Item(String group, String dataId, byte[] content, ConfigAttributes.Patch attributes) {}
+
+    /** What an archive contains. */
+    public record Content(List<Item> items, List<LeftOut> leftOut) {}
+
+    /** An entry that is no configuration. */
+    public record LeftOut(String name, String reason) {
+        public static final String NOT_LISTED = "not in " + METADATA;
+        public static final String ONLY_LISTED = "only in " + METADATA;
+
+        @Override
+        public String toString() {
+            return name + " (" + reason + ')';
+        }
+    }
+
+    /**
+     * Reads an archive.
+     *
+     * @throws RegistryException with INVALID_ARGUMENT if it is damaged or too long, or if a configuration is no text
+     */
+    public static Content read(byte[] archive) {
+        return new ArchiveReader(archive).content();
+    }
 
     /**
      * Writes an archive. Only one content at a time is in memory if the items are created while they are visited.
@@ -66,7 +84,7 @@ public final class ConfigArchive {
                 }
             }
             String metadata = isVersion1 ? apps(written) : metadata(written);
-            put(zip, isVersion1 ? APPS : ArchiveMetadata.FILE, metadata.getBytes(StandardCharsets.UTF_8));
+            put(zip, isVersion1 ? APPS : METADATA, metadata.getBytes(StandardCharsets.UTF_8));
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
@@ -114,82 +132,9 @@ public final class ConfigArchive {
         return lines.toString();
     }
 
-    private static String appKey(String group, String dataId) {
+    static String appKey(String group, String dataId) {
         int dot = dataId.lastIndexOf('.');
         String name = dot < 0 ? dataId : dataId.substring(0, dot) + '~' + dataId.substring(dot + 1);
         return group + '.' + name + ".app";
-    }
-
-    /**
-     * Reads an archive.
-     *
-     * @throws RegistryException with INVALID_ARGUMENT if it is damaged, too long or has other content
-     */
-    public static List<Item> read(byte[] archive) {
-        Map<String, byte[]> entries = new LinkedHashMap<>();
-        try (ZipInputStream zip = new ZipInputStream(new ByteArrayInputStream(archive), StandardCharsets.UTF_8)) {
-            int left = MAX_BYTES;
-            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                if (entry.isDirectory()) {
-                    continue;
-                }
-                byte[] content = zip.readNBytes(left + 1);
-                left -= content.length;
-                if (left < 0) {
-                    throw invalid("more than " + MAX_BYTES + " bytes after decompression", "several smaller archives");
-                }
-                if (entries.size() == MAX_ENTRIES || entries.put(entry.getName(), content) != null) {
-                    throw invalid(
-                            "too many entries, or two of the name " + entry.getName(),
-                            "at most " + MAX_ENTRIES + " different ones");
-                }
-            }
-        } catch (IOException | IllegalArgumentException damaged) {
-            throw invalid(String.valueOf(damaged.getMessage()), "a zip file");
-        }
-        byte[] metadata = entries.remove(ArchiveMetadata.FILE);
-        byte[] apps = entries.remove(APPS);
-        if (entries.isEmpty()) {
-            throw invalid("no configurations", "a zip file with entries group/dataId");
-        }
-        Map<String, ConfigAttributes.Patch> attributes = metadata != null
-                ? ArchiveMetadata.read(new String(metadata, StandardCharsets.UTF_8), entries.keySet())
-                : readApps(apps == null ? NOTHING : apps, entries.keySet());
-        List<Item> items = new ArrayList<>();
-        entries.forEach((name, content) -> {
-            int slash = name.indexOf('/');
-            if (slash < 0) {
-                throw invalid("an entry " + name, "group/dataId");
-            }
-            items.add(new Item(
-                    name.substring(0, slash),
-                    name.substring(slash + 1),
-                    content,
-                    attributes.getOrDefault(name, ConfigAttributes.Patch.NONE)));
-        });
-        return items;
-    }
-
-    static RegistryException invalid(String problem, String expected) {
-        return RegistryException.invalid("archive", problem, expected);
-    }
-
-    /** The applications of some configurations; other lines are left out. */
-    private static Map<String, ConfigAttributes.Patch> readApps(byte[] lines, Set<String> names) {
-        Map<String, String> nameByKey = new HashMap<>();
-        for (String name : names) {
-            int slash = Math.max(0, name.indexOf('/'));
-            nameByKey.put(appKey(name.substring(0, slash), name.substring(Math.min(name.length(), slash + 1))), name);
-        }
-        Map<String, ConfigAttributes.Patch> attributes = new HashMap<>();
-        new String(lines, StandardCharsets.UTF_8).lines().forEach(line -> {
-            int equals = line.indexOf('=');
-            String name = nameByKey.get(line.substring(0, Math.max(0, equals)));
-            if (name != null) {
-                String app = line.substring(equals + 1).strip();
-                attributes.put(name, new ConfigAttributes.Patch(null, app, null, null, null, null, null, ""));
-            }
-        });
-        return attributes;
     }
 }

@@ -44,7 +44,13 @@ public record ConfigAttributes(
         public static final Patch NONE = new Patch(null, null, null, null, null, null, null, "");
     }
 
-    ConfigAttributes with(Patch patch) {
+    /** A patch that sets all these values. */
+    public Patch asPatch() {
+        return new Patch(type, app, tags, description, use, effect, schema, encryptedDataKey);
+    }
+
+    /** These values after a change. */
+    public ConfigAttributes with(Patch patch) {
         ConfigAttributes next = new ConfigAttributes(
                 or(patch.type(), type),
                 or(patch.app(), app),

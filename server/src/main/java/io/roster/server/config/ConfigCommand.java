@@ -36,8 +36,17 @@ public sealed interface ConfigCommand {
             ConfigChange change)
             implements ConfigCommand {}
 
-    /** Removes a configuration or one of its gray versions. Has no effect if there is none. */
-    record Remove(ConfigKey key, String gray, Condition condition, ConfigChange change) implements ConfigCommand {}
+    /**
+     * Removes a configuration or one of its gray versions. Has no effect if there is none.
+     *
+     * @param keepsGray whether the gray versions stay when the configuration is removed
+     */
+    record Remove(ConfigKey key, String gray, Condition condition, ConfigChange change, boolean keepsGray)
+            implements ConfigCommand {
+        public Remove(ConfigKey key, String gray, Condition condition, ConfigChange change) {
+            this(key, gray, condition, change, false);
+        }
+    }
 
     /** Publishes the content and the attributes of an earlier version again. */
     record Rollback(ConfigKey key, long toRevision, Condition condition, ConfigChange change)

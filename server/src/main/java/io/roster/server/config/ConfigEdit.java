@@ -120,12 +120,11 @@ final class ConfigEdit {
         return ++revision;
     }
 
-    /** Removes one gray version or, with the configuration itself, all of them. */
     private void remove(ConfigCommand.Remove remove) {
         ConfigEntry entry = present(remove.key());
         ConfigVersion present = present(entry, remove.gray());
         check(remove.key(), present, remove.condition());
-        if (entry != null && remove.gray().isEmpty()) {
+        if (entry != null && remove.gray().isEmpty() && !remove.keepsGray()) {
             entry.grays().forEach(each -> remove(each.version(), remove));
         }
         if (present != null) {

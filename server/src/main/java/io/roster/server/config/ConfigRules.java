@@ -4,6 +4,8 @@ package io.roster.server.config;
 
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Text;
+import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,24 @@ public final class ConfigRules {
     private static final int MAX_SHORT_TEXT = 32;
     private static final int MAX_SCHEMA = 32_768;
     private static final int MAX_MESSAGE = 1_024;
+
+    private static final Map<String, String> TYPES = Map.of(
+            "yaml",
+            "yaml",
+            "yml",
+            "yaml",
+            "json",
+            "json",
+            "properties",
+            "properties",
+            "xml",
+            "xml",
+            "toml",
+            "toml",
+            "html",
+            "html",
+            "htm",
+            "html");
 
     private ConfigRules() {}
 
@@ -76,6 +96,17 @@ public final class ConfigRules {
             throw RegistryException.invalid("content", content.length + " bytes", "at most " + MAX_CONTENT_BYTES);
         }
         return content;
+    }
+
+    /** A type as Nacos spells it: {@code yaml} for {@code YML}. An unknown one stays as it is. */
+    public static String usualType(String type) {
+        return TYPES.getOrDefault(type.toLowerCase(Locale.ROOT), type);
+    }
+
+    /** The type that the end of a name stands for, or null. */
+    static @Nullable String typeOf(String dataId) {
+        int dot = dataId.lastIndexOf('.');
+        return dot < 0 ? null : TYPES.get(dataId.substring(dot + 1).toLowerCase(Locale.ROOT));
     }
 
     /** Checks the attributes. Some of them are sent as headers, or stand in one line with others. */

@@ -114,7 +114,7 @@ public final class ConfigSyntax {
 
     private static @Nullable String yaml(String content) {
         try {
-            yamlEvents(content).forEachRemaining(event -> {});
+            yamlEvents(content).forEachRemaining(new YamlStructure()::check);
             return null;
         } catch (YamlEngineException mistake) {
             return problem(mistake);
@@ -163,7 +163,7 @@ public final class ConfigSyntax {
         }
     }
 
-    /** A document type could make programs read other files, so it counts as a mistake. */
+    /** An entity could make programs read other files, so it counts as a mistake. No document type is loaded. */
     private static @Nullable String xml(String content) {
         XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
         factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
@@ -171,11 +171,11 @@ public final class ConfigSyntax {
         try {
             XMLStreamReader reader = factory.createXMLStreamReader(new StringReader(content));
             while (reader.hasNext()) {
-                if (reader.next() == XMLStreamConstants.DTD) {
+                if (reader.next() == XMLStreamConstants.DTD && content.contains("<!ENTITY")) {
                     return at(
                             reader.getLocation().getLineNumber(),
                             reader.getLocation().getColumnNumber(),
-                            "a document type is not allowed");
+                            "a document type with entities is not allowed");
                 }
             }
             return null;

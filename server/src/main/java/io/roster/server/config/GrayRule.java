@@ -2,9 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import com.google.common.base.Splitter;
+import io.roster.server.core.model.IpNetwork;
+import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +23,8 @@ public final class GrayRule {
 
     /** The label of a client that contains its tag. */
     public static final String TAG_LABEL = "Vipserver-Tag";
+
+    private static final Splitter COMMA = Splitter.on(',').trimResults().omitEmptyStrings();
 
     /** What a rule compares. */
     public enum Kind {
@@ -38,6 +45,9 @@ public final class GrayRule {
     /** The hash codes of the addresses, sorted: a set of thousands of texts would need much more memory than the expression. */
     private final int[] addresses;
 
+    /** The addresses without spaces, in the spelling of the JDK. */
+    private final String list;
+
     /** The name before {@code =}; empty for other kinds. */
     private final String label;
 
@@ -48,13 +58,23 @@ public final class GrayRule {
         this.kind = kind;
         this.expression = expression;
         this.priority = priority;
+        String plain = kind == Kind.ADDRESS
+                ? parts().map(GrayRule::asClientsHaveIt).collect(Collectors.joining(","))
+                : expression;
+        this.list = plain.equals(expression) ? expression : plain;
         this.addresses = kind == Kind.ADDRESS
-                ? Arrays.stream(expression.split(",", -1))
-                        .mapToInt(String::hashCode)
-                        .sorted()
-                        .toArray()
+                ? COMMA.splitToStream(list).mapToInt(String::hashCode).sorted().toArray()
                 : new int[0];
         this.label = kind == Kind.LABEL ? expression.substring(0, Math.max(0, expression.indexOf('='))) : "";
+    }
+
+    private Stream<String> parts() {
+        return COMMA.splitToStream(expression);
+    }
+
+    private static String asClientsHaveIt(String text) {
+        InetAddress address = IpNetwork.literal(text);
+        return address == null ? text : address.getHostAddress();
     }
 
     /** A rule for clients with these addresses. */
@@ -90,7 +110,7 @@ public final class GrayRule {
         return switch (kind) {
             case ADDRESS ->
                 Arrays.binarySearch(addresses, address.hashCode()) >= 0
-                        && (',' + expression + ',').contains(',' + address + ',');
+                        && (',' + list + ',').contains(',' + address + ',');
             case TAG -> expression.equals(labels.get(TAG_LABEL));
             case LABEL -> {
                 String value = label.isEmpty() ? null : labels.get(label);
@@ -116,7 +136,11 @@ public final class GrayRule {
     @Nullable
     String problem() {
         return switch (kind) {
-            case ADDRESS, TAG -> expression.isBlank() ? "a text" : null;
+            case ADDRESS ->
+                !list.isEmpty() && parts().allMatch(part -> IpNetwork.literal(part) != null)
+                        ? null
+                        : "IP addresses, separated by commas";
+            case TAG -> expression.isBlank() ? "a text" : null;
             case LABEL -> expression.indexOf('=') > 0 ? null : "label=value";
             case PERCENT -> expression.matches("[0-9]{1,2}|100") ? null : "0 to 100";
         };

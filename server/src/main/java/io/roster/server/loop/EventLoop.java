@@ -76,12 +76,16 @@ public interface EventLoop {
      * @param done runs after the last item
      */
     default <T> void inSlices(Iterator<T> items, int sliceSize, ToIntFunction<T> visitor, Runnable done) {
+        inSlices(items, sliceSize, 1, visitor, done);
+    }
+
+    /** The same with another pause between two slices. Without one, the loop still reads its sockets between them. */
+    default <T> void inSlices(Iterator<T> items, int sliceSize, long pauseMs, ToIntFunction<T> visitor, Runnable done) {
         int cost = 0;
         while (items.hasNext()) {
             if (cost >= sliceSize) {
-                // By a timer: a task that posts its successor would run many times before the loop reads its sockets
-                // again.
-                after(1, () -> inSlices(items, sliceSize, visitor, done));
+                // By a timer: a task that posts its successor would run many times before the loop reads its sockets.
+                after(pauseMs, () -> inSlices(items, sliceSize, pauseMs, visitor, done));
                 return;
             }
             cost += visitor.applyAsInt(items.next());

@@ -47,13 +47,20 @@ public final class AccessOperations {
     public <T> CompletableFuture<T> change(
             Caller caller, String action, String name, Function<AccountEditor, CompletableFuture<T>> change) {
         access.authorizeAll(caller, Role.OPERATE, action);
-        return change.apply(access.editor())
-                .whenComplete((done, failure) -> access.auditOperation(
-                        caller,
-                        action,
-                        name,
-                        failure == null
-                                ? "OK"
-                                : String.valueOf(Futures.cause(failure).getMessage())));
+        return audited(caller, action, name, change.apply(access.editor()));
+    }
+
+    /** Gives the caller another password; this needs no permission. */
+    public CompletableFuture<Void> setOwnPassword(Caller caller, String action, String password) {
+        String name = caller.authenticatedName();
+        return audited(caller, action, name, access.editor().setOwnPassword(name, password));
+    }
+
+    private <T> CompletableFuture<T> audited(Caller caller, String action, String name, CompletableFuture<T> change) {
+        return change.whenComplete((done, failure) -> access.auditOperation(
+                caller,
+                action,
+                name,
+                failure == null ? "OK" : String.valueOf(Futures.cause(failure).getMessage())));
     }
 }

@@ -15,6 +15,7 @@ import io.roster.server.config.ConfigSyntax;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
+import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
@@ -148,7 +149,10 @@ public final class ConfigOperations {
         Iterator<ConfigEntry> rest = store.configs().all().iterator();
         while (rest.hasNext() && found.size() < most) {
             String namespace = rest.next().key().namespace();
-            found.add(namespace);
+            // Removed configurations stay for their history.
+            if (count(namespace) > 0) {
+                found.add(namespace);
+            }
             rest = store.configs()
                     .after(new ConfigKey(namespace + '\0', "", ""))
                     .iterator();
@@ -186,7 +190,7 @@ public final class ConfigOperations {
         } catch (IOException unreadable) {
             throw RegistryException.of(
                     RegistryException.Code.INTERNAL,
-                    "the content of a configuration cannot be read: " + unreadable.getMessage());
+                    "the content of a configuration cannot be read: " + PrivateFiles.problem(unreadable));
         }
     }
 
@@ -198,10 +202,37 @@ public final class ConfigOperations {
     /** Changes one configuration. The change is recorded in the audit log. */
     public void execute(Caller caller, ConfigKey key, String action, ConfigCommand command, Ack<@Nullable Void> ack) {
         authorize(caller, Role.WRITE, key, action);
-        executeAudited(caller, action, key.toString(), command, Ack.keyed(ack.requestKey(), outcome -> {
+        executeAudited(caller, action, key.toString(), withAttributes(command), Ack.keyed(ack.requestKey(), outcome -> {
             changes.add(outcome.refusal() == null ? 1 : 0);
             ack.done(outcome);
         }));
+    }
+
+    /** A new gray version has the attributes of its configuration, as far as the command names no others. */
+    private ConfigCommand withAttributes(ConfigCommand command) {
+        if (!(command instanceof ConfigCommand.Publish gray) || gray.gray().isEmpty()) {
+            return command;
+        }
+        ConfigEntry entry = all().find(gray.key());
+        ConfigVersion current = entry == null || entry.gray(gray.gray()) != null ? null : entry.current();
+        return current == null
+                ? command
+                : new ConfigCommand.Publish(
+                        gray.key(),
+                        gray.gray(),
+                        gray.rule(),
+                        gray.content(),
+                        current.attributes().with(gray.attributes()).asPatch(),
+                        gray.condition(),
+                        gray.change());
+    }
+
+    /** A removal as in Nacos: of one version only. */
+    public ConfigCommand removalOfOne(ConfigKey key, String gray, ConfigChange change) {
+        ConfigEntry entry = all().find(key);
+        // Older servers know the command without the flag.
+        boolean keepsGray = gray.isEmpty() && entry != null && !entry.grays().isEmpty();
+        return new ConfigCommand.Remove(key, gray, ConfigCommand.Condition.NONE, change, keepsGray);
     }
 
     /** The quotas of the namespaces and groups that a caller may read, sorted. */

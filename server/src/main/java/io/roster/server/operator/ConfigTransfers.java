@@ -16,6 +16,7 @@ import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import io.roster.server.text.Text;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,7 +25,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Copies configurations out of the server and into it. Thread: any; no method waits. */
@@ -115,7 +115,11 @@ public final class ConfigTransfers {
     }
 
     private static ConfigArchive.Item item(ConfigEntry entry, ConfigVersion version, byte[] content) {
-        return new ConfigArchive.Item(entry.key().group(), entry.key().dataId(), content, patch(version.attributes()));
+        return new ConfigArchive.Item(
+                entry.key().group(),
+                entry.key().dataId(),
+                content,
+                version.attributes().asPatch());
     }
 
     /**
@@ -143,18 +147,6 @@ public final class ConfigTransfers {
         return Futures.all(items);
     }
 
-    private static ConfigAttributes.Patch patch(ConfigAttributes attributes) {
-        return new ConfigAttributes.Patch(
-                attributes.type(),
-                attributes.app(),
-                attributes.tags(),
-                attributes.description(),
-                attributes.use(),
-                attributes.effect(),
-                attributes.schema(),
-                attributes.encryptedDataKey());
-    }
-
     /**
      * Publishes several configurations: all of them, or none. Fails with a RegistryException: ABORTED if somebody changes one of
      * them at the same time.
@@ -175,12 +167,12 @@ public final class ConfigTransfers {
         Set<ConfigKey> keys = new HashSet<>();
         boolean isRefused = false;
         for (ConfigArchive.Item item : items) {
-            ConfigKey key = ConfigRules.key(namespace, item.group(), item.dataId());
+            ConfigKey key = key(namespace, item);
             if (!keys.add(key)) {
                 throw RegistryException.invalid("configurations", key + " twice", "each of them once");
             }
             configs.authorize(caller, Role.WRITE, key, action);
-            ConfigRules.content(item.content(), new String(item.content(), StandardCharsets.UTF_8).isBlank());
+
             ConfigEntry entry = configs.all().find(key);
             ConfigVersion current = entry == null ? null : entry.current();
             Effect effect = effect(current, item, existing);
@@ -204,6 +196,14 @@ public final class ConfigTransfers {
                 .thenApply(revision -> new Import(effects, revision));
     }
 
+    private static ConfigKey key(String namespace, ConfigArchive.Item item) {
+        try {
+            return ConfigRules.key(namespace, item.group(), item.dataId());
+        } catch (RegistryException refusal) {
+            throw refusal.within(Text.shown(item.group() + '/' + item.dataId()));
+        }
+    }
+
     private static ConfigAttributes.Patch attributes(ConfigArchive.Item item) {
         try {
             return ConfigRules.attributes(item.attributes());
@@ -223,8 +223,7 @@ public final class ConfigTransfers {
 
     /** Removes several configurations together. Those that do not exist have no effect. */
     public CompletableFuture<Void> remove(Caller caller, List<ConfigKey> keys, ConfigChange change, String action) {
-        Function<ConfigKey, ConfigCommand> removal =
-                key -> new ConfigCommand.Remove(key, "", ConfigCommand.Condition.NONE, change);
+
         keys.forEach(key -> configs.authorize(caller, Role.WRITE, key, action));
         return keys.isEmpty()
                 ? CompletableFuture.completedFuture(null)
@@ -232,7 +231,9 @@ public final class ConfigTransfers {
                                 caller,
                                 keys.get(0).namespace(),
                                 action,
-                                keys.stream().map(removal).toList())
+                                keys.stream()
+                                        .map(key -> configs.removalOfOne(key, "", change))
+                                        .toList())
                         .thenApply(revision -> null);
     }
 }

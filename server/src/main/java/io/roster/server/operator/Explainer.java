@@ -125,6 +125,8 @@ final class Explainer {
                             + claim.limits().timeoutMs() + " ms and is removed after "
                             + claim.limits().deleteMs() + " ms",
                     false);
+        } else if (claim.client().isClosed()) {
+            add(Topic.CLIENT, "its client is lost; its program may still register it again", false);
         } else if (claim.isAwaitingReturn()) {
             add(Topic.CLIENT, "it was restored after a restart, and its client has not returned yet", false);
         } else if (claim.client() instanceof ConnectionBasedClient stream && stream.disconnectedAtMs() != null) {

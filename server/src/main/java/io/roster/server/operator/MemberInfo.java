@@ -11,9 +11,10 @@ package io.roster.server.operator;
  * @param grpcPort its gRPC port
  * @param epoch identifies its run; 0 if it is not known
  * @param version the version of its software; empty if it is not known
+ * @param streams the number of its gRPC streams
  */
 public record MemberInfo(
-        String nodeName, String host, int port, int grpcPort, long epoch, String version, Phase phase) {
+        String nodeName, String host, int port, int grpcPort, long epoch, String version, Phase phase, int streams) {
 
     /** Whether a server has clients. */
     public enum Phase {

@@ -19,6 +19,7 @@ import io.roster.server.core.state.HeldRemovals;
 import io.roster.server.core.state.OverrideView;
 import io.roster.server.core.state.Registry;
 import io.roster.server.health.probe.ActiveChecks;
+import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
@@ -184,10 +185,11 @@ public final class OperatorService {
         return fanouts.subscriptionsOf(client);
     }
 
-    /** The subscriptions to a service. */
+    /** The subscriptions to a service, on all servers. */
     public CompletableFuture<List<SubscriptionView>> subscriptionsTo(Caller caller, ServiceName service) {
         access.authorize(caller, Role.OPERATE, service, "ListSubscribers");
-        return fanouts.subscriptionsTo(service);
+        return EventLoop.concatenate(
+                List.of(fanouts.subscriptionsTo(service), server.members().subscriptionsTo(service)));
     }
 
     /** All registrations of a service with their clients, visible to consumers or not. */

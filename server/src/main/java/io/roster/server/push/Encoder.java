@@ -19,11 +19,11 @@ public interface Encoder {
     Object full(ServiceSnapshot snapshot, View view);
 
     /**
-     * The full list for a subscriber that has a list of an earlier epoch, during startup grace: it must keep instances
-     * that are missing. A protocol that cannot express this sends the list as it is.
+     * The full list for a subscriber that has a list of an earlier epoch, during startup grace: it must keep instances that are
+     * missing. Null if the protocol cannot express this; the subscriber then gets no list until startup grace ends.
      */
-    default Object fullDuringStartupGrace(ServiceSnapshot snapshot, View view) {
-        return full(snapshot, view);
+    default @Nullable Object fullDuringStartupGrace(ServiceSnapshot snapshot, View view) {
+        return null;
     }
 
     /** A diff, or null if this protocol only has full lists. */

@@ -38,8 +38,13 @@ public final class Fanout implements SnapshotListener {
     /** Subscriptions served in one slice when startup grace ends. */
     private static final int SLICE = 500;
 
-    /** The effort of one slice of a push: about 2,000 messages. Then the loop serves other clients. */
-    private static final int PUSH_SLICE = 2_000;
+    /**
+     * The effort of one slice of a push: so many short messages, about a millisecond. Then the loop serves other clients.
+     */
+    private static final int PUSH_SLICE = 64;
+
+    /** Writing so many bytes takes as long as a short message. */
+    private static final int BYTES_PER_MESSAGE = 8_192;
 
     private final Registry registry;
     private final EventLoop loop;
@@ -176,24 +181,39 @@ public final class Fanout implements SnapshotListener {
             return;
         }
         feed.isPushing = true;
+        if (feed.subscriptions().size() > PUSH_SLICE) {
+            // The answer to the publisher is written first.
+            loop.after(0, () -> pushInSlices(feed));
+        } else {
+            pushInSlices(feed);
+        }
+    }
+
+    private void pushInSlices(ServiceFeed feed) {
+        feed.isPushDue = false;
         // A copy: a stream that breaks while it is written to removes its subscriptions.
-        loop.inSlices(new ArrayList<>(feed.subscriptions()).iterator(), PUSH_SLICE, Fanout::pushSafely, () -> {
-            feed.isPushing = false;
-            if (feed.isPushDue) {
-                feed.isPushDue = false;
-                push(feed);
-            }
-        });
+        loop.inSlices(
+                new ArrayList<>(feed.subscriptions()).iterator(),
+                PUSH_SLICE,
+                0,
+                each -> muted ? 0 : pushSafely(each),
+                () -> {
+                    feed.isPushing = false;
+                    if (feed.isPushDue) {
+                        push(feed);
+                    }
+                });
     }
 
     /** The failure of one stream must not keep the others from getting the list. */
     private static int pushSafely(SubscriptionState subscription) {
+        int bytes = 0;
         try {
-            subscription.outbox().push(subscription);
+            bytes = subscription.outbox().push(subscription);
         } catch (RuntimeException | Error failure) {
             log.error("push to {} failed", subscription.outbox().client(), failure);
         }
-        return subscription.pushCost();
+        return subscription.pushCost() + bytes / BYTES_PER_MESSAGE;
     }
 
     /**

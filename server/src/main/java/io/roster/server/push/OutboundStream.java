@@ -8,11 +8,6 @@ public interface OutboundStream {
     /** Whether a message sent now would leave soon instead of waiting in memory for a slow consumer. */
     boolean isReady();
 
-    /** Whether messages wait for the end of startup grace, and not for the client. */
-    default boolean isHeldBack() {
-        return false;
-    }
-
     /**
      * Whether there is memory for a message that the client may not read soon. If not, the stream becomes ready again
      * later.

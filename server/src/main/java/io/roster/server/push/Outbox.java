@@ -5,6 +5,7 @@ package io.roster.server.push;
 import io.roster.server.client.Client;
 import io.roster.server.client.CloseReason;
 import io.roster.server.client.PrincipalUsage;
+import io.roster.server.core.model.LargeValue;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
 import io.roster.server.outcome.RegistryException;
@@ -47,6 +48,8 @@ public final class Outbox {
 
     /** Each view costs time with every change of the service. Applications use one or two. */
     private static final int MAX_VIEWS = 16;
+
+    private static final int NOT_SENT = -1;
 
     private final Fanout fanout;
     private final int maxSubscriptions;
@@ -176,7 +179,7 @@ public final class Outbox {
                 return;
             }
             subscription.isQueued = false;
-            if (!send(subscription)) {
+            if (send(subscription) == NOT_SENT) {
                 enqueue(subscription);
             }
         }
@@ -220,11 +223,6 @@ public final class Outbox {
         return stream.isReady();
     }
 
-    /** See {@link OutboundStream#isHeldBack}. */
-    boolean isHeldBack() {
-        return stream.isHeldBack();
-    }
-
     /** The services that this stream is subscribed to, as a copy. */
     public Set<ServiceName> services() {
         return subscriptions.keySet().stream().map(Key::service).collect(Collectors.toUnmodifiableSet());
@@ -234,16 +232,21 @@ public final class Outbox {
         return client;
     }
 
-    /** Sends what a subscription needs, or queues it until the stream can take it. */
-    void push(SubscriptionState subscription) {
+    /**
+     * Sends what a subscription needs, or queues it until the stream can take it.
+     *
+     * @return the bytes that were sent, as far as they are known
+     */
+    int push(SubscriptionState subscription) {
         if (subscription.isQueued || subscription.isClosed()) {
-            return;
+            return 0;
         }
-        boolean isFirst = queue == null || queue.isEmpty();
-        if (!stream.isReady() || !isFirst || !send(subscription)) {
+        int bytes = stream.isReady() && (queue == null || queue.isEmpty()) ? send(subscription) : NOT_SENT;
+        if (bytes == NOT_SENT) {
             enqueue(subscription);
             fanout.slowConsumers().add(stream);
         }
+        return Math.max(0, bytes);
     }
 
     private void enqueue(SubscriptionState subscription) {
@@ -253,17 +256,17 @@ public final class Outbox {
         waiting.add(subscription);
     }
 
-    /** Sends what a subscription needs; false if there is no memory for it at the moment. */
-    private boolean send(SubscriptionState subscription) {
+    /** Sends what a subscription needs. Returns its bytes, or {@link #NOT_SENT} if there is no memory for it at the moment. */
+    private int send(SubscriptionState subscription) {
         long former = subscription.sentRevision();
         Object message = subscription.nextMessage(encoder);
         if (message == null) {
             subscription.hasCaughtUp = true;
-            return true;
+            return 0;
         }
         if (!stream.hasRoomFor(message)) {
             subscription.notSent(former);
-            return false;
+            return NOT_SENT;
         }
         stream.send(message);
         if (subscription.hasCaughtUp && former != HAVE_NOTHING) {
@@ -272,6 +275,6 @@ public final class Outbox {
                             - subscription.feed().latest().publishedAtMs());
         }
         subscription.hasCaughtUp = true;
-        return true;
+        return message instanceof LargeValue large ? large.bytes() : 0;
     }
 }

@@ -50,6 +50,11 @@ public final class Propagation {
         return wait.report.whenComplete((done, failure) -> waits.decrementAndGet());
     }
 
+    /** The subscriptions to a service on this server. */
+    public CompletableFuture<List<SubscriptionView>> subscriptionsTo(ServiceName service) {
+        return fanouts.subscriptionsTo(service);
+    }
+
     /**
      * One wait. A subscriber whose connection breaks has no subscription any more, but may still use its list. If it returns, it
      * has a new subscription. So there is another check if one has returned since the last check. Confined to {@link #loop}.

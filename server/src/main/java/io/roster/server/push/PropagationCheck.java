@@ -87,7 +87,7 @@ final class PropagationCheck {
 
     private State state(SubscriptionState subscription) {
         Outbox outbox = subscription.outbox();
-        if (subscription.keepsEarlierList() || (subscription.isQueued && outbox.isHeldBack())) {
+        if (subscription.keepsEarlierList()) {
             return State.STARTUP_GRACE;
         }
         if (subscription.isQueued || subscription.sentRevision() < revision) {

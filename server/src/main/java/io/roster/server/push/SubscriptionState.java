@@ -139,7 +139,7 @@ final class SubscriptionState {
         return view.isAll() ? 1 : 1 + feed.latest().all().total() / VIEW_COST_DIVISOR;
     }
 
-    /** The message that brings the subscriber up to date, which then counts as sent; null if it is up to date. */
+    /** The message that brings the subscriber up to date, which then counts as sent; null if there is none. */
     @Nullable
     Object nextMessage(Encoder encoder) {
         ServiceSnapshot latest = feed.latest();
@@ -161,14 +161,19 @@ final class SubscriptionState {
         if (diff.isEmpty() && hasSameFlags && !view.isAll()) {
             return null;
         }
-        Object message = diff.derived().get(encoder, () -> new EncodedDiff(encoder.diff(diff))).message;
+        Object message = diff.derived().get(encoder, () -> new Encoded(encoder.diff(diff))).message;
         return message == null ? full(latest, encoder) : message;
     }
 
-    private Object full(ServiceSnapshot latest, Encoder encoder) {
+    private @Nullable Object full(ServiceSnapshot latest, Encoder encoder) {
         if (keepsEarlierList) {
-            return latest.derived(view)
-                    .get(new StartupGraceKey(encoder, view), () -> encoder.fullDuringStartupGrace(latest, view));
+            Object marked = latest.derived(view)
+                    .get(
+                            new StartupGraceKey(encoder, view),
+                            () -> new Encoded(encoder.fullDuringStartupGrace(latest, view)))
+                    .message;
+            sentRevision = marked == null ? NOTHING : sentRevision;
+            return marked;
         }
         Object key = view.isAll() ? encoder : new FullKey(encoder, view);
         return latest.derived(view).get(key, () -> encoder.full(latest, view));
@@ -180,6 +185,6 @@ final class SubscriptionState {
     /** The key of a full list that is sent during startup grace. */
     private record StartupGraceKey(Encoder encoder, View view) {}
 
-    /** The cached result of {@link Encoder#diff}, so that null is cached, too. */
-    private record EncodedDiff(@Nullable Object message) {}
+    /** A cached result of the encoder, so that null is cached, too. */
+    private record Encoded(@Nullable Object message) {}
 }

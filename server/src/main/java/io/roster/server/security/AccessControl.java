@@ -56,15 +56,14 @@ public final class AccessControl implements AutoCloseable {
      * Access control by a users file. The file is read again when it changes.
      *
      * @param users the users file
-     * @param dataDirectory the directory of the key that signs login tokens; the key is created if it does not exist
+     * @param keys where the key for login tokens is if not in the users file
      * @param nowMs a monotonic clock
      * @throws IOException if the file or the key is invalid or unreadable
      */
     public static AccessControl of(
-            Path users, Path dataDirectory, long tokenLifetimeMs, FileWatcher watch, LongSupplier nowMs)
-            throws IOException {
+            Path users, TokenKey keys, long tokenLifetimeMs, FileWatcher watch, LongSupplier nowMs) throws IOException {
         FileWatcher.FileStates before = FileWatcher.FileStates.of(List.of(users));
-        byte[] key = TokenKey.readOrCreate(dataDirectory);
+        byte[] key = keys.readOrCreate(new UsersFile(users).tokenKey());
         LoginTokens tokens = new LoginTokens(key, tokenLifetimeMs, System::currentTimeMillis);
         AccessControl access = new AccessControl(new UsersFile(users), tokens, nowMs);
         access.read();

@@ -52,14 +52,18 @@ public final class AccountEditor {
      * @param host the address of the client without the port
      */
     public CompletableFuture<Void> changePassword(String user, String oldPassword, String newPassword, String host) {
-        return file.logins().verify(user, oldPassword, host).thenCompose(known -> {
-            if (newPassword.isEmpty() || Passwords.isTooLong(newPassword)) {
-                throw RegistryException.invalid("new_password", "unusable", "1 to " + Passwords.MAX_BYTES + " bytes");
-            }
-            return find(known.name()) == null
-                    ? file.setPassword(known.name(), newPassword)
-                    : setPassword(known.name(), newPassword);
-        });
+        return file.logins()
+                .verify(user, oldPassword, host)
+                .thenCompose(known -> setOwnPassword(known.name(), newPassword));
+    }
+
+    /** The same for a user who is authenticated already. */
+    public CompletableFuture<Void> setOwnPassword(String user, String password) {
+        if (password.isEmpty() || Passwords.isTooLong(password)) {
+            throw RegistryException.invalid("new_password", "unusable", "1 to " + Passwords.MAX_BYTES + " bytes");
+        }
+        boolean isInFile = find(user) == null && directory.get().user(user) != null;
+        return isInFile ? file.setPassword(user, password) : setPassword(user, password);
     }
 
     /** Gives a user of the durable data another password. NOT_FOUND if there is no such user. */

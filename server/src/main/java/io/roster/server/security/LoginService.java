@@ -65,6 +65,10 @@ public final class LoginService implements AutoCloseable {
      */
     private final Cache<String, Boolean> checked;
 
+    /** The number of the last login of each user from each host, by their digest. */
+    private final Cache<String, Long> lastLogins =
+            CacheBuilder.newBuilder().maximumSize(MAX_SOURCES).build();
+
     private final LongAdder accepted = new LongAdder();
     private final LongAdder refused = new LongAdder();
 
@@ -144,8 +148,20 @@ public final class LoginService implements AutoCloseable {
      *     attempts
      */
     public CompletableFuture<Login> login(String user, String password, String host) {
-        return check(user, password, host)
-                .thenApply(known -> new Login(tokens.issue(known), tokens.lifetimeMs(), known.principal()));
+        return check(user, password, host).thenApply(known -> {
+            lastLogins.put(digest(user, host), accepted());
+            return new Login(tokens.issue(known), tokens.lifetimeMs(), known.principal());
+        });
+    }
+
+    /** A number that grows with each login of a user from a host; 0 if none is known. */
+    public long lastLogin(String user, String host) {
+        return lastLogins.asMap().getOrDefault(digest(user, host), 0L);
+    }
+
+    /** The user that a token names, valid or not; empty if it names none. */
+    public static String claimedUser(String token) {
+        return LoginTokens.claimedUser(token);
     }
 
     /**

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security;
 
+import com.google.common.base.Strings;
 import com.google.common.cache.CacheBuilder;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
@@ -190,6 +191,17 @@ final class LoginTokens {
             cache.put(sha256, claims);
         }
         return user.principal();
+    }
+
+    static String claimedUser(String token) {
+        try {
+            return token.length() > MAX_LENGTH
+                    ? ""
+                    : Strings.nullToEmpty(
+                            SignedJWT.parse(token).getJWTClaimsSet().getSubject());
+        } catch (ParseException | IllegalArgumentException | IllegalStateException malformed) {
+            return "";
+        }
     }
 
     /** Ends the login of a token, if the token was valid at any time. */

@@ -7,9 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.Base64;
@@ -17,71 +15,71 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The key that signs login tokens. The first start generates it at random; only its owner can read the file. */
-public final class TokenKey {
-
+/**
+ * Where the key that signs login tokens is. If operators give none, the first start generates one in the data directory.
+ *
+ * @param given the file of the setting {@code token-key}, or null
+ * @param directory the data directory
+ */
+public record TokenKey(@Nullable Path given, Path directory) {
     private static final Logger log = LoggerFactory.getLogger(TokenKey.class);
-
     private static final String FILE = "token.key";
     private static final int BYTES = 32;
     private static final int MAX_FILE_BYTES = 1_024;
+    static final String FORMAT = "at least 256 bits in base64, as printed by openssl rand -base64 32";
     private static final String EXPECTED =
-            "256 bits in base64; if the file is deleted, a new key is generated" + " and old tokens become invalid";
+            "256 bits in base64; if the file is deleted, a new key is generated and old tokens become invalid";
 
-    private TokenKey() {}
-
-    /** Reads the key in a data directory; null if there is none. */
-    public static byte @Nullable [] readIfPresent(Path directory) throws UnusableFileException {
-        return Files.exists(directory.resolve(FILE)) ? readOrCreate(directory) : null;
+    /** Reads the key; null if there is none. */
+    public byte @Nullable [] readIfPresent() throws UnusableFileException {
+        return given != null || Files.exists(directory.resolve(FILE)) ? readOrCreate(null) : null;
     }
 
-    /** Reads the key in a data directory. Creates the directory and the key if they do not exist. */
-    static byte[] readOrCreate(Path directory) throws UnusableFileException {
+    /**
+     * Reads the key: that of the setting, of the users file or of the data directory, in this order. Creates the last one if
+     * there is none.
+     */
+    byte[] readOrCreate(byte @Nullable [] ofUsersFile) throws UnusableFileException {
+        if (given != null) {
+            return read("token-key", given, FORMAT);
+        } else if (ofUsersFile != null) {
+            return ofUsersFile;
+        }
         Path file = directory.resolve(FILE);
         try {
-            return read(file);
-        } catch (NoSuchFileException none) {
-            // The first start.
-        } catch (IOException failure) {
-            throw unreadable(file, failure);
-        }
-        try {
-            create(directory, file);
-            return read(file);
-        } catch (IOException failure) {
-            throw unreadable(file, failure);
-        }
-    }
-
-    private static UnusableFileException unreadable(Path file, IOException failure) {
-        return failure instanceof UnusableFileException unusable
-                ? unusable
-                : UnusableFileException.unreadable(
-                        "data-dir", file, failure, "a directory that the server can write to");
-    }
-
-    private static byte[] read(Path file) throws IOException {
-        byte[] key = {};
-        if (Files.size(file) <= MAX_FILE_BYTES) {
-            try {
-                key = Base64.getDecoder()
-                        .decode(Files.readString(file, StandardCharsets.US_ASCII)
-                                .strip());
-            } catch (IllegalArgumentException notBase64) {
-                // Refused below, like a key with a wrong length.
+            if (!Files.exists(file)) {
+                create(file);
+            } else if (!PrivateFiles.isPrivate(file)) {
+                log.error("{} was readable by other users: with this key they can create tokens", file);
             }
+        } catch (IOException failure) {
+            throw UnusableFileException.unreadable(
+                    "data-dir", file, failure, "a directory that the server can write to");
         }
-        if (key.length != BYTES) {
-            throw new UnusableFileException("data-dir", file, "contains no key", EXPECTED);
-        }
-        if (!PrivateFiles.isPrivate(file)) {
-            log.error("{} was readable by other users: with this key they can create tokens", file);
+        return read("data-dir", file, EXPECTED);
+    }
+
+    private static byte[] read(String setting, Path file, String expected) throws UnusableFileException {
+        byte[] key =
+                parse(new String(SettingFiles.read(setting, file, MAX_FILE_BYTES, expected), StandardCharsets.UTF_8));
+        if (key == null) {
+            throw new UnusableFileException(setting, file, "contains no key", expected);
         }
         return key;
     }
 
-    /** Creates the file atomically: an interrupted start must not leave an incomplete key. */
-    private static void create(Path directory, Path file) throws IOException {
+    /** The key in a text; null if it is none. Editors may add a byte order mark and line ends. */
+    static byte @Nullable [] parse(String text) {
+        try {
+            byte[] key = Base64.getDecoder().decode(text.replaceAll("[\\s\\uFEFF]", ""));
+            return key.length < BYTES ? null : key;
+        } catch (IllegalArgumentException notBase64) {
+            return null;
+        }
+    }
+
+    /** An interrupted start must not leave an incomplete key, and two starts at once must get the same one. */
+    private void create(Path file) throws IOException {
         byte[] key = new byte[BYTES];
         new SecureRandom().nextBytes(key);
         PrivateFiles.createDirectories(directory);
@@ -89,12 +87,12 @@ public final class TokenKey {
         try {
             String text = Base64.getEncoder().encodeToString(key) + '\n';
             PrivateFiles.write(incomplete, text.getBytes(StandardCharsets.US_ASCII), StandardOpenOption.SYNC);
-            Files.move(incomplete, file, StandardCopyOption.ATOMIC_MOVE);
+            PrivateFiles.publish(incomplete, file);
+            log.info("created the key for login tokens in {}", file);
         } catch (FileAlreadyExistsException another) {
             log.debug("another server has just created {}", file);
         } finally {
             Files.deleteIfExists(incomplete);
         }
-        log.info("created the key for login tokens in {}", file);
     }
 }

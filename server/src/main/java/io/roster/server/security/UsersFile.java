@@ -42,6 +42,7 @@ record UsersFile(Path path) {
             .build();
 
     private record Content(
+            @Nullable String tokenKey,
             @Nullable List<@Nullable UserEntry> users,
             @Nullable List<@Nullable TokenEntry> tokens,
             @Nullable List<@Nullable CertificateEntry> certificates) {}
@@ -97,6 +98,16 @@ record UsersFile(Path path) {
             }
         }
         return directory;
+    }
+
+    /** The key for login tokens; null if the file has none. */
+    byte @Nullable [] tokenKey() throws UnusableFileException {
+        String text = content().tokenKey();
+        byte[] key = text == null ? null : TokenKey.parse(text);
+        if (text != null && key == null) {
+            throw unusable("has no valid tokenKey", TokenKey.FORMAT);
+        }
+        return key;
     }
 
     private Content content() throws UnusableFileException {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.settings;
 
+import com.google.common.net.InetAddresses;
 import io.roster.server.cluster.member.Member;
 import io.roster.server.cluster.member.MemberList;
 import io.roster.server.cluster.member.MemberSource;
@@ -19,6 +20,7 @@ import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -129,12 +131,7 @@ final class ClusterMembers implements MemberSource {
         if (members.size() > MAX) {
             throw invalid(members, "at most " + MAX + " members");
         }
-        List<Member> here = members.stream()
-                .filter(member -> member.port() == port && isLocal(member.host()))
-                .toList();
-        if (here.size() > 1) {
-            here = here.stream().filter(member -> isBound(member.host())).toList();
-        }
+        List<Member> here = here(members);
         if (here.size() != 1) {
             throw invalid(
                     members,
@@ -143,6 +140,29 @@ final class ClusterMembers implements MemberSource {
         List<Member> others = new ArrayList<>(members);
         others.remove(here.get(0));
         return new MemberList(here.get(0), List.copyOf(others));
+    }
+
+    /** The members that may be this server. DNS may still give its earlier address, or give its present one to another name. */
+    private List<Member> here(Set<Member> members) {
+        List<Member> atPort =
+                members.stream().filter(member -> member.port() == port).toList();
+        List<String> local = atPort.stream()
+                .map(Member::host)
+                .filter(ClusterMembers::isLocal)
+                .toList();
+        List<Predicate<String>> surestFirst = List.of(
+                this::isBound,
+                host -> local.contains(host) && isOwnName(host),
+                host -> local.equals(List.of(host)) && InetAddresses.isInetAddress(host),
+                ClusterMembers::isOwnName,
+                local::contains);
+        return surestFirst.stream()
+                .map(sign -> atPort.stream()
+                        .filter(member -> sign.test(member.host()))
+                        .toList())
+                .filter(found -> found.size() == 1)
+                .findFirst()
+                .orElse(List.of());
     }
 
     private ConfigException invalid(Set<Member> members, String expected) {
@@ -178,14 +198,12 @@ final class ClusterMembers implements MemberSource {
                 }
             }
             return false;
-        } catch (UnknownHostException unknown) {
-            return isOwnName(host);
-        } catch (SocketException unreadable) {
+        } catch (UnknownHostException | SocketException unknown) {
             return false;
         }
     }
 
-    /** In Kubernetes, the name of a new pod cannot be resolved at once, but the pod knows its own. */
+    /** In Kubernetes, DNS does not know the address of a new pod at once, but the pod knows its name. */
     private static boolean isOwnName(String host) {
         try {
             String name = InetAddress.getLocalHost().getHostName();

@@ -11,6 +11,7 @@ import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.OverrideLimits;
 import io.roster.server.core.model.SelfPreservationLimits;
 import io.roster.server.health.probe.CheckSettings;
+import io.roster.server.security.TokenKey;
 import io.roster.server.security.tls.TlsFiles;
 import io.roster.server.transport.grpc.ConnectRateLimiter;
 import io.roster.server.transport.grpc.StreamLimits;
@@ -251,6 +252,10 @@ public final class ServerConfig {
         return hasUsers ? values.path(Setting.USERS) : null;
     }
 
+    public TokenKey tokenKey() {
+        return new TokenKey(text(Setting.TOKEN_KEY).isEmpty() ? null : values.path(Setting.TOKEN_KEY), dataDirectory());
+    }
+
     /** Whether only this machine can reach the server. */
     public boolean isLoopback() {
         return ClusterSetup.isLoopback(bind());
@@ -263,7 +268,7 @@ public final class ServerConfig {
 
     /** The directory of the files that must survive a restart. It is created when it is needed. */
     public Path dataDirectory() {
-        if (!values.text(Setting.DATA_DIR).isEmpty()) {
+        if (hasDataDirectory()) {
             return values.path(Setting.DATA_DIR);
         }
         // Several members may be started in one directory.
@@ -278,13 +283,10 @@ public final class ServerConfig {
     /** The path prefix of the Nacos HTTP APIs: empty, or {@code /} and a path. */
     public String contextPath() {
         String path = values.text(Setting.CONTEXT_PATH);
-        if ("/".equals(path)) {
-            return "";
-        }
-        if (!path.isEmpty() && !CONTEXT_PATH.matcher(path).matches()) {
+        if (!path.isEmpty() && !path.equals("/") && !CONTEXT_PATH.matcher(path).matches()) {
             throw ConfigException.of(Setting.CONTEXT_PATH, path, Setting.CONTEXT_PATH.range());
         }
-        return path;
+        return path.equals("/") ? "" : path;
     }
 
     /** The settings of the registry itself. */
@@ -303,7 +305,8 @@ public final class ServerConfig {
                 new CheckSettings(
                         values.count(Setting.PROBES_PER_SECOND),
                         ResourceLimits.openProbes(ResourceLimits.openFiles()),
-                        values.flag(Setting.CHECK_LOST_CLIENTS)),
+                        values.flag(Setting.CHECK_LOST_CLIENTS),
+                        values.millis(Setting.NACOS_GRACE_PERIOD)),
                 values.millis(Setting.SLOW_CONSUMER_TIMEOUT));
     }
 

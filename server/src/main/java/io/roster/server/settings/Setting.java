@@ -126,6 +126,13 @@ public enum Setting {
                     + " Clients that"
                     + " request more get this value. 0: no grace period.",
             "max-grace"),
+    NACOS_GRACE_PERIOD(
+            Group.LIVENESS,
+            "40000",
+            ValueType.millis(0, 3_600_000),
+            "Time for which the instances of a lost Nacos client on gRPC stay listed while they accept connections. The"
+                    + " Python client needs 30 s to register again. Shorten it if a proxy accepts connections for programs"
+                    + " that have ended. Needs check-lost-clients."),
     DATA_DIR(
             Group.SERVER,
             "",
@@ -441,6 +448,13 @@ public enum Setting {
             ValueType.BOOLEAN,
             "Start without authentication although other machines can reach the server: every client may do"
                     + " everything."),
+    TOKEN_KEY(
+            Group.SECURITY,
+            "",
+            "tokenKey of the users file, or token.key in data-dir",
+            ValueType.FILE,
+            "File with the key that signs login tokens: at least 256 bits in base64. Set it if data-dir may be lost, as in a"
+                    + " container without a volume: tokens then stay valid."),
     TOKEN_LIFETIME(
             Group.SECURITY,
             "1800000",

@@ -112,6 +112,7 @@ public final class ConfigMapper {
             return stored.setRemove(StoredConfigRemoval.newBuilder()
                             .setKey(stored(remove.key()))
                             .setGray(remove.gray())
+                            .setKeepsGray(remove.keepsGray())
                             .setCondition(stored(remove.condition()))
                             .setChange(stored(remove.change())))
                     .build();
@@ -160,7 +161,8 @@ public final class ConfigMapper {
                         key(stored.getRemove().getKey()),
                         stored.getRemove().getGray(),
                         condition(stored.getRemove().getCondition()),
-                        change(stored.getRemove().getChange()));
+                        change(stored.getRemove().getChange()),
+                        stored.getRemove().getKeepsGray());
             case ROLLBACK ->
                 new ConfigCommand.Rollback(
                         key(stored.getRollback().getKey()),

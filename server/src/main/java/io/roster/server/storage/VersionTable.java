@@ -28,14 +28,24 @@ public final class VersionTable {
      * field must be set only if it has an effect.
      */
     private static final Map<String, Integer> LINES = Map.of(
-            "roster.storage.v1.StoredCommand.request_key", 2,
-            "roster.storage.v1.StoredCommand.any_instance", 2,
-            "roster.storage.v1.StoredCommand.end_override", 2,
-            "roster.storage.v1.StoredOverride.revision", 2,
-            "roster.storage.v1.StoredOverride.lasting", 2,
-            "roster.storage.v1.Record.requests", 2,
-            "roster.storage.v1.StoredRequests.keys", 2,
-            "roster.storage.v1.StoredRequests.revisions", 2);
+            "roster.storage.v1.StoredCommand.request_key",
+            2,
+            "roster.storage.v1.StoredCommand.any_instance",
+            2,
+            "roster.storage.v1.StoredCommand.end_override",
+            2,
+            "roster.storage.v1.StoredConfigRemoval.keeps_gray",
+            2,
+            "roster.storage.v1.StoredOverride.revision",
+            2,
+            "roster.storage.v1.StoredOverride.lasting",
+            2,
+            "roster.storage.v1.Record.requests",
+            2,
+            "roster.storage.v1.StoredRequests.keys",
+            2,
+            "roster.storage.v1.StoredRequests.revisions",
+            2);
 
     /** The versions that this server knows. */
     public static final VersionTable KNOWN = new VersionTable(LINES);

@@ -2,20 +2,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import static io.roster.server.fixture.Archives.zip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.server.outcome.RegistryException;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ConfigArchiveTest {
 
@@ -25,18 +27,6 @@ class ConfigArchiveTest {
             "limit: é".getBytes(StandardCharsets.UTF_8),
             new ConfigAttributes.Patch("yaml", "orders", "a,b", "the \"limits\": all", null, null, null, ""));
 
-    private static byte[] zip(String... namesAndContents) throws IOException {
-        ByteArrayOutputStream archive = new ByteArrayOutputStream();
-        try (ZipOutputStream zip = new ZipOutputStream(archive)) {
-            for (int i = 0; i < namesAndContents.length; i += 2) {
-                zip.putNextEntry(new ZipEntry(namesAndContents[i]));
-                zip.write(namesAndContents[i + 1].getBytes(StandardCharsets.UTF_8));
-                zip.closeEntry();
-            }
-        }
-        return archive.toByteArray();
-    }
-
     @Test
     void anArchiveIsNoLongerThanAllowed() {
         assertThatThrownBy(() -> ConfigArchive.write(List.of(ORDERS, ORDERS), false, 10))
@@ -45,7 +35,8 @@ class ConfigArchiveTest {
 
     @Test
     void containsContentsAndAttributes() {
-        List<ConfigArchive.Item> read = ConfigArchive.read(ConfigArchive.write(List.of(ORDERS), false, 1 << 20));
+        List<ConfigArchive.Item> read = ConfigArchive.read(ConfigArchive.write(List.of(ORDERS), false, 1 << 20))
+                .items();
 
         assertThat(read).hasSize(1);
         assertThat(read.get(0).group()).isEqualTo("shop");
@@ -56,12 +47,14 @@ class ConfigArchiveTest {
 
     @Test
     void theFormatOfNacos1HasOnlyTheApplication() throws IOException {
-        List<ConfigArchive.Item> read = ConfigArchive.read(ConfigArchive.write(List.of(ORDERS), true, 1 << 20));
+        List<ConfigArchive.Item> read = ConfigArchive.read(ConfigArchive.write(List.of(ORDERS), true, 1 << 20))
+                .items();
         assertThat(read.get(0).attributes().app()).isEqualTo("orders");
-        assertThat(read.get(0).attributes().type()).isNull();
+        assertThat(read.get(0).attributes().description()).isNull();
 
-        List<ConfigArchive.Item> ofNacos =
-                ConfigArchive.read(zip("g/a.b.yml", "x: 1", ".meta.yml", "g.a.b~yml.app=shop\r\n"));
+        List<ConfigArchive.Item> ofNacos = ConfigArchive.read(
+                        zip("g/a.b.yml", "x: 1", ".meta.yml", "g.a.b~yml.app=shop\r\n"))
+                .items();
         assertThat(ofNacos.get(0).attributes().app()).isEqualTo("shop");
     }
 
@@ -82,7 +75,7 @@ class ConfigArchiveTest {
     }
 
     private static List<ConfigArchive.Item> readWith(String metadata) throws IOException {
-        return ConfigArchive.read(zip("g/a", "x", ".metadata.yml", metadata));
+        return ConfigArchive.read(zip("g/a", "x", ".metadata.yml", metadata)).items();
     }
 
     /** As a text, the last of these lists would have 14 GB. */
@@ -122,7 +115,8 @@ class ConfigArchiveTest {
                 .singleElement()
                 .extracting(item -> item.attributes().description())
                 .isEqualTo("x");
-        assertThatThrownBy(() -> readWith(missing + "- {}\n- {}")).hasMessageContaining("too many entries");
+        assertThatThrownBy(() -> readWith(missing + missing.substring("metadata:".length())))
+                .hasMessageContaining("too many entries");
     }
 
     /** Earlier versions have accepted such names. */
@@ -134,7 +128,8 @@ class ConfigArchiveTest {
                 new byte[] {'x'},
                 new ConfigAttributes.Patch(
                         null, "shop\r\nshop.orders~yaml.app=forged", null, null, null, null, null, ""));
-        List<ConfigArchive.Item> read = ConfigArchive.read(ConfigArchive.write(List.of(forged, ORDERS), true, 1 << 20));
+        List<ConfigArchive.Item> read = ConfigArchive.read(ConfigArchive.write(List.of(forged, ORDERS), true, 1 << 20))
+                .items();
         assertThat(read)
                 .extracting(item -> item.attributes().app())
                 .containsExactly("shopshop.orders~yaml.app=forged", "orders");
@@ -158,5 +153,62 @@ class ConfigArchiveTest {
                 throw new AssertionError("seed " + seed, unexpected);
             }
         }
+    }
+
+    /** Two Chinese characters in GBK, a letter in UTF-16, and blanks. */
+    @ParameterizedTest
+    @ValueSource(strings = {"name: \266\251\265\245", "\377\376a\0", "a\0", " \r\n"})
+    void aContentThatIsNoTextIsRefusedByItsName(String content) {
+        assertThatThrownBy(() -> ConfigArchive.read(zip("G/good", "x", "G/app.yaml", content)))
+                .hasMessageContaining("G/app.yaml")
+                .hasMessageMatching(".*(UTF-8|blank).*");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"G\\app.yaml", "./G/app.yaml", "export_2026/G/app.yaml"})
+    void eachPackerHasItsOwnPaths(String path) throws IOException {
+        assertThat(ConfigArchive.read(zip(path, "a: 1")).items())
+                .extracting(item -> item.group() + '/' + item.dataId())
+                .containsExactly("G/app.yaml");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"README.txt", ".DS_Store", "G/.DS_Store", "G/desktop.ini", "__MACOSX/G/._app.yaml", "G/SUB/b"})
+    void whatIsNoConfigurationIsLeftOutAndNamed(String path) throws IOException {
+        ConfigArchive.Content content = ConfigArchive.read(zip("G/app.yaml", "a: 1", path, "\0\377"));
+
+        assertThat(content.items()).hasSize(1);
+        assertThat(content.leftOut()).singleElement().asString().contains(path);
+    }
+
+    @Test
+    void theMetadataDecideWhatBelongsToTheArchive() throws IOException {
+        ConfigArchive.Content content = ConfigArchive.read(zip(
+                "G/a", "1", "G/b", "2", ".metadata.yml", "metadata: [{group: G, dataId: a}, {group: G, dataId: c}]"));
+
+        assertThat(content.items()).extracting(ConfigArchive.Item::dataId).containsExactly("a");
+        assertThat(content.leftOut()).extracting(ConfigArchive.LeftOut::name).containsExactly("G/b", "G/c");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a.yml, yaml", "a.YAML, yaml", "a.json, json", "a.properties, properties", "a.b,"})
+    void withoutATypeTheNameDecides(String dataId, @Nullable String type) throws IOException {
+        assertThat(ConfigArchive.read(zip("G/" + dataId, "x"))
+                        .items()
+                        .get(0)
+                        .attributes()
+                        .type())
+                .isEqualTo(type);
+    }
+
+    @Test
+    void aByteOrderMarkDoesNotHideTheFirstApplication() throws IOException {
+        assertThat(ConfigArchive.read(zip("g/a", "x", ".meta.yml", "\357\273\277g.a.app=shop"))
+                        .items()
+                        .get(0)
+                        .attributes()
+                        .app())
+                .isEqualTo("shop");
     }
 }

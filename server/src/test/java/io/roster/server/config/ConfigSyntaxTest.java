@@ -22,6 +22,8 @@ class ConfigSyntaxTest {
             value = {
                 "json; {\"limit\": [1, 2]}|",
                 "yaml; a: 1|b:|  - c|---|second: document",
+                "yaml; a: &x {a: a}|b: {<<: *x, a: !!str 1}|---|a: 1",
+                "xml; <!DOCTYPE mapper PUBLIC '-//mybatis.org//DTD Mapper 3.0//EN' 'mapper.dtd'><mapper/>",
                 "toml; [orders]|limit = 5",
                 "xml; <?xml version='1.0'?><a b='c'>d</a>",
                 "properties; a=1|b = \\u00e9 \\|  c|# \\u comment|d=C:\\\\users",
@@ -43,7 +45,11 @@ class ConfigSyntaxTest {
                 "yaml; a: [1, 2|b: 3; line 2, column ",
                 "toml; a = 1|a = 2; line 2, column ",
                 "xml; <a>|<b></a>; line 2, column ",
-                "xml; <!DOCTYPE a SYSTEM 'file:///etc/passwd'><a/>; line 1, column ",
+                "xml; <!DOCTYPE a [<!ENTITY b SYSTEM 'other.xml'>]><a/>; line 1, column ",
+                "yaml; a: 1|a: 2; line 2, column 1: a key twice",
+                "yaml; a:|  b: 1|  c: [b]|  b: 2; line 4, column 3: a key twice",
+                "yaml; a: *b; line 1, column 4: an alias without its anchor",
+                "yaml; a: !secret b; line 1, column 4: an unknown tag",
                 "properties; a=\\\\\\u12x4; line 1, column 1: ",
                 "properties; a=1|b=\\u12; line 2, column 1: \\u is not followed by four hexadecimal digits"
             })

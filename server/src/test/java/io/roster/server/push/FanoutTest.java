@@ -11,7 +11,10 @@ import io.roster.server.fixture.StreamClient;
 import io.roster.server.fixture.SubscriberClient;
 import io.roster.server.fixture.TestNode;
 import io.roster.server.fixture.TestWire;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class FanoutTest {
@@ -33,6 +36,25 @@ class FanoutTest {
         assertThat(node.loops().get(1 - owner).waiting()).isEqualTo(1);
         node.settle();
         assertThat(far.received()).hasSize(2).last().asString().startsWith("orders 0->5 ");
+    }
+
+    @Test
+    void aPublisherIsAnsweredBeforeManySubscribersGetItsChange() {
+        TestNode node = TestNode.withOneLoop();
+        List<SubscriberClient> readers =
+                IntStream.range(0, 1_000).mapToObj(i -> node.reader("r" + i)).toList();
+        readers.forEach(reader -> reader.subscribes("orders"));
+        node.settle();
+        LongSupplier served = () ->
+                readers.stream().filter(reader -> reader.received().size() == 2).count();
+        List<Long> before = new ArrayList<>();
+
+        node.provider("a")
+                .registers("orders", List.of(InstanceText.at("10.0.0.1:80")), () -> before.add(served.getAsLong()));
+        node.advance(1);
+
+        assertThat(before).containsExactly(0L);
+        assertThat(served.getAsLong()).isEqualTo(1_000);
     }
 
     @Test

@@ -95,7 +95,7 @@ class PushTest {
         node.settle();
         assertThat(wire.encoded()).isEqualTo(1);
         a.registers("orders", "10.0.0.1:80");
-        node.settle();
+        node.advance(1);
         assertThat(wire.encoded()).isEqualTo(2);
         assertThat(readers)
                 .allSatisfy(each -> assertThat(each.mirror("orders").revision()).isEqualTo(1));

@@ -44,7 +44,11 @@ class AccessControlTest {
 
     private AccessControl open() throws IOException {
         return AccessControl.of(
-                users.in(folder.resolve("users.json")), folder.resolve("data"), lifetimeMs, watch, () -> nowMs);
+                users.in(folder.resolve("users.json")),
+                new TokenKey(null, folder.resolve("data")),
+                lifetimeMs,
+                watch,
+                () -> nowMs);
     }
 
     @Test
@@ -226,16 +230,19 @@ class AccessControlTest {
     @Test
     void theTokenKeyIsRandomAndReadableByItsOwnerOnly() throws IOException {
         Path data = folder.resolve("deep/data");
-        byte[] first = TokenKey.readOrCreate(data);
+        byte[] first = new TokenKey(null, data).readOrCreate(null);
         assertThat(first).hasSize(32);
-        assertThat(TokenKey.readOrCreate(data)).as("key after a restart").isEqualTo(first);
-        assertThat(TokenKey.readOrCreate(folder.resolve("other"))).isNotEqualTo(first);
+        assertThat(new TokenKey(null, data).readOrCreate(null))
+                .as("key after a restart")
+                .isEqualTo(first);
+        assertThat(new TokenKey(null, folder.resolve("other")).readOrCreate(null))
+                .isNotEqualTo(first);
         Path file = data.resolve("token.key");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
         Files.writeString(file, "AAAA");
         assertThatExceptionOfType(UnusableFileException.class)
-                .isThrownBy(() -> TokenKey.readOrCreate(data))
+                .isThrownBy(() -> new TokenKey(null, data).readOrCreate(null))
                 .withMessageContaining("token.key contains no key");
     }
 

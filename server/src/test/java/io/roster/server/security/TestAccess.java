@@ -16,7 +16,7 @@ public final class TestAccess implements AutoCloseable {
 
     public TestAccess(Path folder, UsersText users) throws IOException {
         file = users.in(folder.resolve("users.json"));
-        control = AccessControl.of(file, folder.resolve("data"), 60_000, watch, () -> 0);
+        control = AccessControl.of(file, new TokenKey(null, folder.resolve("data")), 60_000, watch, () -> 0);
     }
 
     public AccessControl control() {

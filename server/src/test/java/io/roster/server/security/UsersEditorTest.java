@@ -30,7 +30,7 @@ class UsersEditorTest {
                 .user("deployer", "operate *")
                 .token(ApiToken.random(), "robot", "read *")
                 .in(folder.resolve("users.json"));
-        access = AccessControl.of(file, folder.resolve("data"), 60_000, watcher, () -> 0);
+        access = AccessControl.of(file, new TokenKey(null, folder.resolve("data")), 60_000, watcher, () -> 0);
     }
 
     private void login(String password) {
@@ -95,7 +95,8 @@ class UsersEditorTest {
     @Test
     void aMountedFileIsLeftAlone(@TempDir Path folder) throws IOException {
         Path link = Files.createSymbolicLink(folder.resolve("users.json"), file);
-        try (AccessControl mounted = AccessControl.of(link, folder.resolve("data"), 60_000, watcher, () -> 0)) {
+        try (AccessControl mounted =
+                AccessControl.of(link, new TokenKey(null, folder.resolve("data")), 60_000, watcher, () -> 0)) {
             assertThatThrownBy(() -> mounted.editor().deleteToken("robot").join())
                     .hasMessageContaining("another program manages it");
         }

@@ -31,6 +31,16 @@ class ClusterMembersTest {
     }
 
     @Test
+    void anAddressThatTheServerIsBoundToIsSurerThanItsHostName() throws IOException {
+        String name = InetAddress.getLocalHost().getHostName();
+
+        assertThat(new ClusterMembers(name + ".members.invalid:7848,127.0.0.2:7848", "127.0.0.2", 7_848, 3)
+                        .read()
+                        .self())
+                .isEqualTo(new Member("127.0.0.2", 7_848));
+    }
+
+    @Test
     void theMembersInAFileCanChange(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("members");
         Files.writeString(file, "# a comment\n\n 127.0.0.1:7848 \n127.0.0.1:7948\n");
@@ -74,6 +84,10 @@ class ClusterMembersTest {
                 .map((MatchResult option) -> option.group(1))
                 .toList();
         assertThat(options).contains("cluster-members");
+        assertThat(manifest)
+                .contains(
+                        "imagePullPolicy: IfNotPresent", "--cluster-advertise=$(POD).roster-members.$(NAMESPACE).svc");
+        assertThat(Path.of("docs", "kubernetes", "Dockerfile")).content().contains("-XX:MaxRAMPercentage");
         assertThat(Arrays.stream(Setting.values()).map(Setting::key)).containsAll(options);
     }
 }

@@ -87,7 +87,7 @@ public final class ClusterKey {
         } else if (before == null || before) {
             log.warn(
                     "member {} has another token.key, none, or an older version: the cluster port accepts every caller"
-                            + " (expected: the same token.key in all data directories, or cluster-ca)",
+                            + " (expected: the same token-key on all servers, or cluster-ca)",
                     member);
         }
     }
@@ -106,6 +106,7 @@ public final class ClusterKey {
 
     private void save() {
         try {
+            PrivateFiles.createDirectories(file.toAbsolutePath().resolveSibling(""));
             PrivateFiles.write(file, bytes(sign(FILE)));
         } catch (IOException failure) {
             log.warn(

@@ -15,6 +15,7 @@ import io.roster.server.transport.netty.NettyEventLoops;
 import io.roster.server.transport.netty.NewConnections;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,7 @@ public final class ClusterPort {
     /** Finds members that have vanished without closing their connections. */
     private static final long PING_EVERY_S = 10;
 
+    private final CallerAddresses addresses;
     private final NettyEventLoops loops;
     private final @Nullable ServerTls tls;
     private final @Nullable SslContext calls;
@@ -39,7 +41,9 @@ public final class ClusterPort {
      * @param tls null for plain text
      * @param proofs null if this server does not use its key
      */
-    public ClusterPort(NettyEventLoops loops, @Nullable ServerTls tls, @Nullable KeyProofs proofs) throws IOException {
+    public ClusterPort(Member self, NettyEventLoops loops, @Nullable ServerTls tls, @Nullable KeyProofs proofs)
+            throws IOException {
+        this.addresses = new CallerAddresses(self);
         this.loops = loops;
         this.tls = tls;
         this.proofs = proofs;
@@ -48,7 +52,13 @@ public final class ClusterPort {
 
     /** A connection to the port of another member. */
     public GrpcTransport connect(Member member) {
-        return new GrpcTransport(member, loops, calls, proofs);
+        GrpcTransport transport = new GrpcTransport(
+                member,
+                loops,
+                calls,
+                proofs == null ? List.of(addresses) : List.of(addresses, proofs.callsTo(member.name())));
+        addresses.add(member, transport);
+        return transport;
     }
 
     /**
@@ -67,8 +77,8 @@ public final class ClusterPort {
                 .directExecutor()
                 .maxInboundMessageSize(MAX_REQUEST_BYTES)
                 .keepAliveTime(PING_EVERY_S, TimeUnit.SECONDS)
-                .addService(
-                        ServerInterceptors.intercept(SharedMarshaller.of(feeds, FeedMessage.class), new MemberPeer()));
+                .addService(ServerInterceptors.intercept(
+                        SharedMarshaller.of(feeds, FeedMessage.class), new MemberPeer(), addresses));
         if (log != null) {
             builder.addService(log);
         }
@@ -79,6 +89,7 @@ public final class ClusterPort {
             builder.intercept(proofs);
         }
         server = builder.build().start();
+        addresses.onBound(bind.getAddress());
     }
 
     /** Why the other members refuse this server; empty if they do not. */

@@ -96,6 +96,12 @@ public final class FeedService extends ClusterGrpc.ClusterImplBase {
                     StoredMapper.key(result.getInstance()),
                     result.getFailing());
             response.onCompleted();
+        } else if (question.hasSubscribersOf()) {
+            answerInParts(
+                    subscribers
+                            .own(StoredMapper.name(question.getSubscribersOf()))
+                            .thenApply(MemberSubscribers::answers),
+                    response);
         } else {
             answerInParts(membership.answers().answer(question, slow), response);
         }

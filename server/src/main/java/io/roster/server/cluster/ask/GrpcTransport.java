@@ -2,12 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.ask;
 
+import com.google.common.net.InetAddresses;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
@@ -22,6 +25,7 @@ import io.roster.proto.cluster.v1.FormerClaimsRequest;
 import io.roster.proto.cluster.v1.Question;
 import io.roster.server.cluster.copy.MemberTransport;
 import io.roster.server.cluster.member.Member;
+import io.roster.server.text.Text;
 import io.roster.server.transport.netty.NettyEventLoops;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,22 +46,69 @@ public final class GrpcTransport implements MemberTransport {
     private static final Set<Status.Code> REJECTIONS =
             Set.of(Status.Code.FAILED_PRECONDITION, Status.Code.UNAUTHENTICATED, Status.Code.PERMISSION_DENIED);
 
-    private final ManagedChannel channel;
+    /** An old address of a member may lose all packets. The system would try it for much longer. */
+    private static final int CONNECT_TIMEOUT_MS = 1_000;
 
-    /**
-     * @param tls null for plain text
-     * @param proofs null if this server does not use its key
-     */
-    GrpcTransport(Member member, NettyEventLoops loops, @Nullable SslContext tls, @Nullable KeyProofs proofs) {
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(member.host(), member.port())
+    private final Member member;
+    private final NettyEventLoops loops;
+    private final @Nullable SslContext tls;
+    private final List<ClientInterceptor> interceptors;
+    private volatile ManagedChannel channel;
+
+    /** Where the member has called from last. Guarded by this, like the next two fields. */
+    private CallerAddresses.@Nullable Run known;
+
+    /** Whether that is another address than before, which DNS may not have yet. */
+    private boolean hasMoved;
+
+    private boolean usesName = true;
+
+    /** @param tls null for plain text */
+    GrpcTransport(
+            Member member, NettyEventLoops loops, @Nullable SslContext tls, List<ClientInterceptor> interceptors) {
+        this.member = member;
+        this.loops = loops;
+        this.tls = tls;
+        this.interceptors = interceptors;
+        this.channel = connect(member.host());
+    }
+
+    private ManagedChannel connect(String host) {
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(host, member.port())
                 .eventLoopGroup(loops.group())
                 .channelType(loops.connectionType())
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
                 .directExecutor()
-                .maxInboundMessageSize(MAX_MESSAGE_BYTES);
-        if (proofs != null) {
-            builder.intercept(proofs.callsTo(member.name()));
+                .maxInboundMessageSize(MAX_MESSAGE_BYTES)
+                .intercept(interceptors);
+        if (!host.equals(member.host())) {
+            // The certificate must have its name all the same.
+            builder.overrideAuthority(Text.address(member.host(), member.port()));
         }
-        this.channel = (tls == null ? builder.usePlaintext() : builder.sslContext(tls)).build();
+        return (tls == null ? builder.usePlaintext() : builder.sslContext(tls)).build();
+    }
+
+    /** The member has called this server. If it has started at another address, calls go there at once. */
+    synchronized void onCall(CallerAddresses.Run run) {
+        CallerAddresses.Run before = known;
+        if (before == null || run.startMs() > before.startMs()) {
+            known = run;
+            if (before != null
+                    && !before.address().equals(run.address())
+                    && !InetAddresses.isInetAddress(member.host())) {
+                hasMoved = true;
+                use(run.address());
+            }
+        }
+    }
+
+    private synchronized void use(String host) {
+        ManagedChannel former = channel;
+        if (!former.isShutdown()) {
+            usesName = host.equals(member.host());
+            channel = connect(host);
+            former.shutdownNow();
+        }
     }
 
     @Override
@@ -69,9 +120,14 @@ public final class GrpcTransport implements MemberTransport {
         return call;
     }
 
+    /** The name is looked up again. For a member that has moved, its name and its last address take turns. */
     @Override
-    public void reconnect() {
-        channel.enterIdle();
+    public synchronized void reconnect() {
+        if (hasMoved && known != null) {
+            use(usesName ? known.address() : member.host());
+        } else {
+            channel.enterIdle();
+        }
     }
 
     /** Makes a call and collects the parts of its answer. Repeats it if the member needs a new proof; see {@link KeyProofs}. */
@@ -209,7 +265,7 @@ public final class GrpcTransport implements MemberTransport {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         channel.shutdownNow();
     }
 }

@@ -17,6 +17,7 @@ import io.roster.server.outcome.Futures;
 import io.roster.server.push.Propagation;
 import io.roster.server.push.SubscriberProgress;
 import io.roster.server.push.SubscriberReport;
+import io.roster.server.push.SubscriptionView;
 import io.roster.server.storage.StoredMapper;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,6 +143,10 @@ public final class SubscriberReports {
     /** Completes with an empty text when the other members list what this server's clients have registered, or with a problem. */
     CompletableFuture<String> confirmed(ConfirmChangesRequest request) {
         return membership.confirmed(StoredMapper.name(request.getService()));
+    }
+
+    CompletableFuture<List<SubscriptionView>> own(ServiceName service) {
+        return propagation.subscriptionsTo(service);
     }
 
     /** Waits for the subscribers of this server on behalf of another member. */

@@ -122,7 +122,11 @@ final class Link {
             runs.lost().onDisconnect(ending == MemberTransport.Ending.ENDED);
         }
         // A connection that has worked until now is tried once more.
-        disconnect(reason, wasDirect && !isConnected && ending != MemberTransport.Ending.REJECTED);
+        boolean isUnreachable = wasDirect && !isConnected && ending != MemberTransport.Ending.REJECTED;
+        disconnect(reason, isUnreachable);
+        if (isUnreachable) {
+            transport.reconnect();
+        }
         if (ending != MemberTransport.Ending.REJECTED) {
             firstCopy.complete(false);
         }

@@ -99,6 +99,8 @@ final class LinkCalls {
                     ping = pingMs == sentMs ? null : ping;
                     if (ending == MemberTransport.Ending.REJECTED && route != null && !open.isEmpty()) {
                         onReached.run();
+                    } else if (route != null && pingMs == sentMs) {
+                        transport.reconnect();
                     }
                 });
             }

@@ -40,6 +40,7 @@ final class MemberMapper {
                 start.getGrpcPort(),
                 start.getEpoch(),
                 start.getVersion(),
-                phase(beacon.getPhase()));
+                phase(beacon.getPhase()),
+                beacon.getStreams());
     }
 }

@@ -85,7 +85,7 @@ public record Limits(
     /** Stands for a service name where only the namespace or the group is checked. */
     private static final String ANY_NAME = "any";
 
-    private static final double MAX_WEIGHT = 10_000;
+    public static final double MAX_WEIGHT = 10_000;
 
     /** One day: an instance whose client has vanished must not stay for ever. */
     private static final long MAX_HEARTBEAT_MS = 86_400_000;

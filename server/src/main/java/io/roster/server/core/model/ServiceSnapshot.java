@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +26,13 @@ public final class ServiceSnapshot {
     private final long digest;
     private final double protectionThreshold;
     private final boolean isSelfPreserving;
+    private final boolean isDeclared;
     private final @Nullable ChangeLog changes;
     private final SelectedInstances all;
     private final DerivedValues derived = new DerivedValues();
+
+    /** The latest result of {@link #validAtMs}; negative since there is a next list. */
+    private final AtomicLong validAtMs;
 
     /** The values for partial views; null until there is one. */
     private volatile @Nullable DerivedValues partial;
@@ -40,7 +45,7 @@ public final class ServiceSnapshot {
             InstanceList instances,
             int healthy,
             long digest,
-            double protectionThreshold,
+            ServiceSettings settings,
             boolean isSelfPreserving,
             @Nullable ChangeLog changes) {
         this.service = service;
@@ -50,7 +55,9 @@ public final class ServiceSnapshot {
         this.instances = instances;
         this.healthy = healthy;
         this.digest = digest;
-        this.protectionThreshold = protectionThreshold;
+        this.protectionThreshold = settings.protectionThreshold();
+        this.isDeclared = settings.declared() != null;
+        this.validAtMs = new AtomicLong(publishedAtMs);
         this.isSelfPreserving = isSelfPreserving;
         this.changes = changes;
         this.all = new SelectedInstances(
@@ -63,7 +70,17 @@ public final class ServiceSnapshot {
 
     /** The list of a service without instances. */
     public static ServiceSnapshot empty(ServiceName service, long epoch, long revision, long publishedAtMs) {
-        return new ServiceSnapshot(service, epoch, revision, publishedAtMs, InstanceList.EMPTY, 0, 0, 0, false, null);
+        return new ServiceSnapshot(
+                service,
+                epoch,
+                revision,
+                publishedAtMs,
+                InstanceList.EMPTY,
+                0,
+                0,
+                ServiceSettings.DEFAULT,
+                false,
+                null);
     }
 
     public ServiceName service() {
@@ -86,6 +103,37 @@ public final class ServiceSnapshot {
      */
     public long publishedAtMs() {
         return publishedAtMs;
+    }
+
+    /**
+     * The latest time at which this was the list of its service. It follows the clock until there is a next list, and stays
+     * below the time of that one.
+     *
+     * @param nowMs the wall clock
+     */
+    public long validAtMs(long nowMs) {
+        // An empty list may be made for one reader, so that it never learns of the next one.
+        long wanted = instances.isEmpty() ? nowMs - 2 : nowMs;
+        long last = validAtMs.get();
+        while (last >= 0 && last < wanted) {
+            last = validAtMs.compareAndSet(last, wanted) ? wanted : validAtMs.get();
+        }
+        return last < 0 ? ~last : last;
+    }
+
+    private long nextTimeMs() {
+        return Math.max(System.currentTimeMillis(), ~validAtMs.updateAndGet(last -> last < 0 ? last : ~last) + 1);
+    }
+
+    /** Whether an operator has created the service. Only up to date while some instances are unhealthy. */
+    public boolean isDeclared() {
+        return isDeclared;
+    }
+
+    /** Whether consumers would see this list differently with these settings. */
+    public boolean differsWith(ServiceSettings settings) {
+        return protectionThreshold != settings.protectionThreshold()
+                || (healthy < instances.size() && isDeclared != (settings.declared() != null));
     }
 
     public double protectionThreshold() {
@@ -205,33 +253,33 @@ public final class ServiceSnapshot {
     public ServiceSnapshot next(
             BatchDelta changed,
             Supplier<Instance[]> all,
-            double newThreshold,
+            ServiceSettings settings,
             boolean nowSelfPreserving,
             boolean keepLog) {
         return new ServiceSnapshot(
                 service,
                 epoch,
                 revision + 1,
-                Math.max(System.currentTimeMillis(), publishedAtMs + 1),
+                nextTimeMs(),
                 instances.with(changed, all),
                 healthy + changed.healthyGrowth(),
                 digest + changed.digestGrowth(),
-                newThreshold,
+                settings,
                 nowSelfPreserving,
                 keepLog ? ChangeLog.of(revision + 1, changed.keys(), digest, changes) : null);
     }
 
     /** The next revision of this list, with these instances and no others. */
-    public ServiceSnapshot replacedBy(List<Instance> visible, double newThreshold, boolean nowSelfPreserving) {
+    public ServiceSnapshot replacedBy(List<Instance> visible, ServiceSettings settings, boolean nowSelfPreserving) {
         return new ServiceSnapshot(
                 service,
                 epoch,
                 revision + 1,
-                Math.max(System.currentTimeMillis(), publishedAtMs + 1),
+                nextTimeMs(),
                 InstanceList.of(visible),
                 (int) visible.stream().filter(Instance::isHealthy).count(),
                 visible.stream().mapToLong(Instance::digest).sum(),
-                newThreshold,
+                settings,
                 nowSelfPreserving,
                 null);
     }

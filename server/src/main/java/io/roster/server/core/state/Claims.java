@@ -222,9 +222,13 @@ final class Claims {
         claim.state().add(claim);
         counters.claims.addAndGet(1);
         counters.bytes.addAndGet(bytes);
-        if (claim.older != null && claim.older.isHeld()) {
-            // Another client serves the address now: the registration that was held back is no longer needed.
-            removeLost(claim.older, RemovalReason.REPLACED);
+        Registration older = claim.older;
+        if (older != null) {
+            older.onNewer(claim);
+            if (older.isHeld()) {
+                // Another client serves the address now: the registration that was held back is no longer needed.
+                removeLost(older, RemovalReason.REPLACED);
+            }
         }
     }
 

@@ -76,15 +76,15 @@ final class PublishedList {
         assert changes.isEmpty() || wasPublished(changes.get(0))
                 : "changed without a call of beforeChange: " + changes.get(0);
         BatchDelta delta = BatchDelta.between(changes, service::visible);
-        double threshold = service.settings().protectionThreshold();
+
         boolean isSelfPreserving = service.isSelfPreserving();
         if (delta.size() == 0
-                && before.protectionThreshold() == threshold
+                && !before.differsWith(service.settings())
                 && before.isSelfPreserving() == isSelfPreserving) {
             unpublished = null;
             return false;
         }
-        published = before.next(delta, service::visible, threshold, isSelfPreserving, keepLog);
+        published = before.next(delta, service::visible, service.settings(), isSelfPreserving, keepLog);
         observer.onPublished(service, delta);
         unpublished = null;
         return true;
@@ -93,8 +93,7 @@ final class PublishedList {
     /** Publishes the list as the registrations are now, whatever was published before. */
     void publishWhole() {
         unpublished = null;
-        published = published.replacedBy(
-                List.of(service.visible()), service.settings().protectionThreshold(), service.isSelfPreserving());
+        published = published.replacedBy(List.of(service.visible()), service.settings(), service.isSelfPreserving());
     }
 
     /** Whether consumers saw this in the last published list; must hold for the first change of a batch. */

@@ -46,6 +46,9 @@ public final class Registration extends ClientRegistration implements ClientActi
     /** Whether the saved state may have it, or one of its client with the same values. */
     boolean isSaved;
 
+    /** Written by the loop. */
+    private volatile boolean wasReplaced;
+
     /** The next older claim of the same instance. */
     @Nullable
     Registration older;
@@ -203,6 +206,17 @@ public final class Registration extends ClientRegistration implements ClientActi
     @SuppressWarnings("EnumOrdinal") // A byte needs less memory than a reference.
     void suspicion(Suspicion now) {
         suspicion = (byte) now.ordinal();
+    }
+
+    /** Whether another client has registered the instance later. Any thread. */
+    public boolean wasReplaced() {
+        return wasReplaced;
+    }
+
+    void onNewer(Registration newer) {
+        if (!newer.client.id().equals(client.id())) {
+            wasReplaced = true;
+        }
     }
 
     /** Whether self-preservation holds its removal back. */

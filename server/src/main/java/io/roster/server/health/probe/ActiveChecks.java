@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.health.probe;
 
+import io.roster.server.client.Client;
 import io.roster.server.client.ClientManager;
+import io.roster.server.client.CloseReason;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.InstanceKey;
@@ -37,6 +39,7 @@ public final class ActiveChecks {
     private final BooleanSupplier enabled;
     private volatile List<ShardChecks> shards = List.of();
     private volatile @Nullable CheckContext context;
+    private volatile @Nullable AnsweringPrograms answering;
 
     /**
      * @param enabled whether health checks are switched on
@@ -67,8 +70,8 @@ public final class ActiveChecks {
                 new AllowedAddressInterceptor(registry.limits().checked()),
                 new ResponsibleServerInterceptor(peers)));
         EventLoop first = registry.shards().get(0).loop();
-        LostInstances lost =
-                new LostInstances(registry.limits().checked(), first, new ProgramProbes(first, shared), enabled);
+        ProgramProbes programs = new ProgramProbes(first, shared);
+        LostInstances lost = new LostInstances(registry.limits().checked(), first, programs, enabled);
         ProbeBudget rate = new ProbeBudget(FIRST_CONNECTIONS_PER_SECOND, Integer.MAX_VALUE);
         List<ShardChecks> all = new ArrayList<>();
         for (RegistryShard shard : registry.shards()) {
@@ -90,8 +93,19 @@ public final class ActiveChecks {
         }
         if (settings.isLostAsked()) {
             clients.gracePeriods().onStreamLost(lost::onStreamLost);
+            answering = new AnsweringPrograms(registry.limits().checked(), first, programs, settings.nacosGraceMs());
         }
         shards = List.copyOf(all);
+    }
+
+    /** Runs the release of an ended client: at once, or later if its program may still register again. */
+    public void release(Client client, CloseReason reason, Runnable release) {
+        AnsweringPrograms programs = answering;
+        if (programs != null && reason == CloseReason.LOST && isOn()) {
+            programs.release(client, release);
+        } else {
+            release.run();
+        }
     }
 
     /** The health checks of a service as this server sees them, sorted by instance. */

@@ -8,8 +8,9 @@ package io.roster.server.health.probe;
  * @param probesPerSecond how many connections may begin in each second
  * @param maxOpen how many may be open at once
  * @param isLostAsked whether the server connects to the instances of lost clients
+ * @param nacosGraceMs see {@link AnsweringPrograms}
  */
-public record CheckSettings(int probesPerSecond, int maxOpen, boolean isLostAsked) {
+public record CheckSettings(int probesPerSecond, int maxOpen, boolean isLostAsked, long nacosGraceMs) {
 
-    public static final CheckSettings DEFAULT = new CheckSettings(5_000, 1_000, true);
+    public static final CheckSettings DEFAULT = new CheckSettings(5_000, 1_000, true, 40_000);
 }

@@ -26,7 +26,7 @@ import java.util.function.BooleanSupplier;
 record LostInstances(CheckedNetworks networks, EventLoop loop, ProgramProbes programs, BooleanSupplier enabled) {
 
     /** The system closes the sockets of an ended program one after the other. */
-    private static final long SOCKETS_CLOSED_MS = 30;
+    static final long SOCKETS_CLOSED_MS = 30;
 
     /**
      * The stream of a client has broken, and its grace period has begun.

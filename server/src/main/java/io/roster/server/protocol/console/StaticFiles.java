@@ -80,8 +80,10 @@ final class StaticFiles {
         exchange.setHeader("Referrer-Policy", "no-referrer");
         exchange.setHeader("Cache-Control", "no-cache");
         exchange.setHeader("Vary", "Accept-Encoding");
-        exchange.setHeader("ETag", file.tag);
-        if (file.tag.equals(exchange.header("If-None-Match"))) {
+        // A weak tag: it stands for both encodings.
+        exchange.setHeader("ETag", "W/" + file.tag);
+        String known = exchange.header("If-None-Match");
+        if (known != null && (known.contains(file.tag) || known.equals("*"))) {
             exchange.empty(304);
         } else if (acceptsGzip(exchange.header("Accept-Encoding"))) {
             exchange.setHeader("Content-Encoding", "gzip");

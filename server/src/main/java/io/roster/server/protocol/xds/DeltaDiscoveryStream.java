@@ -31,6 +31,7 @@ final class DeltaDiscoveryStream extends DiscoveryStream<DeltaDiscoveryRequest> 
             return;
         }
         open(request.getNode());
+        boolean isFirst = !hasSubscription(type);
         Subscription subscription = subscription(type);
         if (!request.getResponseNonce().isEmpty()) {
             // The request also counts if it answers an earlier response.
@@ -39,17 +40,15 @@ final class DeltaDiscoveryStream extends DiscoveryStream<DeltaDiscoveryRequest> 
                     request.getResponseNonce(),
                     request.hasErrorDetail() ? request.getErrorDetail() : null);
         }
-        if (!request.getInitialResourceVersionsMap().isEmpty()) {
-            keepsEarlierLists();
-        }
+
         unsubscribe(subscription, request.getResourceNamesUnsubscribeList());
         Set<String> added = new LinkedHashSet<>(request.getResourceNamesSubscribeList());
-        if (added.contains(ALL)) {
+        if (added.contains(ALL) || (isFirst && added.isEmpty() && type.hasWildcard())) {
             throw RegistryException.of(
                     RegistryException.Code.UNIMPLEMENTED,
                     "a request for all resources of the type " + type.url() + " (expected: their names)");
         }
-        added.removeAll(subscription.names());
+        // A name that is asked for again is answered again: the client may have dropped its resource.
         if (!added.isEmpty()) {
             subscribe(subscription, added, false, request.getInitialResourceVersionsMap());
         }

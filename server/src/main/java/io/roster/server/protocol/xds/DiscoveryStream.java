@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.xds;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.Any;
 import com.google.rpc.Status;
 import io.grpc.ServerCall;
@@ -57,9 +58,6 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
     private @Nullable Outbox outbox;
     private long lastNonce;
 
-    /** Whether the client has lists of an earlier run of the server, or of another member. */
-    private boolean hasEarlierLists;
-
     DiscoveryStream(XdsContext context, ServerCall<?, Object> call, EndpointEncoder encoder) {
         super(call, context.shared().fanouts().here(), context.limits());
         this.context = context;
@@ -108,13 +106,12 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
         context.shared().operator().discoveryClients().add(description);
     }
 
-    protected final Subscription subscription(DiscoveryType type) {
-        return subscriptions.computeIfAbsent(type, added -> new Subscription(added, memory));
+    protected final boolean hasSubscription(DiscoveryType type) {
+        return subscriptions.containsKey(type);
     }
 
-    /** The client has lists that another server or an earlier run of this one has sent. */
-    protected final void keepsEarlierLists() {
-        hasEarlierLists = true;
+    protected final Subscription subscription(DiscoveryType type) {
+        return subscriptions.computeIfAbsent(type, added -> new Subscription(added, memory));
     }
 
     /**
@@ -191,14 +188,16 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
         }
     }
 
+    /** What the client has. Each list replaces the one before, so one that may lack instances must not follow an earlier one. */
     private long revisionOf(String version) {
         String epoch = EndpointEncoder.version(context.shared().registry().epoch(), 0);
         String start = epoch.substring(0, epoch.length() - 1);
-        try {
-            return version.startsWith(start) ? Long.parseLong(version.substring(start.length())) : Outbox.HAVE_NOTHING;
-        } catch (NumberFormatException notOurs) {
-            return Outbox.HAVE_NOTHING;
+        Long revision = version.startsWith(start) ? Longs.tryParse(version.substring(start.length())) : null;
+        if (revision != null && revision >= 0) {
+            return revision;
         }
+        boolean isKept = !version.isEmpty() && context.shared().startupGrace().mayMissInstances();
+        return isKept ? Outbox.HAVE_EARLIER_EPOCH : Outbox.HAVE_NOTHING;
     }
 
     /** Removes names from a subscription. */
@@ -217,17 +216,7 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
 
         @Override
         public boolean isReady() {
-            return out().isReady() && !waitsForInstances();
-        }
-
-        /** After a restart lists may lack instances. Clients would drop them, because each list replaces the one before. */
-        private boolean waitsForInstances() {
-            return hasEarlierLists && context.shared().startupGrace().mayMissInstances();
-        }
-
-        @Override
-        public boolean isHeldBack() {
-            return out().isReady() && waitsForInstances();
+            return out().isReady();
         }
 
         @Override
@@ -245,9 +234,7 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
 
         @Override
         public void disconnect(String reason) {
-            if (!out().isReady()) {
-                out().disconnect(reason);
-            }
+            out().disconnect(reason);
         }
     }
 
@@ -261,11 +248,6 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
     @Override
     protected final void onHalfClosed() {
         close(io.grpc.Status.OK, CloseReason.GRACEFUL, "the client has ended its stream");
-    }
-
-    /** Startup grace has ended: sends the lists that have waited. Any thread. */
-    final void endStartupGrace() {
-        onLoop(this::onWritable);
     }
 
     /** Ends the stream, so that the client asks again, here or elsewhere. Any thread. */

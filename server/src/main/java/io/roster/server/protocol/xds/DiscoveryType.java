@@ -50,6 +50,11 @@ enum DiscoveryType {
         return url;
     }
 
+    /** Whether a first request without names asks for all resources. */
+    boolean hasWildcard() {
+        return this == LISTENER || this == CLUSTER;
+    }
+
     /** The type with a URL; null if this server has no such resources. */
     static @Nullable DiscoveryType of(String url) {
         return Stream.of(values())

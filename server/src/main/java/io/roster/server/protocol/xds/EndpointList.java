@@ -15,6 +15,9 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.IpNetwork;
 import io.roster.server.core.model.SelectedInstances;
 import io.roster.server.core.model.ServiceSnapshot;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,10 +53,7 @@ final class EndpointList {
     static ClusterLoadAssignment of(ServiceSnapshot snapshot) {
         SelectedInstances all = snapshot.all();
         Map<Place, LocalityLbEndpoints.Builder> places = new LinkedHashMap<>();
-        List<Instance> instances = all.instances().stream()
-                .filter(instance -> instance.weight() > 0
-                        && IpNetwork.literal(instance.key().ip()) != null)
-                .toList();
+        Collection<Instance> instances = oneForEachAddress(all.instances());
         double sum = instances.stream().mapToDouble(Instance::weight).sum();
         double parts = Math.min(PARTS_OF_WEIGHT, MAX_SUM / Math.max(1, sum));
         for (Instance instance : instances) {
@@ -73,6 +73,28 @@ final class EndpointList {
         places.forEach((place, endpoints) -> assignment.addEndpoints(
                 endpoints.setLoadBalancingWeight(weight(place.weight() * parts * endpoints.getLbEndpointsCount()))));
         return assignment.build();
+    }
+
+    /**
+     * An address can be in several clusters, but grpc-go refuses a list that has it twice. It gets the sum of their weights, or
+     * of the healthy ones if there are such.
+     */
+    private static Collection<Instance> oneForEachAddress(List<Instance> listed) {
+        Map<InetSocketAddress, Instance> merged = new LinkedHashMap<>();
+        for (Instance instance : listed) {
+            InetAddress ip = IpNetwork.literal(instance.key().ip());
+            if (ip != null && instance.weight() > 0) {
+                merged.merge(new InetSocketAddress(ip, instance.key().port()), instance, EndpointList::merged);
+            }
+        }
+        return merged.values();
+    }
+
+    private static Instance merged(Instance first, Instance next) {
+        if (first.isHealthy() != next.isHealthy()) {
+            return first.isHealthy() ? first : next;
+        }
+        return first.withWeight(first.weight() + next.weight());
     }
 
     private static LocalityLbEndpoints.Builder locality(Place place) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.xds;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.Any;
 import io.grpc.ServerCall;
 import io.roster.proto.xds.DiscoveryRequest;
@@ -38,12 +39,8 @@ final class FullDiscoveryStream extends DiscoveryStream<DiscoveryRequest> {
                         request.hasErrorDetail() ? request.getErrorDetail() : null)) {
             return;
         }
-        if (isFirst && !request.getVersionInfo().isEmpty()) {
-            keepsEarlierLists();
-        }
-        if (isFirst
-                && request.getResourceNamesCount() == 0
-                && (type == DiscoveryType.LISTENER || type == DiscoveryType.CLUSTER)) {
+
+        if (isFirst && request.getResourceNamesCount() == 0 && type.hasWildcard()) {
             throw RegistryException.of(
                     RegistryException.Code.UNIMPLEMENTED,
                     "a request for all resources of the type " + type.url() + " (expected: resource_names)");
@@ -54,7 +51,11 @@ final class FullDiscoveryStream extends DiscoveryStream<DiscoveryRequest> {
         added.removeAll(subscription.names());
         unsubscribe(subscription, removed);
         if (!added.isEmpty()) {
-            subscribe(subscription, added, true, Map.of());
+            // Only the first request names what the client has. Its one version does not say which lists these are.
+            boolean hasLists = isFirst
+                    && !request.getVersionInfo().isEmpty()
+                    && subscription.names().isEmpty();
+            subscribe(subscription, added, true, hasLists ? Maps.asMap(added, name -> "unknown") : Map.of());
         }
     }
 

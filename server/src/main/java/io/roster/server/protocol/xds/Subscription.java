@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +67,9 @@ final class Subscription {
      * @param max how many names it may ask for
      * @throws RegistryException RESOURCE_EXHAUSTED if there are too many
      */
-    void add(Collection<String> added, int max) {
+    void add(Collection<String> wanted, int max) {
+        List<String> added =
+                wanted.stream().filter(name -> !names.contains(name)).toList();
         int more = added.stream().mapToInt(String::length).sum();
         if (names.size() + added.size() > max) {
             throw RegistryException.exhausted("subscriptions-per-client", max, "ask for fewer resources");

@@ -24,7 +24,7 @@ public final class XdsServices {
      */
     public XdsServices(ProtocolContext shared, StreamLimits limits) {
         context = new XdsContext(shared, limits, ConcurrentHashMap.newKeySet(), new AtomicLong());
-        shared.startupGrace().whenOver(() -> context.streams().forEach(DiscoveryStream::endStartupGrace));
+
         shared.access().onChange(() -> context.streams().forEach(DiscoveryStream::reauthorize));
     }
 

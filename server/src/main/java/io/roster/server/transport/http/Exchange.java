@@ -107,11 +107,12 @@ public final class Exchange {
             reserved.decode();
         }
         boolean isForm = isForm();
+        Multipart parts = Multipart.of(header("Content-Type"), whole);
         Parameters read = FormDecoder.decode(
-                target.query(), isForm ? whole : null, route.api().hasCharsetParameter());
+                target.query(), isForm ? whole : null, parts.fields(), api.hasCharsetParameter(), api.repeated(path()));
         Map.Entry<String, String> fromPath = route.parameter();
         parameters = fromPath == null ? read : read.with(fromPath.getKey(), fromPath.getValue());
-        body = isForm ? NOTHING : whole;
+        body = parts.equals(Multipart.NONE) && !isForm ? whole : parts.files().getOrDefault("file", NOTHING);
     }
 
     /** The request is answered, or its answer is held back: it needs no more memory. */
@@ -138,7 +139,7 @@ public final class Exchange {
         return parameters;
     }
 
-    /** The body; empty if it is a form, whose fields are among the {@link #parameters}. */
+    /** The body. Of a form only its part {@code file}: its fields are among the {@link #parameters}. */
     public byte[] body() {
         return body;
     }
@@ -365,7 +366,7 @@ public final class Exchange {
 
     /** Answers with events, from now on until the client leaves. */
     public EventStream events() {
-        EventStream events = response.sendEvents();
+        EventStream events = response.sendEvents(head.protocolVersion());
         forget();
         return events;
     }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.transport.http;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
@@ -11,8 +13,10 @@ import java.nio.charset.UnsupportedCharsetException;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,27 +39,49 @@ public final class FormDecoder {
     /** The values without their percent-encoding, as parts of the arrays that they have arrived in. */
     private final Map<String, ByteBuffer> raw = new LinkedHashMap<>();
 
-    private FormDecoder() {}
+    private final Repeated repeated;
+
+    /** The further values of parameters that are joined. */
+    private final ListMultimap<String, ByteBuffer> further = ArrayListMultimap.create(0, 1);
+
+    /** What two different values of one parameter mean. An empty one always gives way. */
+    public enum Repeated {
+        REFUSED,
+        FIRST_COUNTS,
+        /** They are one value with a comma between them. */
+        JOINED
+    }
+
+    private FormDecoder(Repeated repeated) {
+        this.repeated = repeated;
+    }
 
     /**
      * Reads the pairs of a request.
      *
      * @param query the undecoded query string of the URI, or null
      * @param form the body if it is a form, or null; changed, because the values are decoded in place
+     * @param parts the fields of a form with parts
      * @param hasCharset whether the parameter {@code encoding} names the charset; else it is a parameter like others
-     * @throws HttpError if the pairs are malformed, or if a parameter has two different values
+     * @throws HttpError if the pairs are malformed
      */
-    public static Parameters decode(@Nullable String query, byte @Nullable [] form, boolean hasCharset) {
-        if ((query == null || query.isEmpty()) && (form == null || form.length == 0)) {
+    public static Parameters decode(
+            @Nullable String query,
+            byte @Nullable [] form,
+            List<Map.Entry<String, byte[]>> parts,
+            boolean hasCharset,
+            Repeated repeated) {
+        if ((query == null || query.isEmpty()) && (form == null || form.length == 0) && parts.isEmpty()) {
             return Parameters.NONE;
         }
-        FormDecoder decoder = new FormDecoder();
+        FormDecoder decoder = new FormDecoder(repeated);
         if (query != null) {
             decoder.take(query.getBytes(StandardCharsets.UTF_8));
         }
         if (form != null) {
             decoder.take(form);
         }
+        parts.forEach(part -> decoder.add(part.getKey(), ByteBuffer.wrap(part.getValue())));
         return decoder.parameters(hasCharset);
     }
 
@@ -69,7 +95,7 @@ public final class FormDecoder {
         if (names.isEmpty()) {
             return Parameters.NONE;
         }
-        FormDecoder decoder = new FormDecoder();
+        FormDecoder decoder = new FormDecoder(Repeated.REFUSED);
         if (query != null) {
             decoder.select(names, query.getBytes(StandardCharsets.UTF_8));
         }
@@ -83,6 +109,11 @@ public final class FormDecoder {
         Charset charset = hasCharset ? charset() : StandardCharsets.UTF_8;
         Map<String, String> values = new HashMap<>();
         raw.forEach((name, value) -> values.put(name, text(name, value, charset)));
+        for (String name : further.keySet()) {
+            StringJoiner joined = new StringJoiner(",").add(values.get(name));
+            further.get(name).forEach(value -> joined.add(text(name, value, charset)));
+            values.put(name, joined.toString());
+        }
         return new Parameters(Map.copyOf(values));
     }
 
@@ -144,12 +175,21 @@ public final class FormDecoder {
             split++;
         }
         String name = text("name of a parameter", unescape(bytes, start, split), StandardCharsets.UTF_8);
-        ByteBuffer value = unescape(bytes, Math.min(split + 1, end), end);
-        ByteBuffer former = raw.putIfAbsent(name, value);
-        if (former != null && !former.equals(value)) {
-            throw HttpError.illegal(name, "it is given twice with different values.");
+        add(name, unescape(bytes, Math.min(split + 1, end), end));
+    }
+
+    private void add(String name, ByteBuffer value) {
+        ByteBuffer former = raw.get(name);
+        if (former == null || !former.hasRemaining()) {
+            raw.put(name, value);
+        } else if (value.hasRemaining() && !former.equals(value)) {
+            switch (repeated) {
+                case REFUSED -> throw HttpError.illegal(name, "it is given twice with different values.");
+                case JOINED -> further.put(name, value);
+                case FIRST_COUNTS -> {}
+            }
         }
-        if (raw.size() > MAX_PAIRS) {
+        if (raw.size() + further.size() > MAX_PAIRS) {
             throw HttpError.invalid("too many parameters (expected: at most " + MAX_PAIRS + ")");
         }
     }

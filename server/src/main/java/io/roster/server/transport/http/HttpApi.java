@@ -4,6 +4,8 @@ package io.roster.server.transport.http;
 
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Credentials;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,11 @@ public interface HttpApi {
         return true;
     }
 
+    /** What two values of one parameter mean in a request for this path. */
+    default FormDecoder.Repeated repeated(String path) {
+        return FormDecoder.Repeated.REFUSED;
+    }
+
     /** The parameters that credentials are read from, also those of a form. They are decoded before all others. */
     default Set<String> credentials() {
         return Set.of();
@@ -31,14 +38,32 @@ public interface HttpApi {
 
     /** The token in a request, or null. */
     default @Nullable String token(Exchange exchange) {
-        return Credentials.bearer(exchange.header("Authorization"));
+        String header = exchange.header("Authorization");
+        return UserPassword.ofBasic(header) == null ? Credentials.bearer(header) : null;
     }
 
     /** The user and password in a request, or null. */
     default @Nullable UserPassword userPassword(Exchange exchange) {
-        return null;
+        return UserPassword.ofBasic(exchange.header("Authorization"));
     }
 
     /** A user's name and password. */
-    record UserPassword(String user, String password) {}
+    record UserPassword(String user, String password) {
+        private static final String BASIC = "Basic ";
+
+        /** Reads an Authorization header (RFC 7617); null if it is another one, or malformed. */
+        static @Nullable UserPassword ofBasic(@Nullable String header) {
+            if (header == null || !header.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
+                return null;
+            }
+            try {
+                byte[] pair = Base64.getDecoder()
+                        .decode(header.substring(BASIC.length()).strip());
+                String[] parts = new String(pair, StandardCharsets.UTF_8).split(":", 2);
+                return parts.length < 2 ? null : new UserPassword(parts[0], parts[1]);
+            } catch (IllegalArgumentException notBase64) {
+                return null;
+            }
+        }
+    }
 }

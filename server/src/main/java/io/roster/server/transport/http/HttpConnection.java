@@ -292,6 +292,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     void begin(HttpResponse response, Runnable whenWritten) {
         run(() -> {
             held = null;
+            isLast |= isVersion10 && !(response instanceof LastHttpContent);
             response.headers().set(HttpHeaderNames.DATE, all.date());
             if (isLast) {
                 response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);

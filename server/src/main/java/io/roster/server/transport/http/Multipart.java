@@ -17,42 +17,45 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.multipart.HttpPostReques
 import io.grpc.netty.shaded.io.netty.handler.codec.http.multipart.InterfaceHttpData;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A form that contains files. Immutable.
+ * A form with parts: {@code multipart/form-data}. Immutable.
  *
+ * @param fields the values as they were sent, in their order
  * @param files the contents of the files by the names of their fields
  */
-public record Multipart(Parameters fields, Map<String, byte[]> files) {
-
+record Multipart(List<Map.Entry<String, byte[]>> fields, Map<String, byte[]> files) {
+    static final Multipart NONE = new Multipart(List.of(), Map.of());
+    private static final String TYPE = "multipart/form-data";
     private static final int MAX_PARTS = 64;
 
     /**
-     * Reads the body of a request.
+     * Reads the body of a request; {@link #NONE} if it has another type.
      *
-     * @throws HttpError if it is no such form
+     * @throws HttpError if it is malformed
      */
-    public static Multipart of(Exchange exchange) {
-        FullHttpRequest request = new DefaultFullHttpRequest(
-                HttpVersion.HTTP_1_1, HttpMethod.POST, "/", Unpooled.wrappedBuffer(exchange.body()));
-        String type = exchange.header("Content-Type");
-        request.headers().set(HttpHeaderNames.CONTENT_TYPE, type == null ? "" : type);
+    static Multipart of(@Nullable String type, byte[] body) {
+        if (type == null || !type.regionMatches(true, 0, TYPE, 0, TYPE.length()) || body.length == 0) {
+            return NONE;
+        }
+        FullHttpRequest request =
+                new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, "/", Unpooled.wrappedBuffer(body));
+        request.headers().set(HttpHeaderNames.CONTENT_TYPE, type);
         if (!HttpPostRequestDecoder.isMultipart(request)) {
-            throw HttpError.invalid("expected: a multipart/form-data body");
+            throw HttpError.invalid("Content-Type: " + TYPE + " has no boundary");
         }
         HttpPostMultipartRequestDecoder decoder = null;
         try {
             // Without files on the disk. The length of the whole body is limited.
             decoder = new HttpPostMultipartRequestDecoder(
-                    new DefaultHttpDataFactory(false),
-                    request,
-                    StandardCharsets.UTF_8,
-                    MAX_PARTS,
-                    exchange.body().length);
-            return read(decoder, exchange.parameters());
-        } catch (DecoderException | IOException malformed) {
+                    new DefaultHttpDataFactory(false), request, StandardCharsets.UTF_8, MAX_PARTS, body.length);
+            return read(decoder);
+        } catch (DecoderException | IOException | IllegalArgumentException | IndexOutOfBoundsException malformed) {
             throw HttpError.invalid("the multipart/form-data body is malformed");
         } finally {
             if (decoder != null) {
@@ -61,16 +64,16 @@ public record Multipart(Parameters fields, Map<String, byte[]> files) {
         }
     }
 
-    private static Multipart read(HttpPostMultipartRequestDecoder decoder, Parameters parameters) throws IOException {
-        Map<String, String> fields = new HashMap<>(parameters.values());
+    private static Multipart read(HttpPostMultipartRequestDecoder decoder) throws IOException {
+        List<Map.Entry<String, byte[]>> fields = new ArrayList<>();
         Map<String, byte[]> files = new HashMap<>();
         for (InterfaceHttpData part : decoder.getBodyHttpDatas()) {
             if (part instanceof FileUpload file) {
                 files.put(file.getName(), file.get());
             } else if (part instanceof Attribute field) {
-                fields.put(field.getName(), field.getValue());
+                fields.add(Map.entry(field.getName(), field.get()));
             }
         }
-        return new Multipart(new Parameters(Map.copyOf(fields)), files);
+        return new Multipart(fields, files);
     }
 }

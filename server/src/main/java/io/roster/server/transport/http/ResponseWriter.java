@@ -58,6 +58,10 @@ final class ResponseWriter {
     /** Sends a response without a body. */
     void sendEmpty(int status) {
         FullHttpResponse response = response(status, NOTHING);
+        if (status == HttpResponseStatus.NOT_MODIFIED.code()) {
+            // It would have to be that of the content which the client has.
+            response.headers().remove(HttpHeaderNames.CONTENT_LENGTH);
+        }
         if (begin()) {
             connection.begin(response, () -> {});
         }
@@ -113,13 +117,16 @@ final class ResponseWriter {
      *
      * @throws IllegalStateException if the request has its response
      */
-    EventStream sendEvents() {
+    EventStream sendEvents(HttpVersion ofClient) {
         HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
         addTo(response.headers());
         response.headers()
                 .set(HttpHeaderNames.CONTENT_TYPE, "text/event-stream")
                 .set(HttpHeaderNames.CACHE_CONTROL, "no-store");
-        HttpUtil.setTransferEncodingChunked(response, true);
+        // Otherwise nginx holds the events back until its buffer is full.
+        response.headers().set("X-Accel-Buffering", "no");
+        // HTTP/1.0 has no chunks: the end of the connection ends the response.
+        HttpUtil.setTransferEncodingChunked(response, ofClient.minorVersion() > 0);
         if (!isAnswered.compareAndSet(false, true)) {
             throw new IllegalStateException("the request has its answer already");
         }

@@ -79,13 +79,16 @@ public final class Router {
         unknownBelow.put(base + '/', unknown);
     }
 
-    /** The route of a request; there is always one. Empty segments of the path are ignored: {@code //a} is {@code /a}. */
+    /** The route of a request; there is always one. Empty segments of the path are ignored: {@code //a/} is {@code /a}. */
     Route find(String requested, String requestedPath) {
         String path = requestedPath.contains("//")
                 ? EMPTY_SEGMENTS.matcher(requestedPath).replaceAll("/")
                 : requestedPath;
         String method = "HEAD".equals(requested) ? "GET" : requested;
-        Map<String, Route> methods = exact.getOrDefault(path, Map.of());
+        Map<String, Route> methods = exact.get(path);
+        if (methods == null) {
+            methods = exact.getOrDefault(path.endsWith("/") ? path.substring(0, path.length() - 1) : "", Map.of());
+        }
         Route route = methods.get(method);
         if (route != null) {
             return route;

@@ -64,7 +64,7 @@ class LoggingTest {
         log.info("client of {} is back", app);
         log.error("failed", new IllegalStateException(app));
         assertThat(lines())
-                .filteredOn(line -> line.contains("OPERATED"))
+                .filteredOn(line -> line.contains("OPERATED caller=deployer") && line.contains("1999"))
                 .hasSize(2)
                 .noneMatch(line -> line.startsWith("1999"))
                 .allMatch(line -> line.contains("\\n1999") && line.contains("\\u202e"));

@@ -19,6 +19,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the server learns by connecting to the instances of lost clients. */
 class LostClientsTest {
@@ -255,5 +257,55 @@ class LostClientsTest {
         client.losesStream();
         node.advance(40);
         assertThat(node.list("later")).isEmpty();
+    }
+
+    /** A client without a session, as those of Nacos. */
+    private StreamClient nacos() {
+        StreamClient client = node.providerWithoutSession("n");
+        client.registers("orders", A);
+        node.advance(2_000);
+        return client;
+    }
+
+    /** The Python client registers again up to 30 s after it has connected. */
+    @Test
+    void aLostNacosClientStaysFor40SecondsWhileItsProgramAnswers() {
+        nacos().disconnects();
+
+        node.advance(39_900);
+        assertThat(node.list("orders")).containsExactly(A);
+        node.advance(200);
+        assertThat(node.list("orders")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"REFUSED, 0, 40", "NO_ANSWER, 0, 3100", "REFUSED, 10000, 3100"})
+    void itIsRemovedWhenItsProgramDoesNotAnswer(Outcome outcome, long livesMs, long withinMs) {
+        nacos().disconnects();
+        node.advance(livesMs);
+        prober.answers(A, outcome);
+
+        node.advance(withinMs);
+
+        assertThat(node.list("orders")).isEmpty();
+    }
+
+    @Test
+    void whatItsProgramDoesOnItsNextConnectionCounts() {
+        nacos().disconnects();
+        node.advance(5_000);
+
+        nacos().deregisters("orders", A);
+        node.advance(3_100);
+
+        assertThat(node.list("orders")).isEmpty();
+    }
+
+    @Test
+    void aNacosClientThatLeavesInOrderIsRemovedAtOnce() {
+        nacos().leaves();
+        node.settle();
+
+        assertThat(node.list("orders")).isEmpty();
     }
 }

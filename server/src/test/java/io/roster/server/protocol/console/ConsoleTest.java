@@ -99,6 +99,11 @@ class ConsoleTest {
         HttpResponse<byte[]> again = get("/ui/app.js", "If-None-Match", tag);
         assertThat(again.statusCode()).isEqualTo(304);
         assertThat(again.body()).isEmpty();
+        assertThat(again.headers().firstValue("Content-Length")).isEmpty();
+        assertThat(tag).as("one tag for both encodings").startsWith("W/");
+        assertThat(get("/ui/app.js", "If-None-Match", "\"other\", " + tag.substring(2))
+                        .statusCode())
+                .isEqualTo(304);
     }
 
     @ParameterizedTest

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.net.URLEncoder;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -92,6 +93,6 @@ class FormDecoderTest {
     }
 
     private static Parameters decode(@Nullable String query, byte @Nullable [] form) {
-        return FormDecoder.decode(query, form, true);
+        return FormDecoder.decode(query, form, List.of(), true, FormDecoder.Repeated.REFUSED);
     }
 }

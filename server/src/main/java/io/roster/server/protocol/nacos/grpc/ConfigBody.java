@@ -22,7 +22,7 @@ final class ConfigBody {
     String casMd5 = "";
     private String md5 = "";
     Map<String, String> additions = Map.of();
-    boolean isListening;
+    boolean isListening = true;
     List<Listened> listened = List.of();
 
     /**

@@ -168,10 +168,9 @@ final class ConfigHandlers {
                 request.caller(),
                 key,
                 request.type(),
-                new ConfigCommand.Remove(
+                configs.removalOfOne(
                         key,
                         body.tag.isEmpty() ? "" : ConfigNames.TAG + body.tag,
-                        ConfigCommand.Condition.NONE,
                         configs.change(request.caller(), "")),
                 answer(request));
     }

@@ -26,17 +26,20 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configurations that a client listens to. The server notifies the client that one has changed; the client then reads it
- * and listens again with the MD5 of what it has read. Until then, further changes wait: the Rust client can stop working
- * when it is notified while it reads. Confined to the session's loop.
+ * The configurations that a client listens to. The server notifies the client that one has changed, and the client reads it.
+ * Until then, further changes wait: the Rust client can stop working when it is notified while it reads. Confined to the
+ * session's loop.
  */
 final class ConfigListening implements ListeningClients.Waiter {
 
     /** A client that has not read a changed configuration within this time is notified again. */
     private static final long READ_TIME_MS = 5_000;
 
-    /** A client that has read a configuration, and does not listen again within this time, is notified of the next change. */
-    private static final long LISTEN_TIME_MS = 1_000;
+    /** The time that a client needs for the response to its read. Then it is notified of the next change. */
+    private static final long RESPONSE_TIME_MS = 50;
+
+    /** Notifications without a read. The Go client never says that it has stopped listening. */
+    private static final int MAX_NOTIFICATIONS = 3;
 
     /** Configurations of one request that are compared in one slice: about a millisecond. */
     private static final int SLICE = 1_000;
@@ -84,6 +87,9 @@ final class ConfigListening implements ListeningClients.Waiter {
 
         /** Before this time the client is not notified; 0 if it can be notified at once. */
         private long earliestMs;
+
+        /** The notifications since the last change. */
+        private int notifications;
 
         Listener(ConfigBody.Listened name) {
             this.name = name;
@@ -293,8 +299,20 @@ final class ConfigListening implements ListeningClients.Waiter {
     @Override
     public void onChange(ConfigKey key) {
         Listener changed = listeners.get(key);
-        if (changed != null && changed.earliestMs == 0 && hasChanged(key, changed)) {
-            sendChange(changed);
+        if (changed != null) {
+            changed.notifications = 0;
+            notifyIfDue(key, changed);
+        }
+    }
+
+    private void notifyIfDue(ConfigKey key, Listener listener) {
+        if (loop.nowMs() < listener.earliestMs && listener.earliestMs != 0) {
+            return;
+        }
+        if (listener.notifications < MAX_NOTIFICATIONS && hasChanged(key, listener)) {
+            sendChange(listener);
+        } else {
+            listener.earliestMs = 0;
         }
     }
 
@@ -308,7 +326,8 @@ final class ConfigListening implements ListeningClients.Waiter {
         // Without a change that it knows of, the client may have read for another purpose and keep what it had.
         if (listener != null && listener.knowsOfChange) {
             listener.md5 = md5;
-            listener.earliestMs = loop.nowMs() + LISTEN_TIME_MS;
+            listener.earliestMs = loop.nowMs() + RESPONSE_TIME_MS;
+            loop.after(RESPONSE_TIME_MS, () -> onChange(key));
             listener.knowsOfChange = false;
             configs.clients().add(key, this, md5);
         }
@@ -320,6 +339,7 @@ final class ConfigListening implements ListeningClients.Waiter {
             return;
         }
         changed.knowsOfChange = true;
+        changed.notifications++;
         out.send(Payloads.request(
                 "ConfigChangeNotifyRequest", "config", context.requestIds().get(), json -> {
                     json.writeStringField("dataId", changed.name.dataId());
@@ -329,17 +349,12 @@ final class ConfigListening implements ListeningClients.Waiter {
     }
 
     /** Notifies the client of changes that had to wait, and again of those that it has not read. Called every second. */
-    void check(long nowMs) {
-        for (Map.Entry<ConfigKey, Listener> each : listeners.entrySet()) {
-            Listener listener = each.getValue();
-            if (listener.earliestMs > 0 && nowMs >= listener.earliestMs) {
-                if (hasChanged(each.getKey(), listener)) {
-                    sendChange(listener);
-                } else {
-                    listener.earliestMs = 0;
-                }
+    void check() {
+        listeners.forEach((key, listener) -> {
+            if (listener.earliestMs != 0) {
+                notifyIfDue(key, listener);
             }
-        }
+        });
     }
 
     /** The connection has ended. */

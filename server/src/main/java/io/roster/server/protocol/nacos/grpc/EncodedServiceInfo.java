@@ -4,41 +4,45 @@ package io.roster.server.protocol.nacos.grpc;
 
 import io.roster.server.core.model.LargeValue;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.NacosJson;
 import io.roster.server.transport.grpc.EncodedMessage;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
- * An encoded list. All clients share its bytes except for the beginning, which contains the clusters as each client
- * wrote them. Immutable.
+ * An encoded list. All clients share its bytes except for the beginning, which contains its time and the clusters as each client wrote them. Thread: any.
  */
 final class EncodedServiceInfo implements LargeValue {
 
     /** The longest message that Nacos clients accept by default, without the part that is not shared. */
     static final int MAX_BYTES = (10 << 20) - (64 << 10);
 
-    private final ServiceName service;
+    private final ServiceSnapshot snapshot;
     private final View view;
     private final String pushId;
     private final byte[] rest;
-    private final EncodedMessage pushToAllClusters;
+
+    /** The last push to a subscriber of all clusters: those of one millisecond are the same. */
+    private volatile @Nullable Push shared;
+
+    private record Push(long timeMs, EncodedMessage message) {}
 
     /**
      * @param pushId a unique id, which the acknowledgement of this list contains
      * @param rest the fields of the list without its clusters, and the two braces that end it and the message around it
      */
-    EncodedServiceInfo(ServiceName service, View view, String pushId, byte[] rest) {
-        this.service = service;
+    EncodedServiceInfo(ServiceSnapshot snapshot, View view, String pushId, byte[] rest) {
+        this.snapshot = snapshot;
         this.view = view;
         this.pushId = pushId;
         this.rest = rest;
-        this.pushToAllClusters = push("");
     }
 
     ServiceName service() {
-        return service;
+        return snapshot.service();
     }
 
     View view() {
@@ -58,7 +62,7 @@ final class EncodedServiceInfo implements LargeValue {
     void checkLength() {
         if (isTooLong()) {
             throw RegistryException.exhausted(
-                    "the list of " + service + " has " + rest.length + " bytes; Nacos clients accept at most "
+                    "the list of " + service() + " has " + rest.length + " bytes; Nacos clients accept at most "
                             + MAX_BYTES + " (select clusters, or shorten the metadata)");
         }
     }
@@ -74,23 +78,33 @@ final class EncodedServiceInfo implements LargeValue {
 
     /** The list as a push to a subscriber of these clusters. */
     EncodedMessage pushTo(String clusters) {
-        return clusters.isEmpty() ? pushToAllClusters : push(clusters);
-    }
-
-    private EncodedMessage push(String clusters) {
-        return message(
-                "NotifySubscriberRequest",
-                "{\"headers\":{},\"requestId\":\"" + pushId + "\",\"module\":\"naming\",",
-                clusters);
+        long timeMs = snapshot.validAtMs(System.currentTimeMillis());
+        Push last = clusters.isEmpty() ? shared : null;
+        if (last != null && last.timeMs() == timeMs) {
+            return last.message();
+        }
+        String start = "{\"headers\":{},\"requestId\":\"" + pushId + "\",\"module\":\"naming\",";
+        EncodedMessage push = message("NotifySubscriberRequest", start, clusters, timeMs);
+        if (clusters.isEmpty()) {
+            shared = new Push(timeMs, push);
+        }
+        return push;
     }
 
     /** The list as the response to a request for these clusters. */
     EncodedMessage answer(String type, String clusters) {
-        return message(type, "{\"resultCode\":200,\"errorCode\":0,\"message\":\"success\",\"success\":true,", clusters);
+        // The push that follows a subscription must be newer, or clients log a warning.
+        long timeMs = snapshot.validAtMs(System.currentTimeMillis() - 1);
+        return message(
+                type,
+                "{\"resultCode\":200,\"errorCode\":0,\"message\":\"success\",\"success\":true,",
+                clusters,
+                timeMs);
     }
 
-    private EncodedMessage message(String type, String start, String clusters) {
-        String first = start + "\"serviceInfo\":{\"clusters\":\"" + NacosJson.escape(clusters) + "\",";
+    private EncodedMessage message(String type, String start, String clusters, long timeMs) {
+        String first = start + "\"serviceInfo\":{\"clusters\":\"" + NacosJson.escape(clusters) + "\",\"lastRefTime\":"
+                + timeMs + ',';
         return Payloads.of(type, first.getBytes(StandardCharsets.UTF_8), rest);
     }
 }

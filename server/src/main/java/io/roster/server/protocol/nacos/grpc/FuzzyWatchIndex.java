@@ -11,14 +11,11 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The fuzzy watches of all clients on one kind of names, by pattern. Thread: any. */
 final class FuzzyWatchIndex implements ServiceNamesListener {
 
-    /**
-     * The most patterns at once, because each new or removed service name is compared with all. Nacos has the same
-     * limit.
-     */
-    static final int MAX_PATTERNS = 20;
+    /** As many as a whole Nacos server takes. */
+    static final int MAX_PATTERNS_PER_CLIENT = 20;
 
-    /** One client may use a quarter of the patterns, so that others can watch, too. Frameworks use one or two. */
-    static final int MAX_PATTERNS_PER_CLIENT = MAX_PATTERNS / 4;
+    /** The most patterns at once, because each new or removed service name is compared with all. */
+    static final int MAX_PATTERNS = 4 * MAX_PATTERNS_PER_CLIENT;
 
     private static final int MAX_PATTERNS_PER_PRINCIPAL = MAX_PATTERNS / 2;
 

@@ -61,7 +61,7 @@ final class FuzzyWatches {
         FuzzyWatch watch = present == null
                 ? new FuzzyWatch(context, index, loop, out, pattern, caller.authenticatedName())
                 : present;
-        int most = index.isOfConfigs() ? FuzzyWatchIndex.MAX_PATTERNS : FuzzyWatchIndex.MAX_PATTERNS_PER_CLIENT;
+        int most = FuzzyWatchIndex.MAX_PATTERNS_PER_CLIENT;
         if (present == null && (watches.size() >= most || !index.add(watch))) {
             response.refuse(
                     GrpcErrorCode.TOO_MANY_PATTERNS,
@@ -89,9 +89,7 @@ final class FuzzyWatches {
                         response.ok(json -> {});
                         return;
                     }
-                    if (index.isOfConfigs() && present == null && watches.remove(pattern, watch)) {
-                        watch.close();
-                    }
+                    // The watch stays, with as many names as it may have: the client waits for them.
                     response.refuse(
                             GrpcErrorCode.TOO_MANY_MATCHES,
                             "fuzzy watch pattern matched " + (index.isOfConfigs() ? "config" : "service")

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.grpc;
 
+import com.google.common.net.HostAndPort;
 import io.roster.server.operator.MemberView;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.protocol.nacos.model.InstanceKinds;
@@ -41,15 +42,17 @@ record NacosContext(
      * address without the port, so servers with the same address cannot be recommended.
      */
     @Nullable
-    MemberView anotherServer() {
+    HostAndPort anotherServer() {
         List<MemberView> all = shared.operator().server().members().all();
-        List<MemberView> others = all.stream()
+        List<HostAndPort> others = all.stream()
                 .filter(member -> member.state() != MemberView.State.SELF && member.isUsable())
                 .filter(member -> all.stream()
                                 .filter(other ->
                                         other.info().host().equals(member.info().host()))
                                 .count()
                         == 1)
+                .map(member -> HostAndPort.fromParts(
+                        member.info().host(), member.info().port()))
                 .toList();
         return others.isEmpty() ? null : others.get(ThreadLocalRandom.current().nextInt(others.size()));
     }

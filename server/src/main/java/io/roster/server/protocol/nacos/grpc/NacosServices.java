@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.grpc;
 
+import com.google.common.net.HostAndPort;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
 import io.grpc.stub.ServerCalls;
@@ -9,6 +10,7 @@ import io.roster.proto.nacos.BiRequestStreamGrpc;
 import io.roster.proto.nacos.RequestGrpc;
 import io.roster.server.core.model.Limits;
 import io.roster.server.protocol.ProtocolContext;
+import io.roster.server.protocol.nacos.model.ClientMover;
 import io.roster.server.protocol.nacos.model.InstanceKinds;
 import io.roster.server.protocol.nacos.model.NacosDecoder;
 import io.roster.server.push.Fanout;
@@ -21,8 +23,10 @@ import io.roster.server.transport.grpc.StreamLimits;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The gRPC services that Nacos 2.x and 3.x clients call. Thread: any. */
 public final class NacosServices {
@@ -100,5 +104,10 @@ public final class NacosServices {
     /** Asks every client to connect to another server, one after the other within a time. */
     public void reset(long withinMs) {
         context.keepAlives().values().forEach(sessions -> sessions.reset(withinMs));
+    }
+
+    /** See {@link ClientMover#move}. */
+    public void move(Set<String> clients, @Nullable HostAndPort server) {
+        context.keepAlives().values().forEach(sessions -> sessions.move(clients, server));
     }
 }

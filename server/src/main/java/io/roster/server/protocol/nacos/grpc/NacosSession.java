@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.grpc;
 
+import com.google.common.net.HostAndPort;
 import io.grpc.Status;
 import io.roster.server.client.ClientNetwork;
 import io.roster.server.client.CloseReason;
@@ -10,7 +11,6 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
 import io.roster.server.loop.EventLoop;
-import io.roster.server.operator.MemberView;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.grpc.NacosSubscriptions.Subscription;
 import io.roster.server.protocol.nacos.model.NacosJson;
@@ -18,12 +18,14 @@ import io.roster.server.push.Fanout;
 import io.roster.server.push.OutboundStream;
 import io.roster.server.push.Outbox;
 import io.roster.server.security.Caller;
+import io.roster.server.security.LoginService;
 import io.roster.server.security.Role;
 import io.roster.server.transport.grpc.EncodedMessage;
 import io.roster.server.transport.grpc.GrpcOutboundStream;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +41,7 @@ final class NacosSession implements OutboundStream {
     /** How long a client has to connect to another server; clients need far less. */
     private static final long LEAVING_MS = 2_000;
 
-    /** How long a client has to connect again after its permissions have changed. */
+    /** How long a client has to connect again, and to repeat its subscriptions after that. */
     private static final long RECONNECT_MS = 10_000;
 
     /** How long its instances stay after that: clients register them again within 3 s. */
@@ -59,7 +61,11 @@ final class NacosSession implements OutboundStream {
     private final FuzzyWatches watches;
     private final ConfigListening configs;
     private final FuzzyWatches configWatches;
+    private final long openedMs;
     private boolean hasEnded;
+
+    /** Null unless a registration or a subscription was refused for its token. */
+    private @Nullable RefusedToken refused;
 
     /** Whether the client was asked to connect to another server because this one stops. */
     private boolean isLeaving;
@@ -79,6 +85,7 @@ final class NacosSession implements OutboundStream {
         this.fanout = fanout;
         this.loop = fanout.loop();
         this.out = out;
+        this.openedMs = loop.nowMs();
         this.outbox = fanout.open(client, context.lists(), this);
         outbox.confirmBy((service, view) -> pendingAcks.receipt(new PendingAcks.ListKey(service, view)));
         this.watches = new FuzzyWatches(context, context.watches(), loop, out);
@@ -130,11 +137,22 @@ final class NacosSession implements OutboundStream {
         ServiceSnapshot now = context.shared().registry().snapshot(service);
         EncodedServiceInfo list = context.lists().full(now, view);
         list.checkLength();
-        long have = subscriptions.of(service).contains(wanted) ? now.revision() : Outbox.HAVE_NOTHING;
+        long first = mayKeepEarlierList() ? Outbox.HAVE_EARLIER_EPOCH : Outbox.HAVE_NOTHING;
+        long have = subscriptions.of(service).contains(wanted) ? now.revision() : first;
         outbox.subscribe(service, view, have, revision -> {
             subscriptions.put(service, wanted);
             answer.accept(list);
         });
+    }
+
+    /**
+     * Whether the client may have a complete list from before a restart, which a push would replace by an incomplete one. The
+     * Java client ignores the response when it repeats its subscriptions, and nothing but their time marks them as repeated.
+     */
+    private boolean mayKeepEarlierList() {
+        return context.shared().startupGrace().mayMissInstances()
+                && client.info().sdk().startsWith("Nacos-Java-Client")
+                && loop.nowMs() - openedMs < RECONNECT_MS;
     }
 
     /**
@@ -149,12 +167,9 @@ final class NacosSession implements OutboundStream {
         }
     }
 
-    /** Has no effect if the lists only wait for the end of startup grace: the client is not a slow consumer then. */
     @Override
     public void disconnect(String reason) {
-        if (!out.isReady()) {
-            out.disconnect(reason);
-        }
+        out.disconnect(reason);
     }
 
     /**
@@ -178,23 +193,13 @@ final class NacosSession implements OutboundStream {
         watches.reauthorize();
         configWatches.reauthorize();
         if (isRefused) {
-            isReplaced = true;
-            askToReconnect(RECONNECT_MS, "its permissions have changed");
+            askToReconnect(context.anotherServer(), RECONNECT_MS, "its permissions have changed");
         }
     }
 
-    /**
-     * No list is pushed while lists may lack instances after a restart. Nacos clients replace their whole list with each
-     * push, so they would drop instances that have not registered again yet.
-     */
     @Override
     public boolean isReady() {
-        return out.isReady() && !context.shared().startupGrace().mayMissInstances();
-    }
-
-    @Override
-    public boolean isHeldBack() {
-        return out.isReady() && context.shared().startupGrace().mayMissInstances();
+        return out.isReady();
     }
 
     /** Pushes a list; the client must acknowledge it. */
@@ -238,9 +243,7 @@ final class NacosSession implements OutboundStream {
         configWatches.onWritable();
     }
 
-    /** Startup grace has ended: pushes the lists that have waited. */
     void endStartupGrace() {
-        outbox.onReady();
         watches.endStartupGrace();
     }
 
@@ -254,7 +257,10 @@ final class NacosSession implements OutboundStream {
                 outbox.subscribe(list.service(), list.view(), Outbox.HAVE_NOTHING, revision -> {});
             }
         }
-        configs.check(nowMs);
+        configs.check();
+        if (refused != null && !isReplaced && refused.mayBeRenewed(nowMs)) {
+            askToReconnect(null, LEAVING_MS, "it must repeat what was refused for its token");
+        }
         if (!out.isReady()) {
             fanout.slowConsumers().add(this);
         }
@@ -269,19 +275,30 @@ final class NacosSession implements OutboundStream {
     void reset() {
         if (!isLeaving) {
             isLeaving = true;
-            // The other servers of a cluster may not know the new registrations of the client yet when this stream
-            // ends.
-            isReplaced = true;
-            askToReconnect(LEAVING_MS, "the server is stopping");
+            askToReconnect(context.anotherServer(), LEAVING_MS, "the server is stopping");
         }
     }
 
-    private void askToReconnect(long withinMs, String reason) {
-        MemberView next = context.anotherServer();
+    /** An operator wants the client to connect again: to this server or, with null, to any other one. */
+    void move(@Nullable HostAndPort server) {
+        askToReconnect(server == null ? context.anotherServer() : server, LEAVING_MS, "an operator has moved it");
+    }
+
+    /** A registration or a subscription was refused because its token is not valid. */
+    void onRefused(String token) {
+        LoginService logins = context.shared().access().logins();
+        if (refused == null && logins != null) {
+            refused = RefusedToken.of(logins, token, connection.peer().host(), loop.nowMs());
+        }
+    }
+
+    private void askToReconnect(@Nullable HostAndPort next, long withinMs, String reason) {
+        // Its next server may not have its registrations yet when this stream ends.
+        isReplaced = true;
         out.send(request("ConnectResetRequest", json -> {
             if (next != null) {
-                json.writeStringField("serverIp", next.info().host());
-                json.writeStringField("serverPort", Integer.toString(next.info().port()));
+                json.writeStringField("serverIp", next.getHost());
+                json.writeStringField("serverPort", Integer.toString(next.getPort()));
             }
         }));
         loop.after(withinMs, () -> close(CloseReason.GRACEFUL, reason));

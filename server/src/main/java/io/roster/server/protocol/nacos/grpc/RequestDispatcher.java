@@ -27,6 +27,10 @@ final class RequestDispatcher {
     private static final Set<String> CLUSTER_ONLY =
             Set.of("DistroDataRequest", "MemberReportRequest", "ConfigChangeClusterSyncRequest");
 
+    /** Requests that clients repeat on each new connection. */
+    private static final Set<String> REPEATED =
+            Set.of("InstanceRequest", "BatchInstanceRequest", "SubscribeServiceRequest");
+
     private final NacosContext context;
     private final RequestHandlers handlers;
     private final int maxMessageBytes;
@@ -76,7 +80,15 @@ final class RequestDispatcher {
     /** Authorizes the caller before the body is parsed, so that a request without credentials costs little. */
     private void handle(
             NacosSession session, Handler handler, InboundPayload payload, ResponseWriter response, Attributes call) {
-        Caller caller = caller(call, payload);
+        Caller caller;
+        try {
+            caller = caller(call, payload);
+        } catch (RegistryException invalidToken) {
+            if (REPEATED.contains(payload.type())) {
+                session.onRefused(payload.accessToken());
+            }
+            throw invalidToken;
+        }
         session.touch();
         context.shared().clients().usages().identify(session.client(), caller.authenticatedName());
         int maxBytes = handler.isPublic() ? PartialMessageBudget.PUBLIC_BYTES : maxMessageBytes;

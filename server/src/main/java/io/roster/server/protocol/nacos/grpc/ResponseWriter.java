@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes the response to one request. If a request is refused for its content, the response has the type that belongs
  * to the request, and the client accepts it as final. After an ErrorResponse the client tries again and then replaces
- * its connection, so the server sends one only for malformed requests and errors of the connection. Thread: any, once.
+ * its connection, so the server sends one only for malformed requests, overload and errors of the connection. Thread: any, once.
  */
 final class ResponseWriter {
 
@@ -76,6 +76,9 @@ final class ResponseWriter {
             RegistryException refusal = outcome.refusal();
             if (refusal == null) {
                 send(success);
+            } else if (refusal.retryAfterMs() > 0) {
+                // The server is overloaded for a moment. Go clients would not repeat a registration that was refused.
+                send(error(GrpcErrorCode.of(refusal), refusal.text()));
             } else {
                 refuse(refusal);
             }
@@ -87,13 +90,14 @@ final class ResponseWriter {
      * so the client must not replace it.
      */
     <T extends @Nullable Object> Ack<T> answeringDurable(EncodedMessage success) {
-        Ack<T> answer = answering(success);
         return outcome -> {
             RegistryException refusal = outcome.refusal();
-            if (refusal != null && refusal.code() == RegistryException.Code.UNAVAILABLE) {
+            if (refusal == null) {
+                send(success);
+            } else if (refusal.code() == RegistryException.Code.UNAVAILABLE) {
                 refuse(GrpcErrorCode.SERVER_ERROR, refusal.text());
             } else {
-                answer.done(outcome);
+                refuse(refusal);
             }
         };
     }
@@ -120,6 +124,13 @@ final class ResponseWriter {
         return Payloads.of(type, json -> {
             codes(json, resultCode, errorCode);
             json.writeStringField("message", message);
+            // Nacos always sends the numbers and booleans of a type, and the Rust client requires them.
+            if (type.equals("ConfigQueryResponse")) {
+                json.writeNumberField("lastModified", 0);
+                json.writeBooleanField("beta", false);
+            } else if (type.equals("ServiceListResponse")) {
+                json.writeNumberField("count", 0);
+            }
             json.writeBooleanField("success", false);
         });
     }

@@ -55,6 +55,6 @@ final class ServiceInfoEncoder implements Encoder {
         byte[] list = NacosJson.object(info::writeWithoutClusters);
         byte[] rest = Arrays.copyOfRange(list, 1, list.length + 1);
         rest[rest.length - 1] = '}';
-        return new EncodedServiceInfo(snapshot.service(), view, pushIds.get(), rest);
+        return new EncodedServiceInfo(snapshot, view, pushIds.get(), rest);
     }
 }

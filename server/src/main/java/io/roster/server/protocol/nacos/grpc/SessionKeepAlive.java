@@ -2,10 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.grpc;
 
+import com.google.common.net.HostAndPort;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.protocol.nacos.model.ClientMover;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sessions of one push loop, checked once a second. Confined to that loop, except where a method says otherwise.
@@ -20,7 +23,7 @@ final class SessionKeepAlive {
      */
     private static final long LATE_MS = 2 * PERIOD_MS;
 
-    /** Sessions handled in one slice when startup grace ends. */
+    /** Sessions handled in one slice. */
     private static final int SLICE = 100;
 
     private final EventLoop loop;
@@ -57,6 +60,18 @@ final class SessionKeepAlive {
     void endStartupGrace() {
         loop.execute(() -> loop.forEachInSlices(
                 new ArrayList<>(sessions).iterator(), SLICE, NacosSession::endStartupGrace, () -> {}));
+    }
+
+    /** See {@link ClientMover#move}. Any thread. */
+    void move(Set<String> clients, @Nullable HostAndPort server) {
+        loop.execute(() -> loop.forEachInSlices(
+                sessions.stream()
+                        .filter(session -> clients.contains(session.client().id()))
+                        .toList()
+                        .iterator(),
+                SLICE,
+                session -> session.move(server),
+                () -> {}));
     }
 
     /** Permissions have changed. Any thread. */

@@ -8,6 +8,7 @@ import io.roster.server.protocol.nacos.http.call.HttpContext;
 import io.roster.server.protocol.nacos.http.config.ConfigRoutes;
 import io.roster.server.protocol.nacos.http.naming.NamingRoutes;
 import io.roster.server.protocol.nacos.http.server.ServerRoutes;
+import io.roster.server.protocol.nacos.model.ClientMover;
 import io.roster.server.protocol.nacos.model.InstanceKinds;
 import io.roster.server.protocol.nacos.model.NacosDecoder;
 import io.roster.server.protocol.nacos.model.Switches;
@@ -32,6 +33,7 @@ public final class NacosHttpApi implements AutoCloseable {
             ProtocolContext shared,
             InstanceKinds kinds,
             Switches switches,
+            ClientMover mover,
             String contextPath,
             InetSocketAddress udpSource,
             int maxUdpSubscribers) {
@@ -45,7 +47,7 @@ public final class NacosHttpApi implements AutoCloseable {
                 shared.operator().server().listening());
         shared.access().onChange(udp::endAll);
         this.context = new HttpContext(
-                shared, new FormReader(new NacosDecoder(shared.registry().limits())), kinds, switches, udp);
+                shared, new FormReader(new NacosDecoder(shared.registry().limits())), kinds, switches, udp, mover);
     }
 
     /** Creates the routes for the time while the server starts. */

@@ -37,7 +37,8 @@ public final class ConfigNames {
 
     /** The type that a client has sent; an unknown one becomes text, as in Nacos. Null if it has sent none. */
     public static @Nullable String type(@Nullable String type) {
-        return type == null || TYPES.contains(type) ? type : ConfigAttributes.DEFAULT_TYPE;
+        String usual = type == null ? null : ConfigRules.usualType(type);
+        return usual == null || TYPES.contains(usual) ? usual : ConfigAttributes.DEFAULT_TYPE;
     }
 
     /**

@@ -3,6 +3,7 @@
 package io.roster.server.protocol.nacos.model;
 
 import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.Limits;
 import java.io.IOException;
 import java.util.Map;
 
@@ -51,7 +52,8 @@ public final class InstanceBody {
             case "ip" -> ip = json.text();
             case "port" -> port = json.integer(0);
             case "clusterName", "cluster" -> cluster = json.text();
-            case "weight" -> weight = json.decimal(1);
+            // Nacos checks the weight only as a parameter of a form.
+            case "weight" -> weight = Math.max(0, Math.min(Limits.MAX_WEIGHT, json.decimal(1)));
             case "healthy" -> healthy = json.bool(true);
             case "enabled" -> enabled = json.bool(true);
             case "ephemeral" -> ephemeral = json.bool(true);

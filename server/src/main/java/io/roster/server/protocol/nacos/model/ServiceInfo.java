@@ -3,33 +3,30 @@
 package io.roster.server.protocol.nacos.model;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.common.primitives.Bytes;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.SelectedInstances;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The list of a service in the JSON format that all Nacos protocols share. Immutable.
+ * The list of a service in the JSON format that all Nacos protocols share, without its time. Immutable.
  *
  * @param name {@code group@@name} over HTTP and UDP, the bare name over gRPC
  * @param clusters the clusters exactly as the client wrote them, because it uses the text as a key
  * @param cacheMillis how long a client without pushes should wait before it queries the list again
- * @param lastRefTime when the list was published, wall clock; grows with each change
  * @param isProtected whether so few instances are healthy that all are listed as healthy
  */
 public record ServiceInfo(
-        String name,
-        String groupName,
-        String clusters,
-        long cacheMillis,
-        List<Host> hosts,
-        long lastRefTime,
-        boolean isProtected)
+        String name, String groupName, String clusters, long cacheMillis, List<Host> hosts, boolean isProtected)
         implements NacosJson.Fields {
+    private static final byte[] FIRST_FIELD = "\"clusters\":".getBytes(StandardCharsets.US_ASCII);
 
     /** The list for HTTP and UDP clients. */
     public static ServiceInfo of(
@@ -52,16 +49,26 @@ public record ServiceInfo(
                 hosts.add(Host.of(snapshot.service(), instance, isProtected || instance.isHealthy(), limits));
             }
         }
-        return new ServiceInfo(
-                name, snapshot.service().group(), clusters, cacheMillis, hosts, snapshot.publishedAtMs(), isProtected);
+        return new ServiceInfo(name, snapshot.service().group(), clusters, cacheMillis, hosts, isProtected);
     }
 
     /**
-     * Whether unhealthy instances are listed as healthy ones. Nacos does this only in services with a protection
-     * threshold of their own; without one, unhealthy instances stay unhealthy.
+     * Whether unhealthy instances are listed as healthy ones. Nacos does this only in services that an operator has created or
+     * given a protection threshold.
      */
     public static boolean isProtected(ServiceSnapshot snapshot, SelectedInstances selected) {
-        return snapshot.protectionThreshold() > 0 && selected.isProtected();
+        return (snapshot.protectionThreshold() > 0 || snapshot.isDeclared()) && selected.isProtected();
+    }
+
+    /** Adds {@code lastRefTime} to an encoded list. Go, Python and Rust clients drop a list unless this time has grown. */
+    public static byte[] withTime(byte[] json, long lastRefTime) {
+        byte[] time = ("\"lastRefTime\":" + lastRefTime + ',').getBytes(StandardCharsets.US_ASCII);
+        int at = Bytes.indexOf(json, FIRST_FIELD);
+        return ByteBuffer.allocate(json.length + time.length)
+                .put(json, 0, at)
+                .put(time)
+                .put(json, at, json.length - at)
+                .array();
     }
 
     /** Writes all fields but the clusters. */
@@ -74,7 +81,7 @@ public record ServiceInfo(
             host.serialize(json, null);
         }
         json.writeEndArray();
-        json.writeNumberField("lastRefTime", lastRefTime);
+
         json.writeStringField("checksum", "");
         json.writeBooleanField("allIPs", false);
         json.writeBooleanField("reachProtectionThreshold", isProtected);

@@ -70,6 +70,7 @@ record UdpEncoder(String clusters, boolean isHealthyOnly, long cacheMs, Limits l
         ServiceInfo info = ServiceInfo.of(snapshot, wanted, clusters, cacheMs, limits);
         byte[] list = NacosJson.object(json -> {
             json.writeStringField("clusters", clusters);
+            json.writeNumberField("lastRefTime", snapshot.validAtMs(System.currentTimeMillis()));
             info.writeWithoutClusters(json);
         });
         byte[] frame = NacosJson.object(json -> {

@@ -110,7 +110,8 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
             default -> ConfigTransfers.Existing.REFUSE;
         };
         ConfigChange change = configs.change(caller, ConfigRules.message(request.getMessage()));
-        List<ConfigArchive.Item> items = ConfigArchive.read(request.getArchive().toByteArray());
+        ConfigArchive.Content content = ConfigArchive.read(request.getArchive().toByteArray());
+        List<ConfigArchive.Item> items = content.items();
         List<String> mistakes =
                 request.getForce() ? Collections.nCopies(items.size(), "") : ConfigTransfers.syntaxProblems(items);
         if (!request.getCheckOnly()) {
@@ -118,7 +119,10 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
         }
         return configs.transfers()
                 .publish(caller, namespace, items, existing, request.getCheckOnly(), change, IMPORT)
-                .thenApply(done -> response(done, existing, mistakes));
+                .thenApply(done -> response(done, existing, mistakes)
+                        .addAllLeftOut(
+                                content.leftOut().stream().map(Object::toString).toList())
+                        .build());
     }
 
     private static void refuseMistakes(List<ConfigArchive.Item> items, List<String> mistakes) {
@@ -132,7 +136,7 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
         }
     }
 
-    private static ImportConfigsResponse response(
+    private static ImportConfigsResponse.Builder response(
             ConfigTransfers.Import done, ConfigTransfers.Existing existing, List<String> mistakes) {
         ImportConfigsResponse.Builder response =
                 ImportConfigsResponse.newBuilder().setRevision(done.revision());
@@ -144,7 +148,6 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
                     .setEffect(ImportedConfig.Effect.valueOf("EFFECT_" + each.effect()));
         }
         return response.setRefused(existing == ConfigTransfers.Existing.REFUSE
-                        && effects.stream().anyMatch(each -> each.effect() == ConfigTransfers.Effect.SKIPPED))
-                .build();
+                && effects.stream().anyMatch(each -> each.effect() == ConfigTransfers.Effect.SKIPPED));
     }
 }

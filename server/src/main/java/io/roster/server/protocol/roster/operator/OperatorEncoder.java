@@ -152,6 +152,10 @@ final class OperatorEncoder {
                 .setView(NativeEncoder.view(subscription.view()))
                 .setSentRevision(subscription.sentRevision())
                 .setPending(subscription.isPending())
+                .setServer(
+                        subscription.client() instanceof RemoteClient remote
+                                ? remote.home().member()
+                                : "")
                 .build();
     }
 

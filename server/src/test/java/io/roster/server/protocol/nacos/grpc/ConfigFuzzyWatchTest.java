@@ -74,13 +74,18 @@ class ConfigFuzzyWatchTest {
         assertThat(received).last().asString().contains("FINISH_FUZZY_WATCH_INIT_NOTIFY");
     }
 
+    /** The Java client waits for the last message, whatever the response says. */
     @Test
-    void aPatternWithTooManyNamesIsRefusedAndForgotten() {
+    void aPatternWithTooManyNamesGetsThoseWithinTheLimit() {
         publish("a", 501);
         assertThat(client.answer(watch("a"))).contains("\"errorCode\":50311");
-        server.node.configs().publish("a", "more");
+        List<String> received = client.received();
+        assertThat(String.join("", received).split("ADD_CONFIG", -1)).hasSize(500 + 1);
+        assertThat(received).last().asString().contains("FINISH_FUZZY_WATCH_INIT_NOTIFY");
+
+        remove("a", "c0");
         server.loops.settle();
-        assertThat(client.received()).isEmpty();
+        assertThat(client.received()).anyMatch(message -> message.contains("DELETE_CONFIG"));
     }
 
     @Test

@@ -4,6 +4,7 @@ package io.roster.server.protocol.nacos.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -73,6 +74,40 @@ class ConfigListeningTest {
         assertThat(notifications()).isEqualTo(1);
     }
 
+    /** The Go client never says that it has stopped listening. */
+    @Test
+    void aClientThatNeverReadsIsNotifiedThreeTimesForEachChange() {
+        server.loops.advance(1_000);
+        publish("b");
+
+        for (int i = 0; i < 10; i++) {
+            server.loops.advance(4_000);
+            List.of(listener, publisher).forEach(client -> client.ask("HealthCheckRequest", "{}"));
+        }
+
+        assertThat(notifications()).isEqualTo(3);
+        publish("c");
+        assertThat(notifications()).isEqualTo(1);
+    }
+
+    @Test
+    void aMissingConfigurationHasTheFieldsThatTheRustClientRequires() {
+        assertThat(listener.ask("ConfigQueryRequest", "{\"dataId\":\"none\",\"group\":\"g\"}"))
+                .contains("\"errorCode\":300", "\"lastModified\":0", "\"beta\":false");
+    }
+
+    @Test
+    void aRequestThatDoesNotSayWhetherToListenListens() {
+        NacosWireServer.Client other = server.client();
+        other.ask(
+                "ConfigBatchListenRequest",
+                "{\"configListenContexts\":[{" + NAME + ",\"md5\":\"0cc175b9c0f1b6a831c399e269772661\"}]}");
+
+        publish("b");
+
+        assertThat(other.received()).singleElement().asString().startsWith("ConfigChangeNotifyRequest");
+    }
+
     /** The Rust client listens again only after a minute. */
     @Test
     void aClientThatReadsWithoutListeningAgainIsNotifiedOfTheNextChange() {
@@ -81,7 +116,7 @@ class ConfigListeningTest {
         read("b");
         publish("a");
         assertThat(notifications()).isZero();
-        server.loops.advance(2_000);
+        server.loops.advance(50);
         assertThat(notifications()).isEqualTo(1);
 
         read("a");

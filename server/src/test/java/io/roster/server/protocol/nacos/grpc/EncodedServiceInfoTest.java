@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
 import io.roster.server.outcome.RegistryException;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,10 @@ class EncodedServiceInfoTest {
 
     private static EncodedServiceInfo ofLength(int bytes) {
         return new EncodedServiceInfo(
-                new ServiceName("public", "DEFAULT_GROUP", "orders"), View.ALL, "1", new byte[bytes]);
+                ServiceSnapshot.empty(new ServiceName("public", "DEFAULT_GROUP", "orders"), 1, 0, 0),
+                View.ALL,
+                "1",
+                new byte[bytes]);
     }
 
     /** Such a message would end the connection of the client, and all its instances with it. */

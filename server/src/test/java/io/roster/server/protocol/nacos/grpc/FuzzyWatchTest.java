@@ -124,29 +124,30 @@ class FuzzyWatchTest {
     @Test
     void patternsBeyondTheLimitAreRefusedUntilOneIsCancelled() {
         List<NacosWireServer.Client> clients = new ArrayList<>();
-        for (int i = 0; i < 20; i++) {
-            if (i % 5 == 0) {
+        for (int i = 0; i < 80; i++) {
+            if (i % 20 == 0) {
                 clients.add(server.client());
             }
-            assertThat(request(clients.get(i / 5), "p-" + i, "WATCH", "", true)).isEqualTo(OK);
+            assertThat(request(clients.get(i / 20), "p-" + i, "WATCH", "", true))
+                    .isEqualTo(OK);
         }
-        assertThat(watch("p-20", List.of(), true)).contains("\"errorCode\":50310");
+        assertThat(watch("p-80", List.of(), true)).contains("\"errorCode\":50310");
         assertThat(watch("p-0", List.of(), true))
                 .as("another client watches this pattern")
                 .isEqualTo(OK);
         assertThat(request(clients.get(0), "p-1", "CANCEL_WATCH", "", false)).isEqualTo(OK);
-        assertThat(watch("p-20", List.of(), true)).isEqualTo(OK);
+        assertThat(watch("p-80", List.of(), true)).isEqualTo(OK);
         clients.get(1).disconnect();
-        assertThat(watch("p-21", List.of(), true)).isEqualTo(OK);
+        assertThat(watch("p-81", List.of(), true)).isEqualTo(OK);
     }
 
     @Test
     void oneClientCannotUseAllPatterns() {
-        for (int i = 0; i < 5; i++) {
+        for (int i = 0; i < 20; i++) {
             assertThat(watch("p-" + i, List.of(), true)).isEqualTo(OK);
         }
-        assertThat(watch("p-5", List.of(), true)).contains("\"errorCode\":50310", "5 for one client");
-        assertThat(request(server.client(), "p-5", "WATCH", "", true)).isEqualTo(OK);
+        assertThat(watch("p-20", List.of(), true)).contains("\"errorCode\":50310", "20 for one client");
+        assertThat(request(server.client(), "p-20", "WATCH", "", true)).isEqualTo(OK);
     }
 
     @Test

@@ -130,10 +130,15 @@ final class NacosWireServer implements AutoCloseable {
         return client;
     }
 
-    /** A connection that is set up; the answer to that was read. */
+    /** A connection of a Java client that is set up; the answer to that was read. */
     Client client() {
+        return client("Nacos-Java-Client:v3.2.1");
+    }
+
+    /** The same for a client with another name and version. */
+    Client client(String version) {
         Client client = connect();
-        client.send("ConnectionSetupRequest", "{\"clientVersion\":\"test\",\"abilityTable\":{}}");
+        client.send("ConnectionSetupRequest", "{\"clientVersion\":\"" + version + "\",\"abilityTable\":{}}");
         client.received();
         return client;
     }

@@ -9,6 +9,8 @@ import io.roster.server.core.model.ServiceName;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A Nacos client has one registration per service. The end of its connection removes all of them. */
 class RegistrationTest {
@@ -24,6 +26,17 @@ class RegistrationTest {
                 .isEqualTo("InstanceResponse {\"resultCode\":200,\"errorCode\":0,\"type\":\"registerInstance\","
                         + "\"success\":true}");
         assertThat(addresses()).containsExactly("10.0.0.1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20000, 10000.0", "-1, 0.0"})
+    void aWeightBeyondTheLimitsBecomesTheLimit(String sent, String listed) {
+        client.ask(
+                "InstanceRequest",
+                "{\"serviceName\":\"orders\",\"type\":\"registerInstance\",\"instance\":{\"ip\":\"10.0.0.1\",\"weight\":"
+                        + sent + "}}");
+
+        assertThat(client.subscribe("orders", "")).contains("\"weight\":" + listed);
     }
 
     @Test

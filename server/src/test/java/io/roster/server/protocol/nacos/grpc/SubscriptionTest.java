@@ -5,16 +5,21 @@ package io.roster.server.protocol.nacos.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.core.command.DurableCommand.ConfigureService;
+import io.roster.server.core.command.DurableCommand.DeclareService;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.outcome.Ack;
 import io.roster.server.push.SubscriberProgress;
 import io.roster.server.push.SubscriberReport;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The format and the times of the lists for Nacos clients. When they are sent is in {@code transcripts/nacos-push}. */
 class SubscriptionTest {
@@ -35,13 +40,13 @@ class SubscriptionTest {
                         + "\"metadata\":{\"preserved.heart.beat.timeout\":\"9000\"}}}");
         assertThat(consumer.subscribe("orders", "").replaceAll("\"lastRefTime\":\\d+", "\"lastRefTime\":0"))
                 .isEqualTo("SubscribeServiceResponse {\"resultCode\":200,\"errorCode\":0,\"message\":\"success\","
-                        + "\"success\":true,\"serviceInfo\":{\"clusters\":\"\",\"name\":\"orders\","
+                        + "\"success\":true,\"serviceInfo\":{\"clusters\":\"\",\"lastRefTime\":0,\"name\":\"orders\","
                         + "\"groupName\":\"DEFAULT_GROUP\",\"cacheMillis\":10000,\"hosts\":[{"
                         + "\"instanceId\":\"10.0.0.1#80#DEFAULT#DEFAULT_GROUP@@orders\",\"ip\":\"10.0.0.1\",\"port\":80,"
                         + "\"weight\":1.0,\"healthy\":true,\"enabled\":true,\"ephemeral\":true,\"clusterName\":\"DEFAULT\","
                         + "\"serviceName\":\"DEFAULT_GROUP@@orders\","
                         + "\"metadata\":{\"preserved.heart.beat.timeout\":\"9000\"},\"instanceHeartBeatInterval\":5000,"
-                        + "\"instanceHeartBeatTimeOut\":9000,\"ipDeleteTimeout\":30000}],\"lastRefTime\":0,\"checksum\":\"\","
+                        + "\"instanceHeartBeatTimeOut\":9000,\"ipDeleteTimeout\":30000}],\"checksum\":\"\","
                         + "\"allIPs\":false,\"reachProtectionThreshold\":false,\"valid\":true}}");
     }
 
@@ -53,7 +58,8 @@ class SubscriptionTest {
         consumer.received();
         another.received();
         provider.register("orders", "10.0.0.1");
-        assertThat(consumer.received()).isEqualTo(another.received());
+        assertThat(requestId(consumer.received().get(0)))
+                .isEqualTo(requestId(another.received().get(0)));
     }
 
     @Test
@@ -86,18 +92,50 @@ class SubscriptionTest {
         assertThat(lastRefTime(consumer.subscribe("orders", ""))).isGreaterThan(last);
     }
 
-    @Test
-    void anEmptyListAlwaysHasTheSameLastRefTime() {
+    /** Go, Python and Rust clients drop a list that does not look newer than theirs, which may be that of another registry. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUnchangedListHasTheTimeOfEachAnswer(boolean hasInstance) {
+        if (hasInstance) {
+            provider.register("orders", "10.0.0.1");
+        }
         long first = lastRefTime(query(false));
-        while (System.currentTimeMillis() <= first + 2) {
+        while (System.currentTimeMillis() <= first + 10) {
             Thread.onSpinWait();
         }
-        assertThat(lastRefTime(consumer.subscribe("orders", "")))
-                .as("clients log a warning if a list is older than theirs")
-                .isEqualTo(first);
-        assertThat(consumer.received())
-                .singleElement()
-                .satisfies(push -> assertThat(lastRefTime(push)).isEqualTo(first));
+
+        long subscribed = lastRefTime(consumer.subscribe("orders", ""));
+
+        assertThat(subscribed).isGreaterThan(first).isLessThanOrEqualTo(System.currentTimeMillis());
+        assertThat(lastRefTime(consumer.received().get(0))).isGreaterThanOrEqualTo(subscribed);
+    }
+
+    @Test
+    void noListLooksNewerThanALaterOne() {
+        provider.register("orders", "10.0.0.1");
+        ServiceSnapshot earlier = server.registry.snapshot(ORDERS);
+        long answered = earlier.validAtMs(System.currentTimeMillis() + 60_000);
+
+        provider.register("orders", "10.0.0.2");
+
+        assertThat(earlier.validAtMs(answered + 60_000)).isEqualTo(answered);
+        assertThat(lastRefTime(query(false))).isGreaterThan(answered);
+    }
+
+    @Test
+    void aServiceOfAnOperatorIsProtectedIfNoInstanceIsHealthy() {
+        provider.ask(
+                "InstanceRequest",
+                "{\"serviceName\":\"orders\",\"type\":\"registerInstance\",\"instance\":{\"ip\":\"a\",\"healthy\":false}}");
+
+        server.node
+                .commands()
+                .write(
+                        new DeclareService(ORDERS, Map.of(), Map.of(), 0, DeclareService.Condition.ALWAYS, null),
+                        Ack.ignored());
+        server.loops.settle();
+
+        assertThat(query(false)).contains("\"healthy\":true", "\"reachProtectionThreshold\":true");
     }
 
     @Test
@@ -121,12 +159,11 @@ class SubscriptionTest {
                 server.node.node().propagation().await(ORDERS, 2, 1_000);
         server.loops.advance(100);
         assertThat(report).isNotDone();
-        Matcher id = Pattern.compile("\"requestId\":\"([^\"]+)\"")
-                .matcher(pushes(consumer).stream().reduce((first, last) -> last).orElseThrow());
-        assertThat(id.find()).isTrue();
+        String id = requestId(
+                pushes(consumer).stream().reduce((first, last) -> last).orElseThrow());
         consumer.send(
                 "NotifySubscriberResponse",
-                "{\"resultCode\":200,\"errorCode\":0,\"success\":true,\"requestId\":\"" + id.group(1) + "\"}");
+                "{\"resultCode\":200,\"errorCode\":0,\"success\":true,\"requestId\":\"" + id + "\"}");
         server.loops.advance(100);
         assertThat(report).isDone();
         assertThat(report.join().isComplete()).isTrue();
@@ -147,5 +184,11 @@ class SubscriptionTest {
         Matcher time = Pattern.compile("\"lastRefTime\":(\\d+)").matcher(push);
         assertThat(time.find()).isTrue();
         return Long.parseLong(time.group(1));
+    }
+
+    private static String requestId(String push) {
+        Matcher id = Pattern.compile("\"requestId\":\"([^\"]+)\"").matcher(push);
+        assertThat(id.find()).isTrue();
+        return id.group(1);
     }
 }

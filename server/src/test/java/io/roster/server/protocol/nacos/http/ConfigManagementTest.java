@@ -5,7 +5,8 @@ package io.roster.server.protocol.nacos.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.roster.server.config.ConfigArchive;
+import io.roster.server.fixture.Archives;
 import io.roster.server.settings.Setting;
 import java.nio.file.Path;
 import java.util.List;
@@ -123,16 +124,97 @@ class ConfigManagementTest {
         assertThat(held.get().body()).isEqualTo("polled%02G%02%01");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"10.9.9.9;127.0.0.1", "127.0.0.0/8", "127.0.0.*", "10.0.0.1,\"x\\"})
+    void aBetaForWhatIsNoListOfAddressesIsRefused(String addresses) {
+        HttpServer.Answer answer = publish(VERSION_1, "nobody", "1", "betaIps", addresses);
+
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.body()).contains("IP addresses, separated by commas");
+    }
+
     @Test
-    void aRuleWithQuotesIsStillAnsweredAsJson() throws Exception {
-        String addresses = "10.0.0.1,\"x\\";
-        publish(VERSION_1, "quoted", "1", "betaIps", addresses);
-        JsonNode rule = new ObjectMapper()
-                .readTree(server.get("/v3/admin/cs/config/beta?" + name("quoted"))
-                        .data()
-                        .get("grayRule")
-                        .asText());
-        assertThat(rule.get("expr").asText()).isEqualTo(addresses);
+    void aBetaHasTheTypeOfItsConfigurationAndAllAddressesOfItsList() {
+        publish(VERSION_1, "spaced", "a:+1&type=YML");
+        publish(VERSION_1, "spaced", "a:+2", "betaIps", "10.9.9.9, 127.0.0.1");
+
+        HttpServer.Answer beta = server.get(VERSION_1 + '?' + name("spaced"));
+        assertThat(beta.body()).isEqualTo("a: 2");
+        assertThat(beta.whole().headers().firstValue("Config-Type")).contains("yaml");
+    }
+
+    @Test
+    void theCallsOfVersion1ForABetaHaveTheirOwnAnswers() {
+        String beta = VERSION_1 + "?beta=true&" + name("old");
+        publish(VERSION_1, "old", "1", "betaIps", "127.0.0.1");
+
+        server.delete(VERSION_1 + '?' + name("old"));
+        assertThat(server.get(beta).body())
+                .as("the beta outlives its configuration")
+                .contains("\"code\":200,\"message\":\"query beta ok\"", "\"betaIps\":\"127.0.0.1\"");
+        assertThat(server.delete(beta).body()).isEqualTo("{\"code\":200,\"message\":\"stop beta ok\",\"data\":true}");
+        assertThat(server.get(beta).body()).isEqualTo("{\"code\":200,\"message\":\"query beta ok\",\"data\":null}");
+    }
+
+    @Test
+    void theDetailsOfAMissingConfigurationAreEmptyInVersion1() {
+        HttpServer.Answer answer = server.get(VERSION_1 + "?show=all&" + name("missing"));
+
+        assertThat(answer.status()).isEqualTo(200);
+        assertThat(answer.body()).isEmpty();
+    }
+
+    @Test
+    void aPollWithoutItsSeparatorsIsRefused() {
+        assertThat(server.call("POST", VERSION_1 + "/listener", "Listening-Configs=data1^2DEFAULT_GROUP^2^1")
+                        .status())
+                .isEqualTo(400);
+    }
+
+    @Test
+    void aNamespaceEndsWithItsLastConfiguration() {
+        publish(VERSION_1, "last", "1&tenant=passing");
+        assertThat(server.get("/v3/admin/core/namespace/list").body()).contains("passing");
+
+        server.delete(VERSION_1 + "?tenant=passing&" + name("last"));
+
+        assertThat(server.get("/v3/admin/core/namespace/list").body()).doesNotContain("passing");
+    }
+
+    @Test
+    void twoValuesOfAParameterAreJoinedAndAnEmptyOneGivesWay() {
+        assertThat(server.call("POST", VERSION_1 + "/?dataId=&content=a", name("twice") + "&content=b")
+                        .status())
+                .isEqualTo(200);
+
+        assertThat(read("twice")).isEqualTo("a,b");
+    }
+
+    @Test
+    void anExportCanSelectAnApplication() throws Exception {
+        publish(VERSION_1, "ofOne", "1&tenant=apps&appName=one");
+        publish(VERSION_1, "ofOther", "1&tenant=apps");
+
+        byte[] archive = server.bytes(VERSION_1 + "?export=true&tenant=apps&group=G&appName=one&ids=");
+
+        assertThat(ConfigArchive.read(archive).items())
+                .extracting(ConfigArchive.Item::dataId)
+                .containsExactly("ofOne");
+    }
+
+    @Test
+    void anImportNamesWhatItHasLeftOut() throws Exception {
+        String path = "/nacos" + VERSION_1 + "?import=true&namespace=packed";
+
+        JsonNode done =
+                server.upload(path, Archives.zip("G/a", "1", "README.txt", "x")).data();
+
+        assertThat(done.get("succCount").asInt()).isEqualTo(1);
+        assertThat(done.get("unrecognizedCount").asInt()).isEqualTo(1);
+        assertThat(done.at("/unrecognizedData/0/itemName").asText()).isEqualTo("README.txt");
+        assertThat(server.upload(path, Archives.zip("G/b", "1", ".metadata.yml", "metadata: [{group: G}]"))
+                        .code())
+                .isEqualTo(100_002);
     }
 
     @Test
@@ -168,6 +250,7 @@ class ConfigManagementTest {
                 .get("pageItems");
         assertThat(rows.findValuesAsText("opType")).containsExactly("D", "U", "I");
         assertThat(rows.get(0).get("content").isNull()).isTrue();
+        assertThat(rows.get(0).get("createdTime").asText()).matches("[0-9-]{10}T[0-9:]{8}\\.[0-9]{3}\\+00:00");
         for (int i = 0; i < 3; i++) {
             JsonNode row = server.get("/v3/admin/cs/history?" + name("changed") + "&nid="
                             + rows.get(i).get("id").asText())

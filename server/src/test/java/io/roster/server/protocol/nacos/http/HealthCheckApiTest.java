@@ -5,13 +5,16 @@ package io.roster.server.protocol.nacos.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.roster.server.fixture.Ports;
 import io.roster.server.settings.Setting;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -94,6 +97,22 @@ class HealthCheckApiTest {
                 .json();
         assertThat(explanation.get("listed").asBoolean()).isTrue();
         assertThat(explanation.toString()).contains("it is registered as unhealthy", "unhealthy ones are listed, too");
+    }
+
+    @Test
+    void anUnhealthyInstanceIsHealthyWhenItsCheckIsSwitchedOff() throws InterruptedException {
+        server.post("/v1/ns/instance?serviceName=ended&ip=127.0.0.1&ephemeral=false&port=" + Ports.free());
+        awaitHealth("ended", false);
+
+        server.put("/v1/ns" + CLUSTER + "ended&healthChecker=" + json("{'type':'NONE'}"));
+
+        awaitHealth("ended", true);
+    }
+
+    private static void awaitHealth(String service, boolean isHealthy) throws InterruptedException {
+        while (server.hosts(service).get(0).get("healthy").asBoolean() != isHealthy) {
+            TimeUnit.MILLISECONDS.sleep(50);
+        }
     }
 
     @ParameterizedTest

@@ -28,6 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Calls all routes of the main port without credentials and with too small a role. */
 class HttpAccessTest {
 
+    /** Users may change their own passwords without a permission. */
+    private static final String PASSWORD = "PUT .*/auth/users?";
+
     private final SecuredHttp http;
 
     HttpAccessTest(@TempDir Path folder) {
@@ -46,6 +49,7 @@ class HttpAccessTest {
                 node.context(AccessControl.off(), streams),
                 new InstanceKinds(node.registry(), true, false),
                 new Switches(node.node().healthChecks(), 5_000),
+                (clients, server) -> {},
                 "/nacos",
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 1)) {
@@ -58,9 +62,9 @@ class HttpAccessTest {
         assertThat(routes()).hasSizeGreaterThan(90);
         routes().forEach((route, permission) -> {
             int status = http.ask(route, SecuredHttp.ORDERS).status();
-            if (permission == Permission.NONE || permission == Permission.OPTIONAL) {
+            if ((permission == Permission.NONE || permission == Permission.OPTIONAL) && !route.matches(PASSWORD)) {
                 assertThat(route)
-                        .matches(".*/(live|ready|liveness|readiness|login|cs/health|configs/listener|serverlist)");
+                        .matches(".*/(live|ready|liveness|readiness|login|health|configs/listener|serverlist)");
             } else {
                 assertThat(status).as(route).isEqualTo(403);
             }
@@ -141,7 +145,7 @@ class HttpAccessTest {
     @Test
     void routesThatChangeStateAreClosedToReaders() {
         routes().forEach((route, permission) -> {
-            if (!route.startsWith("GET ") && !route.matches(".*/(login|service/names|configs/listener)")) {
+            if (!route.startsWith("GET ") && !route.matches(".*/(login|service/names|configs/listener)|" + PASSWORD)) {
                 assertThat(permission).as(route).isIn(Permission.WRITE, Permission.OPERATE, Permission.OPERATE_ALL);
             }
         });

@@ -114,6 +114,16 @@ class HttpConnectionTest {
         }
     }
 
+    /** As nginx asks for them. */
+    @Test
+    void eventsForAClientOfVersion10HaveNoChunksAndAreNotBuffered() throws IOException {
+        try (Socket socket = send("GET /ui/events HTTP/1.0\r\nHost: localhost\r\n\r\n")) {
+            assertThat(readUntil(socket.getInputStream(), "event: open"))
+                    .containsIgnoringCase("X-Accel-Buffering: no")
+                    .doesNotContainIgnoringCase("chunked");
+        }
+    }
+
     @Test
     void theServerAsksForABodyThatTheClientHoldsBack() throws IOException {
         String head = """

@@ -95,7 +95,12 @@ class HttpFuzzTest {
             byte[] query = Mutations.any(values, 80, QUERIES);
             byte[] form = Mutations.any(values, 80, QUERIES);
             boolean isDecoded = isAccepted(() -> {
-                Parameters parameters = FormDecoder.decode(new String(query, StandardCharsets.ISO_8859_1), form, true);
+                Parameters parameters = FormDecoder.decode(
+                        new String(query, StandardCharsets.ISO_8859_1),
+                        form,
+                        List.of(),
+                        true,
+                        FormDecoder.Repeated.REFUSED);
                 values.count("service", isAccepted(() -> reader.service(parameters)), 10);
                 values.count("instance", isAccepted(() -> reader.instance(parameters)), 5);
                 values.count("instance key", isAccepted(() -> reader.key(parameters)), 10);
@@ -111,7 +116,8 @@ class HttpFuzzTest {
         Property.check(300, values -> {
             String charset = values.nextBoolean() ? values.show(values.pick(CHARSETS)) : values.text(LETTERS, 0, 12);
             byte[] form = Mutations.any(values, 80, QUERIES);
-            boolean isDecoded = isAccepted(() -> FormDecoder.decode("encoding=" + charset, form, true));
+            boolean isDecoded = isAccepted(() ->
+                    FormDecoder.decode("encoding=" + charset, form, List.of(), true, FormDecoder.Repeated.REFUSED));
             values.count("decoded", isDecoded, 10);
         });
     }

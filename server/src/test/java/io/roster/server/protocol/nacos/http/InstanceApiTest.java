@@ -178,6 +178,47 @@ class InstanceApiTest {
     }
 
     @Test
+    void anEmptyListOfInstancesMeansAll() {
+        server.post("/v1/ns/instance?serviceName=all&ip=1.1.1.1&port=1");
+
+        server.put("/v3/admin/ns/instance/metadata/batch?serviceName=all&metadata=zone=z&instances=%5B%5D");
+
+        assertThat(server.hosts("all").get(0).at("/metadata/zone").asText()).isEqualTo("z");
+    }
+
+    @Test
+    void parametersMayBePartsOfAFormAndTheFirstValueCounts() {
+        assertThat(server.upload(
+                                "/nacos/v1/ns/instance/?serviceName=parts&ip=&ip=1.1.1.1&port=1&port=2",
+                                "dev",
+                                new byte[0])
+                        .body())
+                .isEqualTo("ok");
+
+        assertThat(server.hosts("parts&namespaceId=dev").findValuesAsText("port"))
+                .containsExactly("1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/v1/ns/instance/list", "/v2/ns/instance/list"})
+    void anUnchangedListHasTheTimeOfEachAnswer(String path) {
+        server.post("/v1/ns/instance?serviceName=timed&ip=1.1.1.1&port=1");
+        long first = server.get(path + "?serviceName=timed")
+                .json()
+                .findValue("lastRefTime")
+                .asLong();
+        while (System.currentTimeMillis() <= first) {
+            Thread.onSpinWait();
+        }
+
+        assertThat(server.get(path + "?serviceName=timed")
+                        .json()
+                        .findValue("lastRefTime")
+                        .asLong())
+                .isGreaterThan(first);
+    }
+
+    @Test
     void theHealthOfInstancesIsListedByKey() {
         server.post("/v1/ns/instance?serviceName=stat&ip=1.1.1.1&port=1&namespaceId=n");
 

@@ -5,6 +5,8 @@ package io.roster.server.protocol.nacos.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.roster.server.settings.Setting;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -14,7 +16,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class MetricsApiTest {
 
-    private final HttpServer server = HttpServer.start();
+    private final HttpServer server = HttpServer.start(Map.of(Setting.STARTUP_GRACE, 0));
 
     @AfterEach
     void stop() {
@@ -120,5 +122,14 @@ class MetricsApiTest {
                         + "\"__meta_roster_metadata___metrics_path__\":\"/admin\","
                         + "\"__meta_roster_metadata_instance\":\"x\",\"__meta_roster_metadata_job\":\"other\","
                         + "\"team\":\"a\"}}");
+    }
+
+    /** After an error, Prometheus keeps the targets that it has. */
+    @Test
+    void thereAreNoTargetsWhileInstancesMayBeMissing() {
+        try (HttpServer restarted = HttpServer.start(Map.of(Setting.STARTUP_GRACE, 600_000))) {
+            assertThat(restarted.bare("GET", "/v1/roster/targets", "").status()).isEqualTo(503);
+            assertThat(restarted.get("/prometheus").status()).isEqualTo(503);
+        }
     }
 }

@@ -4,16 +4,25 @@ package io.roster.server.protocol.nacos.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.roster.server.RosterServer;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ServerApiTest {
@@ -35,6 +44,43 @@ class ServerApiTest {
         assertThat(server.bare("GET", "/health/live", "").body()).isEqualTo("{\"status\":\"live\"}");
         assertThat(server.bare("GET", "/health/ready", "").status()).isEqualTo(200);
         assertThat(server.bare("HEAD", "/health/ready", "").body()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ' ',
+            value = {
+                "/nacos/actuator/health {\"status\":\"UP\"}",
+                "/nacos/actuator/health/ {\"status\":\"UP\"}",
+                "/v3/console/health/liveness \"code\":0",
+                "/v3/console/health/readiness \"code\":0",
+                "/nacos/v1/core/cluster/health \"data\":\"UP\"",
+                "/nacos/v1/core/cluster/self \"state\":\"UP\"",
+                "/nacos/v2/core/cluster/node/self/health \"data\":\"UP\"",
+                "/nacos/v3/admin/core/cluster/node/self/health \"data\":\"UP\"",
+                "/nacos/v1/ns/raft/leader LEADER",
+                "/nacos/v1/ns/raft/state LEADER",
+                "/nacos/v2/core/loader/cluster \"memberCount\":1",
+                "/nacos/v1/console/server/state \"function_mode\":null"
+            })
+    void scriptsForNacosFindTheirAddresses(String path, String part) {
+        HttpServer.Answer answer = server.bare("GET", path, "");
+
+        assertThat(answer.status()).isEqualTo(200);
+        assertThat(answer.body()).contains(part);
+    }
+
+    @Test
+    void anIpv6AddressHasBrackets() throws Exception {
+        assumeTrue(
+                NetworkInterface.getByInetAddress(InetAddress.getAllByName("::1")[0]) != null,
+                "this machine has no IPv6");
+        try (HttpServer other = HttpServer.start(Map.of(Setting.BIND, "::1"));
+                InputStream list = URI.create("http://[::1]:" + other.port() + "/nacos/serverlist")
+                        .toURL()
+                        .openStream()) {
+            assertThat(list).hasContent("[::1]:" + other.port() + '\n');
+        }
     }
 
     @Test
@@ -178,5 +224,21 @@ class ServerApiTest {
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("cannot listen on 127.0.0.1 port " + server.port())
                 .hasMessageContaining("--port");
+    }
+
+    @Test
+    void aShortQueueLeavesOutNoSavedInstance(@TempDir Path folder) {
+        Map<Setting, Object> settings =
+                new EnumMap<>(Map.of(Setting.WARM_START, true, Setting.DATA_DIR, folder, Setting.SHUTDOWN_GRACE, 0));
+        try (HttpServer first = HttpServer.start(settings)) {
+            for (int i = 0; i < 300; i++) {
+                first.post("/v1/ns/instance?ip=10.0.0.1&port=80&serviceName=s" + i);
+            }
+        }
+
+        settings.put(Setting.MAX_QUEUED_COMMANDS, 1);
+        try (HttpServer next = HttpServer.start(settings)) {
+            assertThat(next.bare("GET", "/metrics", "").body()).contains("roster_registrations 300.0");
+        }
     }
 }

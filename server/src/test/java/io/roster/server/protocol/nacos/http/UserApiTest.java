@@ -91,7 +91,7 @@ class UserApiTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/v1/auth/permissions", "/v3/auth/permission"})
-    void takingAPermissionAwayTakesItOrSaysThatThereIsNone(String path) {
+    void onlyThePermissionThatIsNamedIsTakenAway(String path) {
         assertThat(http.operate("Operator/SetUserRole", """
             {"role": {"name": "ops", "grants": [
                 {"role": "ROLE_OPERATE", "namespace": "a"},
@@ -103,9 +103,10 @@ class UserApiTest {
             {"a:*:*", "rw", "r"}, {"b:G*:config/*", "rw", "r"}, {"c:*:*", "w", "r"}, {"d:*:naming/x*", "r", "rw"}
         }) {
             String query = path + "?role=ops&resource=" + permission[0] + "&action=";
-            assertThat(call("DELETE", query + permission[2], "").status()).isEqualTo(404);
+            String before = http.operate("Operator/ListUserRoles", "{}").body();
+            assertThat(call("DELETE", query + permission[2], "").body()).contains("delete permission ok!");
+            assertThat(http.operate("Operator/ListUserRoles", "{}").body()).isEqualTo(before);
             assertThat(call("DELETE", query + permission[1], "").body()).contains("delete permission ok!");
-            assertThat(call("DELETE", query + permission[1], "").status()).isEqualTo(404);
         }
         assertThat(http.operate("Operator/ListUserRoles", "{}").body())
                 .contains("ops")
@@ -113,16 +114,32 @@ class UserApiTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/v1/auth/roles", "/v3/auth/role"})
-    void aRoleThatAUserDoesNotHaveCannotBeTakenAway(String path) {
+    @ValueSource(
+            strings = {
+                "/v1/auth/users?username=none",
+                "/v3/auth/user?username=none",
+                "/v1/auth/roles?username=none&role=x",
+                "/v3/auth/role?role=x",
+                "/v1/auth/permissions?role=x&resource=a:*:*&action=r"
+            })
+    void deletingWhatIsNotThereIsNoError(String request) {
+        assertThat(call("DELETE", request, "").body()).contains("ok!");
+    }
+
+    @Test
+    void usersChangeTheirOwnPasswordsAndNoOthers() {
         call("POST", "/v1/auth/users", "username=developer&password=secret1");
-        call("POST", "/v1/auth/roles", "username=developer&role=x");
-        assertThat(call("DELETE", path + "?username=developer&role=y", "").status())
-                .isEqualTo(404);
-        assertThat(call("DELETE", path + "?username=developer&role=x", "").status())
-                .isEqualTo(200);
-        assertThat(call("DELETE", path + "?username=developer&role=x", "").status())
-                .isEqualTo(404);
+        call("POST", "/v1/auth/users", "username=tester&password=secret1");
+        String path = "/nacos/v1/auth/users?newPassword=secret2&accessToken=" + http.login("developer", "secret1");
+
+        assertThat(http.bare("PUT", path, "username=tester").status()).isEqualTo(403);
+        assertThat(http.bare("PUT", "/nacos/v1/auth/users", "username=tester&newPassword=x")
+                        .status())
+                .isEqualTo(403);
+        assertThat(http.bare("PUT", path, "username=developer").status()).isEqualTo(200);
+
+        assertThat(http.login("developer", "secret2")).isNotEmpty();
+        assertThat(http.login("tester", "secret1")).isNotEmpty();
     }
 
     @Test
@@ -131,8 +148,10 @@ class UserApiTest {
         call("POST", "/v1/auth/roles", "username=root&role=ROLE_ADMIN");
         HttpServer.Answer login = http.bare("POST", "/nacos/v1/auth/login?username=root", "password=secret1");
         assertThat(login.json().get("globalAdmin").asBoolean()).isTrue();
-        assertThat(call("DELETE", "/v1/auth/roles?role=ROLE_ADMIN", "").status())
-                .isEqualTo(404);
+        call("DELETE", "/v1/auth/roles?role=ROLE_ADMIN", "");
+        assertThat(list(http.login("root", "secret1"), "orders"))
+                .as("the role is built in")
+                .isEqualTo(200);
         assertThat(call("POST", "/v1/auth/permissions", "role=ROLE_ADMIN&resource=*:*:*&action=r")
                         .status())
                 .isEqualTo(400);

@@ -3,6 +3,7 @@
 package io.roster.server.protocol.nacos.http.call;
 
 import io.roster.server.protocol.ProtocolContext;
+import io.roster.server.protocol.nacos.model.ClientMover;
 import io.roster.server.protocol.nacos.model.InstanceKinds;
 import io.roster.server.protocol.nacos.model.Switches;
 import io.roster.server.protocol.nacos.udp.UdpPush;
@@ -14,4 +15,9 @@ import io.roster.server.protocol.nacos.udp.UdpPush;
  * @param kinds which kinds of instances a service may have
  */
 public record HttpContext(
-        ProtocolContext shared, FormReader reader, InstanceKinds kinds, Switches switches, UdpPush udp) {}
+        ProtocolContext shared,
+        FormReader reader,
+        InstanceKinds kinds,
+        Switches switches,
+        UdpPush udp,
+        ClientMover mover) {}

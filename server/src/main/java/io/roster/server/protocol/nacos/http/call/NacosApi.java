@@ -54,6 +54,12 @@ public enum NacosApi implements HttpApi {
         return NacosError.of(refusal);
     }
 
+    /** As in Nacos: version 1 of the naming API asks the servlet for a value, all others let Spring convert the values. */
+    @Override
+    public FormDecoder.Repeated repeated(String path) {
+        return path.contains("/v1/ns/") ? FormDecoder.Repeated.FIRST_COUNTS : FormDecoder.Repeated.JOINED;
+    }
+
     @Override
     public Set<String> credentials() {
         return CREDENTIALS;
@@ -76,7 +82,7 @@ public enum NacosApi implements HttpApi {
     public @Nullable UserPassword userPassword(Exchange exchange) {
         String user = exchange.parameters().find(USER);
         return user == null
-                ? null
+                ? HttpApi.super.userPassword(exchange)
                 : new UserPassword(user, exchange.parameters().values().getOrDefault(PASSWORD, ""));
     }
 }

@@ -9,6 +9,7 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
 import io.roster.server.config.GrayVersion;
+import io.roster.server.protocol.nacos.http.call.ErrorCode;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
 import io.roster.server.protocol.nacos.http.call.NacosApi;
 import io.roster.server.protocol.nacos.http.call.NacosCalls;
@@ -20,15 +21,23 @@ import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.Parameters;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The calls of consoles and tools about configurations: details, searches and the history. Thread: any. */
 final class ConfigAdminCalls extends NacosCalls {
 
     private static final int PAGE_SIZE = 100;
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
+                    "yyyy-MM-dd'T'HH:mm:ss.SSSxxx", Locale.ROOT)
+            .withZone(ZoneOffset.UTC);
 
     private final ConfigCalls calls;
     private final ConfigTransferCalls transfers;
@@ -64,6 +73,9 @@ final class ConfigAdminCalls extends NacosCalls {
             json.writeNumberField("modifyTime", version.change().atMs());
             json.writeStringField("grayName", gray == null ? null : gray.name());
             json.writeStringField("grayRule", gray == null ? null : rule(gray.rule()));
+            if (gray != null && gray.rule().kind() == GrayRule.Kind.ADDRESS) {
+                json.writeStringField("betaIps", gray.rule().expression());
+            }
         };
     }
 
@@ -84,14 +96,17 @@ final class ConfigAdminCalls extends NacosCalls {
                 .toString();
     }
 
-    /** One configuration with its content. */
+    /** One configuration with its content. Version 1 answers with an empty body if there is none. */
     void detail(Exchange exchange) {
         ConfigEntry entry = find(exchange);
         ConfigVersion current = entry == null ? null : entry.current();
-        if (entry == null || current == null) {
+        if (entry != null && current != null) {
+            withContent(exchange, entry, current, exchange::data);
+        } else if (exchange.api() == NacosApi.VERSION_1) {
+            exchange.text(200, "");
+        } else {
             throw NacosError.notFound("Config not exist, please publish Config first.");
         }
-        answer(exchange, entry, current);
     }
 
     /**
@@ -115,16 +130,23 @@ final class ConfigAdminCalls extends NacosCalls {
     void beta(Exchange exchange) {
         ConfigEntry entry = find(exchange);
         GrayVersion beta = entry == null ? null : entry.gray(GrayRule.BETA);
-        if (entry == null || beta == null) {
+        boolean isVersion1 = exchange.api() == NacosApi.VERSION_1;
+        Consumer<NacosJson.@Nullable Fields> answer =
+                item -> exchange.data(isVersion1 ? new ErrorCode.Reply(200, "query beta ok", item) : item);
+        if (entry != null && beta != null) {
+            withContent(exchange, entry, beta.version(), answer);
+        } else if (isVersion1) {
+            answer.accept(null);
+        } else {
             throw NacosError.notFound("Config is not in beta.");
         }
-        answer(exchange, entry, beta.version());
     }
 
-    private void answer(Exchange exchange, ConfigEntry entry, ConfigVersion version) {
+    private void withContent(
+            Exchange exchange, ConfigEntry entry, ConfigVersion version, Consumer<? super NacosJson.Fields> answer) {
         exchange.answerWhen(
                 configs.content(version),
-                content -> exchange.data(item(entry, version, new String(content, StandardCharsets.UTF_8))));
+                content -> answer.accept(item(entry, version, new String(content, StandardCharsets.UTF_8))));
     }
 
     /** Version 1 has one route for several calls; the parameters decide. */
@@ -208,9 +230,10 @@ final class ConfigAdminCalls extends NacosCalls {
             json.writeStringField("encryptedDataKey", attributes.encryptedDataKey());
             json.writeStringField(
                     "extInfo", object().put("type", attributes.type()).toString());
-            for (String time : List.of("createdTime", "createTime", "lastModifiedTime", "modifyTime")) {
-                json.writeNumberField(time, atMs);
-            }
+            json.writeNumberField("createTime", atMs);
+            json.writeNumberField("modifyTime", atMs);
+            json.writeStringField("createdTime", TIME.format(Instant.ofEpochMilli(atMs)));
+            json.writeStringField("lastModifiedTime", TIME.format(Instant.ofEpochMilli(atMs)));
         };
     }
 

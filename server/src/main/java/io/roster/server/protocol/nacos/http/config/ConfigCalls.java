@@ -158,7 +158,8 @@ final class ConfigCalls extends NacosCalls {
                         content,
                         attributes,
                         new ConfigCommand.Condition(null, header(exchange, "casMd5")),
-                        configs.change(exchange.caller(), "")));
+                        configs.change(exchange.caller(), "")),
+                true);
     }
 
     private static @Nullable String header(Exchange exchange, String name) {
@@ -169,23 +170,27 @@ final class ConfigCalls extends NacosCalls {
     void remove(Exchange exchange) {
         ConfigKey key = reader.configKey(exchange.parameters());
         String tag = exchange.parameters().find("tag");
-        remove(exchange, key, tag == null ? "" : ConfigNames.TAG + tag);
+        remove(exchange, key, tag == null ? "" : ConfigNames.TAG + tag, true);
     }
 
     /** Removes the version for some addresses. */
     void removeBeta(Exchange exchange) {
-        remove(exchange, reader.configKey(exchange.parameters()), GrayRule.BETA);
+        remove(
+                exchange,
+                reader.configKey(exchange.parameters()),
+                GrayRule.BETA,
+                new ErrorCode.Reply(200, "stop beta ok", true));
     }
 
-    private void remove(Exchange exchange, ConfigKey key, String gray) {
+    private void remove(Exchange exchange, ConfigKey key, String gray, Object answerOfVersion1) {
         execute(
                 exchange,
                 key,
-                new ConfigCommand.Remove(
-                        key, gray, ConfigCommand.Condition.NONE, configs.change(exchange.caller(), "")));
+                configs.removalOfOne(key, gray, configs.change(exchange.caller(), "")),
+                answerOfVersion1);
     }
 
-    private void execute(Exchange exchange, ConfigKey key, ConfigCommand command) {
+    private void execute(Exchange exchange, ConfigKey key, ConfigCommand command, Object answerOfVersion1) {
         configs.execute(exchange.caller(), key, exchange.action(), command, exchange.whenDone(outcome -> {
             RegistryException refusal = outcome.refusal();
             if (outcome.isRefusedWith(RegistryException.Code.FAILED_PRECONDITION)) {
@@ -197,7 +202,7 @@ final class ConfigCalls extends NacosCalls {
             } else if (exchange.api() == NacosApi.WRAPPED) {
                 exchange.data(true);
             } else {
-                exchange.json(200, true);
+                exchange.json(200, answerOfVersion1);
             }
         }));
     }
@@ -248,6 +253,10 @@ final class ConfigCalls extends NacosCalls {
         String listened = exchange.parameters().values().get("Listening-Configs");
         if (listened == null) {
             throw HttpError.missing("Listening-Configs");
+        }
+        if (!listened.isBlank() && listened.indexOf(FIELD) < 0) {
+            throw HttpError.illegal(
+                    "Listening-Configs", "each entry should be dataId%02group%02md5%01, with the bytes 2 and 1.");
         }
         for (String entry : listened.split(String.valueOf(ENTRY), -1)) {
             String[] fields = entry.split(String.valueOf(FIELD), -1);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http.config;
 
+import com.google.common.base.Splitter;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.operator.ConfigOperations;
@@ -25,6 +26,8 @@ final class ConfigSearch {
     /** The contents in one answer. */
     private static final long MAX_SHOWN_BYTES = 10 << 20;
 
+    private static final Splitter COMMA = Splitter.on(',').trimResults();
+
     private final Predicate<String> dataId;
     private final Predicate<String> group;
     private final String app;
@@ -42,16 +45,14 @@ final class ConfigSearch {
         this.dataId = wanted(parameters, "dataId");
         this.group = wanted(parameters, parameters.has("groupName") ? "groupName" : "group");
         this.app = parameters.text("appName", "");
-        this.types = list(parameters.text("type", parameters.text("types", "")), ",");
-        this.tags = list(parameters.text("configTags", parameters.text("config_tags", "")), ",");
-        this.parts = list(parameters.text("configDetail", parameters.text("config_detail", "")), "\\*");
+        this.types = list(parameters.text("type", parameters.text("types", "")), COMMA);
+        this.tags = list(parameters.text("configTags", parameters.text("config_tags", "")), COMMA);
+        this.parts = list(parameters.text("configDetail", parameters.text("config_detail", "")), Splitter.on('*'));
         this.configs = configs;
     }
 
-    private static List<String> list(String text, String separator) {
-        return List.of(text.split(separator, -1)).stream()
-                .filter(part -> !part.isEmpty())
-                .toList();
+    private static List<String> list(String text, Splitter splitter) {
+        return splitter.omitEmptyStrings().splitToList(text);
     }
 
     private static Predicate<String> wanted(Parameters parameters, String name) {
@@ -71,7 +72,7 @@ final class ConfigSearch {
                 && (app.isEmpty() || app.equals(current.attributes().app()))
                 && (types.isEmpty() || types.contains(current.attributes().type()))
                 && (tags.isEmpty()
-                        || list(current.attributes().tags(), ",").stream().anyMatch(tags::contains))
+                        || list(current.attributes().tags(), COMMA).stream().anyMatch(tags::contains))
                 && (parts.isEmpty() || hasParts(content(current)));
     }
 

@@ -25,7 +25,6 @@ import io.roster.server.protocol.nacos.model.JsonReader;
 import io.roster.server.security.Role;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;
-import io.roster.server.transport.http.Multipart;
 import io.roster.server.transport.http.Parameters;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -46,6 +45,9 @@ final class ConfigTransferCalls extends NacosCalls {
 
     private static final DateTimeFormatter FILE_TIME = DateTimeFormatter.ofPattern("yyyyMMddHHmmss");
 
+    /** Nacos sends this code with status 200. */
+    private static final int METADATA_ILLEGAL = 100_002;
+
     private final ConfigTransfers transfers;
 
     ConfigTransferCalls(HttpContext context) {
@@ -56,7 +58,7 @@ final class ConfigTransferCalls extends NacosCalls {
     /** The ids in a parameter: the revisions in which configurations were created; null if it is absent. */
     private static @Nullable Set<String> ids(Parameters parameters) {
         String ids = parameters.find("ids");
-        return ids == null ? null : Set.of(ids.replace(" ", "").split(",", -1));
+        return ids == null ? null : Set.copyOf(List.of(ids.replace(" ", "").split(",", -1)));
     }
 
     /**
@@ -88,10 +90,14 @@ final class ConfigTransferCalls extends NacosCalls {
             String namespace = reader.namespace(parameters, "tenant");
             String group = FormReader.configGroup(parameters);
             String dataId = parameters.text("dataId", "");
+            String app = parameters.text("appName", "");
             configs.readable(exchange.caller(), namespace)
                     .filter(entry -> group.isEmpty() || group.equals(entry.key().group()))
                     .filter(entry ->
                             dataId.isEmpty() || dataId.equals(entry.key().dataId()))
+                    .filter(entry -> app.isEmpty()
+                            || (entry.current() != null
+                                    && app.equals(entry.current().attributes().app())))
                     .forEach(entries::add);
         }
         boolean isVersion1 = parameters.flag("export", false);
@@ -114,9 +120,9 @@ final class ConfigTransferCalls extends NacosCalls {
             List<Named> failData,
             List<Named> skipData,
             int unrecognizedCount,
-            List<Named> unrecognizedData) {}
+            List<Map<String, String>> unrecognizedData) {}
 
-    private static Result result(List<Imported> effects, Existing existing) {
+    private static Result result(List<Imported> effects, Existing existing, List<ConfigArchive.LeftOut> leftOut) {
         List<Named> skipped = effects.stream()
                 .filter(each -> each.effect() == Effect.SKIPPED)
                 .map(each -> new Named(each.key().dataId(), each.key().group()))
@@ -127,8 +133,18 @@ final class ConfigTransferCalls extends NacosCalls {
                 isRefused ? 0 : skipped.size(),
                 isRefused ? skipped : List.of(),
                 isRefused ? List.of() : skipped,
-                0,
-                List.of());
+                leftOut.size(),
+                leftOut.stream().map(ConfigTransferCalls::unrecognized).toList());
+    }
+
+    /** Programs compare the name with the Chinese texts of Nacos. */
+    private static Map<String, String> unrecognized(ConfigArchive.LeftOut entry) {
+        String start = switch (entry.reason()) {
+            case ConfigArchive.LeftOut.NOT_LISTED -> "未在元数据中找到: ";
+            case ConfigArchive.LeftOut.ONLY_LISTED -> "未在文件中找到: ";
+            default -> "";
+        };
+        return Map.of("itemName", start + entry.name(), "reason", entry.reason());
     }
 
     private static Existing existing(Parameters parameters) {
@@ -143,46 +159,39 @@ final class ConfigTransferCalls extends NacosCalls {
 
     /** Publishes all configurations of a zip file, or none. */
     void importAll(Exchange exchange) {
-        Multipart form;
-        try {
-            form = Multipart.of(exchange);
-        } catch (HttpError malformed) {
-            authorizeImport(exchange, exchange.parameters());
-            throw malformed;
-        }
-        String namespace = authorizeImport(exchange, form.fields());
-        byte[] archive = form.files().get("file");
-        if (archive == null || archive.length == 0) {
+        String namespace = reader.namespace(exchange.parameters(), "namespace");
+        configs.authorizeSome(exchange.caller(), Role.WRITE, namespace, exchange.action());
+        byte[] archive = exchange.takeBody();
+        if (archive.length == 0) {
             throw NacosError.badRequest(
                     ErrorCode.FILE_EMPTY, "the form has no file (expected: a zip file as \"file\")");
         }
-        List<ConfigArchive.Item> items;
+        ConfigArchive.Content content;
         try {
-            items = ConfigArchive.read(archive);
+            content = ConfigArchive.read(archive);
         } catch (RegistryException invalid) {
+            if (exchange.api() == NacosApi.VERSION_1 && invalid.field().equals(ConfigArchive.METADATA)) {
+                exchange.data(new ErrorCode.Reply(
+                        METADATA_ILLEGAL, "导入的元数据非法", Map.of("succCount", 0, "reason", invalid.text())));
+                return;
+            }
             throw NacosError.badRequest(ErrorCode.FILE_INVALID, invalid.text());
         }
-        publish(exchange, namespace, items, existing(form.fields()));
+        publish(exchange, namespace, content);
     }
 
-    /** The namespace that the parameters or the form name. */
-    private String authorizeImport(Exchange exchange, Parameters fields) {
-        String namespace = reader.namespace(fields, "namespace");
-        configs.authorizeSome(exchange.caller(), Role.WRITE, namespace, exchange.action());
-        return namespace;
-    }
-
-    private void publish(Exchange exchange, String namespace, List<ConfigArchive.Item> items, Existing existing) {
+    private void publish(Exchange exchange, String namespace, ConfigArchive.Content content) {
+        Existing existing = existing(exchange.parameters());
         exchange.answerWhen(
                 transfers.publish(
                         exchange.caller(),
                         namespace,
-                        items,
+                        content.items(),
                         existing,
                         false,
                         configs.change(exchange.caller(), ""),
                         exchange.action()),
-                done -> answer(exchange, result(done.configurations(), existing)));
+                done -> answer(exchange, result(done.configurations(), existing, content.leftOut())));
     }
 
     private static void answer(Exchange exchange, @Nullable Object data) {
@@ -207,7 +216,7 @@ final class ConfigTransferCalls extends NacosCalls {
         } catch (IOException malformed) {
             throw NacosError.badRequest(ErrorCode.PARAMETER_INVALID, JsonReader.problem(malformed));
         }
-        Existing existing = existing(parameters);
+
         List<ConfigEntry> entries = withIds(exchange, copies.keySet(), Role.READ);
         if (entries.isEmpty()) {
             throw NacosError.badRequest(ErrorCode.NOTHING_SELECTED, "no configuration has one of these ids");
@@ -226,7 +235,7 @@ final class ConfigTransferCalls extends NacosCalls {
                         item.content(),
                         item.attributes()));
             }
-            publish(exchange, target, renamed, existing);
+            publish(exchange, target, new ConfigArchive.Content(renamed, List.of()));
         });
     }
 

@@ -3,8 +3,8 @@
 package io.roster.server.protocol.nacos.http.naming;
 
 import io.roster.server.client.Client;
-import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.IpPortBasedClient;
+import io.roster.server.text.Text;
 
 /**
  * The address of a client, for display.
@@ -20,12 +20,12 @@ public record ClientAddress(String ip, int port) {
      */
     public static ClientAddress ofSubscriber(Client client) {
         ClientAddress address = of(client);
-        return client instanceof ConnectionBasedClient ? new ClientAddress(address.ip, 0) : address;
+        return client.info().protocol().equals("http") ? address : new ClientAddress(address.ip, 0);
     }
 
     /** The address as text: {@code ip:port}, or only the ip if there is no port. */
     String text() {
-        return port == 0 ? ip : ip + ':' + port;
+        return port == 0 ? ip : Text.address(ip, port);
     }
 
     static ClientAddress of(Client client) {

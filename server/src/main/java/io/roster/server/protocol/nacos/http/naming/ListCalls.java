@@ -5,7 +5,6 @@ package io.roster.server.protocol.nacos.http.naming;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
-import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
 import io.roster.server.protocol.nacos.http.call.NacosApi;
@@ -44,9 +43,7 @@ final class ListCalls extends NacosCalls {
         // A browser cannot receive datagrams. A web page could direct them to another program of its visitor.
         int udpPort = exchange.isFromBrowser() ? 0 : parameters.number("udpPort", 0, 0, 65_535);
         if (udpPort > 0 && shared.startupGrace().mayMissMostInstances()) {
-            throw RegistryException.unavailable(
-                            "the server has just started and its lists may be incomplete; try again")
-                    .retryAfter(shared.startupGrace().remainingMs());
+            throw shared.startupGrace().refusal();
         }
         ServiceSnapshot snapshot = answer(exchange, service, clusters, view, false);
         if (udpPort > 0) {
@@ -72,12 +69,14 @@ final class ListCalls extends NacosCalls {
 
     private ServiceSnapshot answer(Exchange exchange, ServiceName service, String clusters, View view, boolean isBare) {
         shared.queries().overHttp().increment();
+        long nowMs = System.currentTimeMillis();
         ServiceSnapshot snapshot = registry.snapshot(service);
         Key key = new Key(exchange.api(), isBare, clusters, view, switches.cacheMs());
         Supplier<byte[]> encode = () -> encode(snapshot, key);
         // Requests for several clusters are rarely equal: their answers are not cached.
         boolean isCommon = clusters.indexOf(',') < 0;
-        exchange.encodedJson(200, isCommon ? snapshot.derived(view).get(key, encode) : encode.get());
+        byte[] json = isCommon ? snapshot.derived(view).get(key, encode) : encode.get();
+        exchange.encodedJson(200, isBare ? json : ServiceInfo.withTime(json, snapshot.validAtMs(nowMs)));
         return snapshot;
     }
 

@@ -37,16 +37,16 @@ final class MetadataCalls extends NacosCalls {
         edit(exchange, service, EditMetadata.Edit.REMOVE);
     }
 
-    /** Without {@code instances}, all instances of the service are changed. */
+    /** Without {@code instances}, or with an empty list, all instances of the service are changed. */
     private void edit(Exchange exchange, ServiceName service, EditMetadata.Edit edit) {
         Map<String, String> entries =
                 reader.decoder().metadata(exchange.parameters().required("metadata"));
         String instances = exchange.parameters().find("instances");
-        if (instances == null) {
+        List<InstanceBody> named = instances == null ? List.of() : read(instances);
+        if (named.isEmpty()) {
             edit(exchange, new EditMetadata(service, null, edit, entries));
             return;
         }
-        List<InstanceBody> named = read(instances);
         exchange.answerWhen(registry.claims(service), claims -> {
             Set<InstanceKey> keys = new HashSet<>();
             named.forEach(instance -> keys.add(find(service, claims, instance)));

@@ -11,12 +11,13 @@ import io.roster.server.protocol.nacos.http.call.Page;
 import io.roster.server.protocol.nacos.http.call.Page.PageOf;
 import io.roster.server.protocol.nacos.model.GroupedName;
 import io.roster.server.push.SubscriptionView;
+import io.roster.server.text.Text;
 import io.roster.server.transport.http.Exchange;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** The subscribers of a service. As in Nacos, equal ones are listed once. Thread: any. */
+/** The subscribers of a service on all servers. As in Nacos, equal ones are listed once. Thread: any. */
 final class SubscriberCalls extends NacosCalls {
 
     SubscriberCalls(HttpContext context) {
@@ -75,7 +76,7 @@ final class SubscriberCalls extends NacosCalls {
                 .put("port", address.port())
                 .put("agent", subscription.client().info().sdk())
                 .put("appName", app(subscription.client()))
-                .put("address", address.ip() + ':' + address.port());
+                .put("address", Text.address(address.ip(), address.port()));
     }
 
     private static String app(Client client) {

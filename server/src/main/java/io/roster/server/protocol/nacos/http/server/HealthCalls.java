@@ -8,6 +8,7 @@ import io.roster.server.operator.Members;
 import io.roster.server.operator.ServerState;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.PlainApi;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /** Liveness and readiness of the server, for platforms and load balancers. Thread: any. */
@@ -37,5 +38,11 @@ public record HealthCalls(Supplier<ServerState> state, Supplier<DurableLogView> 
     void notYet(Exchange exchange) {
         String reason = members.problem();
         PlainApi.writeError(exchange, 503, "the server is starting" + (reason.isEmpty() ? "" : ": " + reason));
+    }
+
+    /** The same as Spring Boot's actuator answers it. */
+    void actuator(Exchange exchange) {
+        boolean isReady = state.get() == ServerState.READY;
+        exchange.json(isReady ? 200 : 503, Map.of("status", isReady ? "UP" : "OUT_OF_SERVICE"));
     }
 }

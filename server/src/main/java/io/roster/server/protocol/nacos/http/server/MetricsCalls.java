@@ -121,6 +121,10 @@ final class MetricsCalls extends NacosCalls {
             @Nullable String namespace,
             @Nullable String service,
             BiFunction<ServiceName, Instance, Target> target) {
+        if (shared.startupGrace().mayMissInstances()) {
+            // Prometheus keeps its targets after an error.
+            throw shared.startupGrace().refusal();
+        }
         Predicate<ServiceName> readable = access.readable(exchange.caller());
         List<Target> targets = new ArrayList<>();
         int services = 0;

@@ -3,15 +3,19 @@
 package io.roster.server.protocol.nacos.http.server;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.net.InetAddresses;
 import io.roster.server.client.Client;
 import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.IpPortBasedClient;
+import io.roster.server.operator.DurableLogView;
 import io.roster.server.operator.MemberView;
 import io.roster.server.operator.ServerStats;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.http.call.NacosApi;
 import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.security.Role;
+import io.roster.server.text.Text;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;
 import java.lang.management.ManagementFactory;
@@ -20,6 +24,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /** The status and the statistics of the server, and the members of its cluster. Thread: any. */
@@ -97,12 +102,12 @@ public final class ServerCalls extends NacosCalls {
             String ip, int port, String state, String address, int failAccessCnt, Map<String, String> extendInfo) {
 
         static Member of(String ip, int port, String state) {
-            return new Member(ip, port, state, ip + ':' + port, 0, Map.of());
+            return new Member(ip, port, state, Text.address(ip, port), 0, Map.of());
         }
 
         static Member self(Exchange exchange) {
             InetSocketAddress local = exchange.local();
-            return of(local.getAddress().getHostAddress(), local.getPort(), "UP");
+            return of(InetAddresses.toAddrString(local.getAddress()), local.getPort(), "UP");
         }
 
         static Member of(MemberView member) {
@@ -146,13 +151,55 @@ public final class ServerCalls extends NacosCalls {
                         .collect(Collectors.joining()));
     }
 
+    static String ownAddress(Exchange exchange) {
+        return Member.self(exchange).address();
+    }
+
     void self(Exchange exchange) {
         exchange.data(Member.self(exchange));
     }
 
+    void selfWithCode(Exchange exchange) {
+        exchange.data(new ErrorCode.Reply(200, null, Member.self(exchange)));
+    }
+
+    /** The state of this member. */
+    void health(Exchange exchange) {
+        exchange.data(exchange.api() == NacosApi.WRAPPED ? status() : new ErrorCode.Reply(200, null, status()));
+    }
+
+    /** The leader of the durable log as Nacos 1 names it: JSON in a text. */
+    void leader(Exchange exchange) {
+        exchange.data(Map.of(
+                "leader",
+                peers(exchange).stream()
+                        .filter(peer -> peer.get("state").asText().equals("LEADER"))
+                        .map(ObjectNode::toString)
+                        .findAny()
+                        .orElse("null")));
+    }
+
+    void raftState(Exchange exchange) {
+        exchange.data(Map.of("services", registry.stats().services(), "peers", peers(exchange)));
+    }
+
+    /** A server alone leads itself. */
+    private List<ObjectNode> peers(Exchange exchange) {
+        DurableLogView log = operator.server().durableLog().get();
+        BiFunction<Member, Boolean, ObjectNode> peer = (member, isLeader) -> object().put("ip", member.address())
+                .put("term", log.term())
+                .put("state", isLeader ? "LEADER" : "FOLLOWER");
+        List<MemberView> members = operator.server().members().all();
+        return members.isEmpty()
+                ? List.of(peer.apply(Member.self(exchange), true))
+                : members.stream()
+                        .map(each -> peer.apply(Member.of(each), each.name().equals(log.leader())))
+                        .toList();
+    }
+
     /** The member that is responsible for a client: this one. */
     public void responsible(Exchange exchange) {
-        exchange.data(Map.of("responsibleServer", Member.self(exchange).address()));
+        exchange.data(Map.of("responsibleServer", ownAddress(exchange)));
     }
 
     public void greeting(Exchange exchange) {
@@ -181,20 +228,13 @@ public final class ServerCalls extends NacosCalls {
 
     /** The properties that clients and consoles read before they choose an API. */
     void state(Exchange exchange) {
-        exchange.data(Map.of(
-                "version",
-                operator.server().identity().version(),
-                "startup_mode",
-                operator.server().members().all().isEmpty() ? "standalone" : "cluster",
-                "function_mode",
-                "naming",
-                "auth_enabled",
-                Boolean.toString(access.isOn()),
-                "auth_system_type",
-                "",
-                "login_page_enabled",
-                "false",
-                "server_port",
-                Integer.toString(exchange.local().getPort())));
+        exchange.data(object().put("version", operator.server().identity().version())
+                .put("startup_mode", operator.server().members().all().isEmpty() ? "standalone" : "cluster")
+                // Neither naming nor configurations alone.
+                .putNull("function_mode")
+                .put("auth_enabled", Boolean.toString(access.isOn()))
+                .put("auth_system_type", "")
+                .put("login_page_enabled", "false")
+                .put("server_port", Integer.toString(exchange.local().getPort())));
     }
 }

@@ -5,6 +5,7 @@ package io.roster.server.protocol.nacos.http.server;
 import static io.roster.server.security.Permission.NONE;
 import static io.roster.server.security.Permission.OPERATE;
 import static io.roster.server.security.Permission.OPERATE_ALL;
+import static io.roster.server.security.Permission.OPTIONAL;
 import static io.roster.server.security.Permission.READ_ALL;
 import static io.roster.server.security.Permission.READ_ANY;
 
@@ -14,6 +15,7 @@ import io.roster.server.protocol.nacos.http.call.NacosApi;
 import io.roster.server.protocol.nacos.http.call.RouteGroup;
 import io.roster.server.transport.http.PlainApi;
 import io.roster.server.transport.http.Router;
+import java.util.List;
 
 /** The routes about the server: health, state, namespaces, users. */
 public final class ServerRoutes {
@@ -46,6 +48,13 @@ public final class ServerRoutes {
                 .ofShortCalls()
                 .get("/live", NONE, health::live)
                 .get("/ready", NONE, health::ready);
+        new RouteGroup(router, contextPath, PlainApi.INSTANCE, context).get("/actuator/health", NONE, health::actuator);
+        // The console of Nacos 3 has a port of its own, without the context path.
+        for (String base : List.of("", contextPath)) {
+            new RouteGroup(router, base + "/v3/console/health", NacosApi.WRAPPED, context)
+                    .get("/liveness", NONE, console::live)
+                    .get("/readiness", NONE, console::ready);
+        }
         new RouteGroup(router, contextPath + "/v1", NacosApi.OTHER, context)
                 .get("/console/health/liveness", NONE, console::live)
                 .get("/console/health/readiness", NONE, console::ready);
@@ -56,6 +65,7 @@ public final class ServerRoutes {
 
     public void addTo(Router router, String contextPath) {
         addHealthTo(router, contextPath);
+        new LoaderCalls(context).addTo(router, contextPath);
         ServerCalls server = new ServerCalls(context);
         NamespaceCalls namespaces = new NamespaceCalls(context, NamespaceCalls.Version.VERSIONS_1_AND_2);
         NamespaceCalls namespacesOfVersion3 = new NamespaceCalls(context, NamespaceCalls.Version.VERSION_3);
@@ -76,6 +86,10 @@ public final class ServerRoutes {
                 .delete("/console/namespaces", OPERATE_ALL, namespaces::delete)
                 .get("/console/server/state", READ_ANY, server::state)
                 .get("/core/cluster/nodes", READ_ANY, server::memberList)
+                .get("/core/cluster/self", READ_ANY, server::selfWithCode)
+                .get("/core/cluster/health", NONE, server::health)
+                .get("/ns/raft/leader", READ_ANY, server::leader)
+                .get("/ns/raft/state", READ_ANY, server::raftState)
                 .post("/auth/login", NONE, console::login)
                 .post("/auth/users/login", NONE, console::login);
         new RouteGroup(router, contextPath + "/v2", NacosApi.WRAPPED, context)
@@ -85,6 +99,7 @@ public final class ServerRoutes {
                 .put("/console/namespace", OPERATE_ALL, namespaces::update)
                 .delete("/console/namespace", OPERATE_ALL, namespaces::delete)
                 .get("/core/cluster/node/self", READ_ANY, server::self)
+                .get("/core/cluster/node/self/health", NONE, server::health)
                 .get("/core/cluster/node/list", READ_ANY, server::memberList);
         new RouteGroup(router, contextPath + "/v3", NacosApi.WRAPPED, context)
                 .post("/auth/user/login", NONE, console::login)
@@ -100,6 +115,7 @@ public final class ServerRoutes {
                 .delete("/admin/core/namespace", OPERATE_ALL, namespacesOfVersion3::delete)
                 .get("/admin/core/ops/ids", READ_ANY, server::idGenerators)
                 .get("/admin/core/cluster/node/self", READ_ANY, server::self)
+                .get("/admin/core/cluster/node/self/health", NONE, server::health)
                 .get("/admin/core/cluster/node/list", READ_ANY, server::memberList);
         accounts(
                         new RouteGroup(router, contextPath + "/v1/auth", NacosApi.VERSION_1, context),
@@ -123,7 +139,7 @@ public final class ServerRoutes {
     private RouteGroup accounts(RouteGroup group, String user, String role, String permission) {
         return group.post(user, OPERATE_ALL, users::createUser)
                 .post(user + "/admin", OPERATE_ALL, users::createAdmin)
-                .put(user, OPERATE_ALL, users::changePassword)
+                .put(user, OPTIONAL, users::changePassword)
                 .delete(user, OPERATE_ALL, users::deleteUser)
                 .get(user + "/search", OPERATE_ALL, users::searchUsers)
                 .post(role, OPERATE_ALL, users::addRole)

@@ -3,6 +3,7 @@
 package io.roster.server.protocol.nacos.http.server;
 
 import io.roster.server.operator.AccessOperations;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
@@ -23,7 +24,7 @@ import io.roster.server.transport.http.Parameters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -51,7 +52,29 @@ final class UserCalls extends NacosCalls {
 
     private void change(
             Exchange exchange, String name, String message, Function<AccountEditor, CompletableFuture<Void>> change) {
-        exchange.answerWhen(operations.change(exchange.caller(), exchange.action(), name, change), done -> {
+        answer(exchange, message, operations.change(exchange.caller(), exchange.action(), name, change));
+    }
+
+    /** As in Nacos, it is no error to remove what is not there. */
+    private void remove(
+            Exchange exchange, String name, String message, Function<AccountEditor, CompletableFuture<Void>> removal) {
+        change(
+                exchange,
+                name,
+                message,
+                editor -> CompletableFuture.completedFuture(editor)
+                        .thenCompose(removal)
+                        .exceptionally(failure -> {
+                            if (!(Futures.cause(failure) instanceof RegistryException refusal
+                                    && refusal.code() == RegistryException.Code.NOT_FOUND)) {
+                                Futures.rethrow(failure);
+                            }
+                            return null;
+                        }));
+    }
+
+    private static void answer(Exchange exchange, String message, CompletableFuture<Void> change) {
+        exchange.answerWhen(change, done -> {
             if (exchange.api() == NacosApi.WRAPPED) {
                 exchange.data(message);
             } else {
@@ -72,15 +95,31 @@ final class UserCalls extends NacosCalls {
         change(exchange, name, "create user ok!", editor -> editor.createUser(name, password));
     }
 
+    /** Users may change their own passwords, and operators those of all. */
     void changePassword(Exchange exchange) {
+        boolean isOwn = exchange.caller()
+                .authenticatedName()
+                .equals(exchange.parameters().find(USERNAME));
+        if (!isOwn) {
+            operator.authorize(exchange.caller(), exchange.action());
+        }
         String name = exchange.parameters().required(USERNAME);
         String password = password(exchange, "newPassword");
-        change(exchange, name, "update user ok!", editor -> editor.setPassword(name, password));
+        answer(
+                exchange,
+                "update user ok!",
+                isOwn
+                        ? operations.setOwnPassword(exchange.caller(), exchange.action(), password)
+                        : operations.change(
+                                exchange.caller(),
+                                exchange.action(),
+                                name,
+                                editor -> editor.setPassword(name, password)));
     }
 
     void deleteUser(Exchange exchange) {
         String name = exchange.parameters().required(USERNAME);
-        change(exchange, name, "delete user ok!", editor -> editor.deleteUser(name));
+        remove(exchange, name, "delete user ok!", editor -> editor.deleteUser(name));
     }
 
     /** Nacos creates its first administrator with this call. Here the users file has the first one. */
@@ -134,10 +173,10 @@ final class UserCalls extends NacosCalls {
         String role = exchange.parameters().required(ROLE);
         String user = exchange.parameters().find(USERNAME);
         if (user == null) {
-            change(exchange, role, "delete role of user  ok!", editor -> editor.deleteRole(role));
+            remove(exchange, role, "delete role of user  ok!", editor -> editor.deleteRole(role));
             return;
         }
-        change(
+        remove(
                 exchange,
                 user,
                 "delete role of user " + user + " ok!",
@@ -177,35 +216,48 @@ final class UserCalls extends NacosCalls {
     }
 
     void addPermission(Exchange exchange) {
-        changePermission(exchange, "add permission ok!", (grants, permission) -> {
-            Grant grant = permission.grant();
-            if (!grants.contains(grant)) {
-                grants.add(grant);
-            }
-        });
+        String role = exchange.parameters().required(ROLE);
+        PermissionText permission = permission(exchange);
+        change(
+                exchange,
+                role,
+                "add permission ok!",
+                editor -> editGrants(editor, role, grants -> {
+                    Grant grant = permission.grant();
+                    if (!grants.contains(grant)) {
+                        grants.add(grant);
+                    }
+                }));
     }
 
     void removePermission(Exchange exchange) {
-        changePermission(exchange, "delete permission ok!", (grants, permission) -> {
-            if (!grants.removeIf(permission::describes)) {
-                throw notFound("permission " + permission.action() + " on " + permission.resource());
-            }
-        });
+        String role = exchange.parameters().required(ROLE);
+        PermissionText permission = permission(exchange);
+        remove(
+                exchange,
+                role,
+                "delete permission ok!",
+                editor -> editGrants(editor, role, grants -> {
+                    if (!grants.removeIf(permission::describes)) {
+                        throw notFound("permission " + permission.action() + " on " + permission.resource());
+                    }
+                }));
     }
 
-    private void changePermission(Exchange exchange, String message, BiConsumer<List<Grant>, PermissionText> change) {
-        Parameters parameters = exchange.parameters();
-        String role = parameters.required(ROLE);
-        PermissionText permission = new PermissionText(parameters.required("resource"), parameters.required("action"));
-        change(exchange, role, message, editor -> {
-            if (editor.accounts().role(role) == null) {
-                throw notFound("role " + role);
-            }
-            return editor.editRole(role, present -> {
-                List<Grant> grants = new ArrayList<>(present);
-                change.accept(grants, permission);
-                return grants;
-            });
+    private static PermissionText permission(Exchange exchange) {
+        return new PermissionText(
+                exchange.parameters().required("resource"),
+                exchange.parameters().required("action"));
+    }
+
+    private static CompletableFuture<Void> editGrants(AccountEditor editor, String role, Consumer<List<Grant>> change) {
+        if (editor.accounts().role(role) == null) {
+            throw notFound("role " + role);
+        }
+        return editor.editRole(role, present -> {
+            List<Grant> grants = new ArrayList<>(present);
+            change.accept(grants);
+            return grants;
         });
     }
 

@@ -11,6 +11,7 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.protocol.nacos.model.NacosDecoder;
 import io.roster.server.transport.http.FormDecoder;
 import io.roster.server.transport.http.Parameters;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,7 +22,7 @@ class FormReaderTest {
     private final FormReader reader = new FormReader(new NacosDecoder(Limits.DEFAULT));
 
     private static Parameters parse(String query) {
-        return FormDecoder.decode(query, null, true);
+        return FormDecoder.decode(query, null, List.of(), true, FormDecoder.Repeated.REFUSED);
     }
 
     @ParameterizedTest

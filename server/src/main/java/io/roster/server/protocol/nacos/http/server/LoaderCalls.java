@@ -1,0 +1,179 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.nacos.http.server;
+
+import static io.roster.server.security.Permission.OPERATE_ALL;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.net.HostAndPort;
+import com.google.common.primitives.Doubles;
+import io.roster.server.client.Client;
+import io.roster.server.client.ConnectionBasedClient;
+import io.roster.server.operator.MemberView;
+import io.roster.server.protocol.nacos.http.call.ErrorCode;
+import io.roster.server.protocol.nacos.http.call.HttpContext;
+import io.roster.server.protocol.nacos.http.call.NacosApi;
+import io.roster.server.protocol.nacos.http.call.NacosCalls;
+import io.roster.server.protocol.nacos.http.call.NacosError;
+import io.roster.server.protocol.nacos.http.call.Page;
+import io.roster.server.protocol.nacos.http.call.RouteGroup;
+import io.roster.server.text.Text;
+import io.roster.server.transport.http.Exchange;
+import io.roster.server.transport.http.HttpError;
+import io.roster.server.transport.http.Router;
+import java.util.IntSummaryStatistics;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The connections of Nacos clients on gRPC, which operators move to other servers, as before maintenance. Thread: any. */
+final class LoaderCalls extends NacosCalls {
+    /** By how much a server may have more connections than the average, unless the request says otherwise. */
+    private static final double TOLERANCE = 0.1;
+
+    private final HttpContext context;
+
+    LoaderCalls(HttpContext context) {
+        super(context);
+        this.context = context;
+    }
+
+    void addTo(Router router, String contextPath) {
+        new RouteGroup(router, contextPath + "/v2/core/loader", NacosApi.OTHER, context)
+                .get("/current", OPERATE_ALL, this::current)
+                .get("/cluster", OPERATE_ALL, this::cluster)
+                .get("/reloadCurrent", OPERATE_ALL, this::keep)
+                .get("/reloadClient", OPERATE_ALL, this::moveOne)
+                .get("/smartReloadCluster", OPERATE_ALL, this::balance);
+        new RouteGroup(router, contextPath + "/v3/admin/core/loader", NacosApi.WRAPPED, context)
+                .get("/current", OPERATE_ALL, this::current)
+                .get("/cluster", OPERATE_ALL, this::cluster)
+                .post("/reloadCurrent", OPERATE_ALL, this::keep)
+                .post("/reloadClient", OPERATE_ALL, this::moveOne)
+                .post("/smartReloadCluster", OPERATE_ALL, this::balance);
+    }
+
+    private List<Client> connected(Exchange exchange) {
+        return operator.clientsAfter(exchange.caller(), "").stream()
+                .filter(client -> client instanceof ConnectionBasedClient stream
+                        && stream.disconnectedAtMs() == null
+                        && client.info().protocol().equals("nacos"))
+                .toList();
+    }
+
+    private void current(Exchange exchange) {
+        ObjectNode all = object();
+        connected(exchange).stream()
+                .limit(Page.MAX_SIZE)
+                .forEach(client -> all.putObject(client.id())
+                        .put("traced", false)
+                        .putObject("metaInfo")
+                        .put("connectionId", client.id())
+                        .put("connectType", "GRPC")
+                        .put("clientIp", Text.host(client.info().address()))
+                        .put("remoteIp", Text.host(client.info().address()))
+                        .put("version", client.info().sdk())
+                        .put("appName", client.info().app())
+                        .put("createTime", client.info().connectedAtMs())
+                        .putPOJO("labels", client.info().labels()));
+        exchange.data(all);
+    }
+
+    /** The gRPC streams of each server that accepts clients, by the address of its main port. */
+    private Map<String, Integer> streams(Exchange exchange) {
+        Map<String, Integer> streams = new LinkedHashMap<>();
+        List<MemberView> members = operator.server().members().all();
+        if (members.isEmpty()) {
+            streams.put(
+                    ServerCalls.ownAddress(exchange),
+                    operator.server().streams().count());
+        }
+        members.stream()
+                .filter(MemberView::isUsable)
+                .map(MemberView::info)
+                .forEach(info -> streams.put(Text.address(info.host(), info.port()), info.streams()));
+        return streams;
+    }
+
+    private static IntSummaryStatistics summary(Map<String, Integer> streams) {
+        return streams.values().stream().mapToInt(Integer::intValue).summaryStatistics();
+    }
+
+    private void cluster(Exchange exchange) {
+        Map<String, Integer> streams = streams(exchange);
+        IntSummaryStatistics all = summary(streams);
+        int members = Math.max(1, operator.server().members().all().size());
+        ObjectNode answer = object().put("memberCount", members)
+                .put("metricsCount", streams.size())
+                .put("completed", streams.size() == members)
+                .put("max", all.getMax())
+                .put("min", all.getMin())
+                .put("avg", (int) all.getAverage())
+                .put("threshold", Double.toString(Math.floor(all.getAverage()) * (1 + TOLERANCE)))
+                .put("total", all.getSum());
+        streams.forEach((address, count) -> {
+            ObjectNode server = answer.withArray("detail").addObject().put("address", address);
+            if (exchange.api() == NacosApi.WRAPPED) {
+                server.put("sdkConCount", count).put("conCount", count);
+            } else {
+                server.putObject("metric").put("sdkConCount", count.toString()).put("conCount", count.toString());
+            }
+        });
+        exchange.data(answer);
+    }
+
+    /** Moves all connections but {@code count}. */
+    private void keep(Exchange exchange) {
+        exchange.parameters().required("count");
+        move(
+                exchange,
+                connected(exchange).stream().skip(exchange.parameters().number("count", 0, 0, Integer.MAX_VALUE)));
+    }
+
+    private void moveOne(Exchange exchange) {
+        String id = exchange.parameters().required("connectionId");
+        move(exchange, connected(exchange).stream().filter(client -> client.id().equals(id)));
+    }
+
+    /** Moves what this server has above the average. */
+    private void balance(Exchange exchange) {
+        Double tolerance = Doubles.tryParse(exchange.parameters().text("loaderFactor", Double.toString(TOLERANCE)));
+        if (tolerance == null || !(tolerance >= 0)) {
+            throw HttpError.illegal("loaderFactor", "the value should be a number from 0 on.");
+        }
+        Map<String, Integer> streams = streams(exchange);
+        double excess =
+                operator.server().streams().count() - Math.ceil(summary(streams).getAverage() * (1 + tolerance));
+        move(exchange, connected(exchange).stream().limit(streams.size() > 1 ? (long) Math.max(0, excess) : 0));
+    }
+
+    private void move(Exchange exchange, Stream<Client> clients) {
+        if (exchange.isRead() && exchange.isFromBrowser()) {
+            throw NacosError.of(
+                    403,
+                    ErrorCode.ACCESS_DENIED,
+                    "a web page cannot move clients with GET (expected: POST of version 3)");
+        }
+        Set<String> ids = clients.map(Client::id).collect(Collectors.toUnmodifiableSet());
+        context.mover().move(ids, target(exchange.parameters().find("redirectAddress")));
+        access.auditOperation(exchange.caller(), exchange.action(), ids.size() + " clients", "OK");
+        exchange.data("success");
+    }
+
+    private static @Nullable HostAndPort target(@Nullable String address) {
+        try {
+            if (address == null) {
+                return null;
+            } else if (Text.isName(address) && HostAndPort.fromString(address).hasPort()) {
+                return HostAndPort.fromString(address);
+            }
+        } catch (IllegalArgumentException malformed) {
+            // Refused below, like one without a port.
+        }
+        throw HttpError.illegal("redirectAddress", "the value should be host:port.");
+    }
+}
