@@ -32,6 +32,7 @@ SPDX-License-Identifier: Apache-2.0
     <module>integration-tests/src/test/nacos-client/2.5.1</module>
     <module>integration-tests/src/test/nacos-client/3.0.3</module>
     <module>integration-tests/src/test/nacos-client/3.2.1</module>
+    <module>integration-tests/src/test/nacos-client/3.3.0</module>
     <module>integration-tests</module>
   </modules>
 
@@ -560,7 +561,7 @@ SPDX-License-Identifier: Apache-2.0
         <roster.soak.minutes>5</roster.soak.minutes>
         <test>NoUnitTest</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-        <it.test>FaultSoakIT,StrangersIT,ClusterFaultSoakIT</it.test>
+        <it.test>FaultSoakIT,StrangersIT,ClusterFaultSoakIT,OtherClientsIT#noList*</it.test>
       </properties>
     </profile>
     <profile>

@@ -151,6 +151,13 @@ SPDX-License-Identifier: Apache-2.0
       <type>pom</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.roster</groupId>
+      <artifactId>nacos-program-3.3.0</artifactId>
+      <version>1</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -222,7 +229,7 @@ SPDX-License-Identifier: Apache-2.0
             </configuration>
           </execution>
           <!-- Compiles the Spring Cloud, Dubbo and maintainer programs, each in target/<program> with its jars: their libraries
-               clash with each other and with ours. Builds the released servers, too. -->
+               clash with each other and with ours. Builds the released servers and the programs in Go and Python, too. -->
           <execution>
             <id>make-programs</id>
             <phase>pre-integration-test</phase>
@@ -264,6 +271,10 @@ SPDX-License-Identifier: Apache-2.0
                 <make program="spring-program" name="spring-3-program" profile="spring-boot-3"/>
                 <make program="dubbo-program"/>
                 <make program="maintainer-program"/>
+                <exec executable="bash" failonerror="true">
+                  <arg value="${project.basedir}/src/test/build-client-programs"/>
+                  <arg value="${project.build.directory}/client-programs"/>
+                </exec>
                 <exec executable="bash" failonerror="true">
                   <arg value="${project.basedir}/src/test/build-released-servers"/>
                   <arg value="${project.build.directory}/released-servers"/>

@@ -78,15 +78,10 @@ class ClusterClientsIT {
         ExternalProgram consumer = started(DubboIT.dubbo("consumer", List.of(), registry));
         NpmProgram npmProvider = started(NpmProgram.start(servers(0)));
         NpmProgram npmSubscriber = started(NpmProgram.start(servers(1)));
-        ExternalProgram rustProvider = started(RustClientIT.program(servers(0)));
-        ExternalProgram rustSubscriber = started(RustClientIT.program(servers(1)));
 
         npmProvider.send("register npm 10.0.0.1 80", "registered");
         npmSubscriber.send("subscribe npm", "subscribed");
         npmSubscriber.awaitList("10.0.0.1:80:true");
-        RustClientIT.run(rustSubscriber, "subscribe", "subscribed");
-        RustClientIT.run(rustProvider, "register 8081", "registered 8081");
-        RustClientIT.awaitList(rustSubscriber, "10.0.0.7:8081 zone=a");
         List.of(books, shop, provider, consumer).forEach(ClusterClientsIT::awaitStart);
         awaitBooks(shop, "http://127.0.0.1:" + port);
         DubboIT.awaitAnswer(consumer, provider);
@@ -107,9 +102,6 @@ class ClusterClientsIT {
         DubboIT.awaitAnswer(consumer, provider);
         npmProvider.send("register npm 10.0.0.2 80", "registered");
         npmSubscriber.awaitList("10.0.0.1:80:true", "10.0.0.2:80:true");
-        RustClientIT.run(rustSubscriber, "list", "listed 10.0.0.7:8081 zone=a");
-        // The first list is empty, because the subscriber came before the instance.
-        assertThat(rustSubscriber.output()).containsOnlyOnce("received nothing");
         books.kill();
         awaitBooks(shop, "");
     }

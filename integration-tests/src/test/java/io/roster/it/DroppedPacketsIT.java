@@ -49,10 +49,7 @@ class DroppedPacketsIT {
 
     /** Runs a command in the namespaces of the server. */
     private String inNetwork(String... command) throws IOException, InterruptedException {
-        List<String> all = new ArrayList<>(
-                List.of("nsenter", "--preserve-credentials", "-U", "-n", "-t", Long.toString(server.pid())));
-        all.addAll(List.of(command));
-        return run(all);
+        return run(TestNetwork.inside(Long.toString(server.pid()), List.of(command)));
     }
 
     private String request(String method, String path) throws IOException, InterruptedException {

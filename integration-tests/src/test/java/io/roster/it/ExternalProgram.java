@@ -68,6 +68,10 @@ public final class ExternalProgram implements AutoCloseable {
     static ExternalProgram node(Path script, String... arguments) {
         List<String> command = new ArrayList<>(List.of("node", script.toString()));
         command.addAll(List.of(arguments));
+        return start(command);
+    }
+
+    static ExternalProgram start(List<String> command) {
         return start(command, ProgramHome.create());
     }
 
@@ -177,6 +181,8 @@ public final class ExternalProgram implements AutoCloseable {
 
     /** Sends SIGKILL: the program cannot deregister or close its connections. */
     void kill() {
+        // The Python client over HTTP has processes of its own.
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();
     }
 

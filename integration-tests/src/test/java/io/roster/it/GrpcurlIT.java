@@ -5,6 +5,8 @@ package io.roster.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -95,5 +97,33 @@ class GrpcurlIT {
     private static JsonNode list(String service) throws Exception {
         return buf.call(REGISTRY + "ListInstances", "{\"service\":{\"name\":\"" + service + "\"}}")
                 .json();
+    }
+
+    @Test
+    void grpcurlItselfListsDescribesAndCalls() throws Exception {
+        assertThat(grpcurl("{}", "list")).contains("roster.v1.Registry");
+        assertThat(grpcurl("{}", "describe", "roster.v1.Registry")).contains("rpc RegisterInstance");
+        String service = "{\"service\":{\"name\":\"by-grpcurl\"}";
+
+        assertThat(grpcurl(service + ",\"instance\":{\"ip\":\"10.0.0.1\",\"port\":80}}", REGISTRY + "RegisterInstance"))
+                .contains("revision");
+        assertThat(grpcurl(service + '}', REGISTRY + "ListInstances")).contains("10.0.0.1");
+        assertThat(grpcurl(service + '}', REGISTRY + "RegisterInstance")).contains("InvalidArgument", "instance");
+    }
+
+    private static String grpcurl(String request, String... words) throws Exception {
+        List<String> command = new ArrayList<>(List.of(
+                OtherClient.program("grpcurl"),
+                "-plaintext",
+                "-connect-timeout",
+                "60",
+                "-d",
+                request,
+                "127.0.0.1:" + server.grpcPort()));
+        command.addAll(List.of(words));
+        try (ExternalProgram program = ExternalProgram.start(command)) {
+            assertThat(program.awaitEnd(Timeouts.PROCESS)).isTrue();
+            return String.join("\n", program.output());
+        }
     }
 }

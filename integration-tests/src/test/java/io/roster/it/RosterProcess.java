@@ -58,6 +58,9 @@ public final class RosterProcess implements AutoCloseable {
     /** The jar of another version than today's. */
     public static final String SERVER_JAR = "SERVER_JAR";
 
+    /** The process in whose network namespace the server runs. */
+    static final String NETWORK = "NETWORK";
+
     private static final String SMALL_DISK =
             "mkdir -p roster-data && mount -t tmpfs -o size=$" + DISK_BYTES + " tmpfs roster-data";
 
@@ -73,6 +76,9 @@ public final class RosterProcess implements AutoCloseable {
     private RosterProcess(int port, Map<String, String> environment, List<String> arguments) {
         this.port = port;
         List<String> command = new ArrayList<>();
+        if (environment.containsKey(NETWORK)) {
+            command.addAll(TestNetwork.inside(environment.get(NETWORK), List.of()));
+        }
         if (environment.containsKey(MAX_OPEN_FILES)) {
             command.addAll(List.of("sh", "-c", "ulimit -n $" + MAX_OPEN_FILES + " && exec \"$@\"", "sh"));
         }

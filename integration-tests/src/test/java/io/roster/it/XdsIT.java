@@ -11,6 +11,7 @@ import io.grpc.NameResolverRegistry;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.xds.XdsNameResolverProvider;
+import io.roster.client.Instance;
 import io.roster.client.RosterClient;
 import io.roster.proto.v1.DiscoveryClient;
 import io.roster.proto.v1.ListDiscoveryClientsRequest;
@@ -175,5 +176,29 @@ class XdsIT {
         StatusRuntimeException failure =
                 catchThrowableOfType(StatusRuntimeException.class, () -> HealthServer.call(channel));
         assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+    }
+
+    /** grpc-go refuses a list that has an address twice. */
+    @Tag("long")
+    @Test
+    void theClientForGoFollowsInstancesAlsoAfterAKillOfTheRegistry() throws Exception {
+        try (ExternalProgram go =
+                ExternalProgram.start(List.of(OtherClient.program("xds"), "127.0.0.1:" + registry.grpcPort()))) {
+            Instance.Builder first = program().instance();
+            client.registerInstance("orders", first.cluster("a").build());
+            client.registerInstance("orders", first.cluster("b").build());
+            assertThat(go.ask("orders", "done orders="))
+                    .isEqualTo(Integer.toString(first.build().port()));
+
+            registry.kill();
+            assertThat(go.ask("orders", "done orders="))
+                    .isEqualTo(Integer.toString(first.build().port()));
+            registry = RosterProcess.startOn(registry.port());
+            Instance second = program().instance().build();
+            client.registerInstance("orders", second);
+
+            await().atMost(Timeouts.EVENT)
+                    .until(() -> go.ask("orders", "done orders=").equals(Integer.toString(second.port())));
+        }
     }
 }
