@@ -217,6 +217,8 @@ class OtherClientsIT {
         List<ClientProgram> programs =
                 programs(List.of(OtherClient.GO_2_3, OtherClient.PYTHON_3_2), cluster.addresses());
         List<String> services = IntStream.range(0, 200).mapToObj(i -> "s" + i).toList();
+        // The first durable change needs all servers.
+        programs.get(0).insist("publish limits 1");
         int weight = 1;
         registerAll(programs, services, weight);
         for (ClientProgram each : programs) {
