@@ -43,6 +43,14 @@ SPDX-License-Identifier: Apache-2.0
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
+    <!-- Only for roster-client-all.jar: projects choose their own logger. -->
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <version>${slf4j.version}</version>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
@@ -82,6 +90,13 @@ SPDX-License-Identifier: Apache-2.0
 
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <classpathDependencyExcludes>org.slf4j:slf4j-simple</classpathDependencyExcludes>
+        </configuration>
+      </plugin>
+
       <!-- target/roster-client-all.jar is the SDK with everything it needs, for trying it without a build of one's own. -->
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>

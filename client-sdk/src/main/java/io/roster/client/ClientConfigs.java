@@ -30,7 +30,7 @@ final class ClientConfigs implements Configs {
         this.calls = calls;
         this.subscriptions = subscriptions;
         this.namespace = settings.namespace();
-        this.labels = settings.labels();
+        this.labels = settings.configLabels();
         this.timeoutMs = settings.timeoutMs();
     }
 

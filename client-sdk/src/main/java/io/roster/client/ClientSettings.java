@@ -5,6 +5,7 @@ package io.roster.client;
 import io.roster.client.internal.registration.Registrations.Lifetime;
 import io.roster.client.internal.session.ClientIdentity;
 import io.roster.client.internal.session.ServerAddress;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -26,6 +27,8 @@ record ClientSettings(
         Lifetime lifetime,
         @Nullable Executor listenerExecutor,
         ClientIdentity identity) {
+    private static final int MAX_LABELS = 32;
+
     static final long DEFAULT_TIMEOUT_MS = 5_000;
 
     /** Enough for a connection that breaks on the way, and for a few attempts to reconnect. */
@@ -38,6 +41,15 @@ record ClientSettings(
         require(timeoutMs > 0, "timeout", timeoutMs + " ms", "> 0");
         require(gracePeriodMs >= 0, "gracePeriod", gracePeriodMs + " ms", ">= 0");
         require(!namespace.isEmpty(), "namespace", "\"\"", "a name");
+    }
+
+    /** The labels for gray versions of configurations: also the application, if there is room. */
+    Map<String, String> configLabels() {
+        Map<String, String> all = new HashMap<>(labels);
+        if (!app.isEmpty() && all.size() < MAX_LABELS) {
+            all.putIfAbsent("app", app);
+        }
+        return Map.copyOf(all);
     }
 
     private static void require(boolean condition, String field, Object value, String expected) {

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * last known lists, marked stale. One client is enough for a program. Any thread may use it.
  *
  * <pre>{@code
- * try (RosterClient client = RosterClient.connect("127.0.0.1:9848")) {
+ * try (RosterClient client = RosterClient.connect("127.0.0.1:8848")) {
  *     client.registerInstance("orders", "10.0.0.7", 8080);
  *     client.subscribe("payments", event -> System.out.println("payments: " + event.instances()));
  *     client.selectOneHealthyInstance("payments").ifPresent(payments -> {
@@ -80,7 +80,7 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
         answers = new Answers(loop, calls);
         registrations = new Registrations(loop, calls, settings.lifetime(), random);
         subscriptions = new Subscriptions(loop, calls, listeners, random, namespace);
-        configSubscriptions = new ConfigSubscriptions(loop, calls, listeners, settings.labels(), random);
+        configSubscriptions = new ConfigSubscriptions(loop, calls, listeners, settings.configLabels(), random);
         lookups = new Lookups(calls, settings.timeoutMs(), namespace);
         Heartbeats heartbeats =
                 settings.lifetime() == Lifetime.HEARTBEATS ? new Heartbeats(loop, registrations, namespace) : null;
@@ -97,7 +97,7 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
         return new RosterClientBuilder();
     }
 
-    /** Makes a client with default settings. It connects in the background. */
+    /** Makes a client with default settings. It connects in the background; see {@link RosterClientBuilder#servers}. */
     public static RosterClient connect(String server) {
         return builder().servers(server).build();
     }

@@ -35,14 +35,20 @@ public final class RosterClientBuilder {
     RosterClientBuilder() {}
 
     /**
-     * Adds servers, each as "host:port" or "[ipv6]:port" with the gRPC port. The client connects to one of them, chosen at
-     * random, and to the next one when that fails.
+     * Adds servers, each as "host:port", "[ipv6]:port" or a URL, with the main port or the gRPC port; one text may have several,
+     * separated by commas. Without a port it is 8848, with "https://" 443. One "https://" encrypts all connections. The client
+     * connects to one of the servers, chosen at random, and to the next one when that fails. It tries all addresses of a name.
      *
      * @throws RosterException INVALID_ARGUMENT if an address has another form
      */
     public RosterClientBuilder servers(String... addresses) {
-        for (String address : addresses) {
-            servers.add(ServerAddress.parse(address));
+        for (String list : addresses) {
+            for (String address : list.split(",", -1)) {
+                servers.add(ServerAddress.parse(address));
+                if (address.strip().startsWith("https://") && channels.equals(ChannelFactory.PLAINTEXT)) {
+                    channels = ChannelFactory.secured(TlsChannelCredentials.create());
+                }
+            }
         }
         return this;
     }

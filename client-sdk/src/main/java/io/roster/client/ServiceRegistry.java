@@ -53,6 +53,18 @@ public interface ServiceRegistry {
     }
 
     /**
+     * Registers this program at a port, in the default group. As in Spring Cloud, its address is the IPv4 address of the first
+     * network interface that is up and not the loopback one; else an IPv6 address, else that of loopback. The log names it.
+     *
+     * @return the instance, with the chosen address
+     */
+    default Instance registerInstance(String service, int port) {
+        Instance instance = Instance.of(OwnAddress.find(), port);
+        registerInstance(service, instance);
+        return instance;
+    }
+
+    /**
      * Deregisters this client's instance with the same ip, port and cluster; if the given instance is not {@linkplain
      * Instance#ephemeral ephemeral}, the persistent instance, whichever client has registered it. Returns normally if there is
      * none.

@@ -38,7 +38,7 @@ final class RosterClientBuilderTest {
         Executor executor = Runnable::run;
 
         ClientSettings settings = RosterClient.builder()
-                .servers("127.0.0.1:9848", "registry:1")
+                .servers("127.0.0.1:9848, http://registry:1")
                 .app("shop")
                 .namespace("blue")
                 .label("zone", "z1")

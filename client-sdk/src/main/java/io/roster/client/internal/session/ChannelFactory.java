@@ -6,6 +6,8 @@ import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Opens a gRPC channel to a server. The channel connects when it is first used. */
@@ -26,6 +28,9 @@ public interface ChannelFactory {
         return address -> NettyChannelBuilder.forAddress(address.host(), address.port(), credentials)
                 .directExecutor()
                 .disableRetry()
+                // The clients of a name with several addresses spread over them.
+                .defaultServiceConfig(Map.of(
+                        "loadBalancingConfig", List.of(Map.of("pick_first", Map.of("shuffleAddressList", true)))))
                 .maxInboundMessageSize(MAX_INBOUND_BYTES)
                 .keepAliveTime(KEEP_ALIVE_MS, TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_MS, TimeUnit.MILLISECONDS)

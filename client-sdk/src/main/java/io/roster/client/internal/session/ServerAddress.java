@@ -3,34 +3,30 @@
 package io.roster.client.internal.session;
 
 import io.roster.client.RosterException;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** The host and gRPC port of a server. The text form has an IPv6 address in brackets. */
+/** The host of a server, and its main port or gRPC port. The text form has an IPv6 address in brackets. */
 public record ServerAddress(String host, int port) {
+    private static final Pattern FORM = Pattern.compile(
+            "(?:(https?)://)?(?:([^\\s:/@,\\[\\]]+)|\\[([^\\s\\]]+)])(?::([0-9]{1,5}))?(?:/|/nacos/?)?");
+
+    /** Reads host:port, a host alone, or a URL. */
     public static ServerAddress parse(String text) {
-        int colon = text.lastIndexOf(':');
-        String host = text.substring(0, Math.max(colon, 0));
-        if (host.startsWith("[") && host.endsWith("]")) {
-            host = host.substring(1, host.length() - 1);
-        } else if (host.indexOf(':') >= 0) {
-            host = "";
-        }
-        int port = colon < 0 ? -1 : port(text.substring(colon + 1));
-        if (host.isBlank() || port < 1 || port > 65535) {
+        Matcher parts = FORM.matcher(text.strip());
+        int port = !parts.matches()
+                ? -1
+                : Integer.parseInt(Objects.requireNonNullElse(
+                        parts.group(4), parts.group(1) != null && parts.group(1).equals("https") ? "443" : "8848"));
+        if (port < 1 || port > 65535) {
             throw new RosterException(
                     RosterException.Code.INVALID_ARGUMENT,
-                    "server: " + text + " (expected: host:port or [ipv6]:port, port 1 to 65535)",
+                    "server: " + text + " (expected: host:port, [ipv6]:port or a URL, port 1 to 65535)",
                     "servers",
                     null);
         }
-        return new ServerAddress(host, port);
-    }
-
-    private static int port(String text) {
-        try {
-            return Integer.parseInt(text);
-        } catch (NumberFormatException e) {
-            return -1;
-        }
+        return new ServerAddress(parts.group(2) == null ? parts.group(3) : parts.group(2), port);
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ServerAddressTest {
@@ -19,6 +20,17 @@ final class ServerAddressTest {
         assertThat(ServerAddress.parse(text)).hasToString(text);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "registry,registry:8848",
+        "http://registry:1/,registry:1",
+        "https://registry,registry:443",
+        "http://[::1]:8848/nacos,[::1]:8848"
+    })
+    void aUrlOrAHostIsAnAddress(String text, String address) {
+        assertThat(ServerAddress.parse(text)).hasToString(address);
+    }
+
     @Test
     void theHostOfAnIpv6AddressHasNoBrackets() {
         assertThat(ServerAddress.parse("[::1]:9848").host()).isEqualTo("::1");
@@ -26,7 +38,18 @@ final class ServerAddressTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"", "localhost", ":9848", "localhost:", "localhost:0", "localhost:65536", "::1:9848", "a:b"})
+            strings = {
+                "",
+                "ftp://a:1",
+                "http://a:1/path",
+                "http://user@a:1",
+                ":9848",
+                "localhost:",
+                "localhost:0",
+                "localhost:65536",
+                "::1:9848",
+                "a:b"
+            })
     void anInvalidAddressIsRefused(String text) {
         assertThatThrownBy(() -> ServerAddress.parse(text))
                 .isInstanceOf(RosterException.class)
