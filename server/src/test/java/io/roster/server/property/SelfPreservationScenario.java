@@ -70,12 +70,19 @@ final class SelfPreservationScenario {
     void disconnect(int count, long seed) {
         long present = healthy() - node.registry().stats().heldRemovals();
         boolean counts = node.operator().heldRemovals().stream().noneMatch(each -> each.expected() < MIN);
+        boolean isFirstLoss = counts && node.operator().heldRemovals().isEmpty() && beats.isEmpty();
         for (int i : some(List.copyOf(streams.keySet()), count, seed)) {
             removeStream(i).disconnects();
         }
         node.settle();
         if (present >= MIN && counts && !hasRemovedHeld) {
             assertThat(healthy()).as("healthy instances of %s", present).isGreaterThanOrEqualTo(present / 2);
+            if (isFirstLoss && streams.isEmpty() && seed % 2 == 0) {
+                node.advance(45_000);
+                assertThat(healthy())
+                        .as("held instances of %s after three quarters of the window", present)
+                        .isPositive();
+            }
         }
     }
 

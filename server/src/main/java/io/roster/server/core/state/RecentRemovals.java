@@ -31,6 +31,9 @@ final class RecentRemovals {
     /** The largest value that {@link #expected} had. */
     private double peak;
 
+    /** The instances before the losses, without those that were deregistered. */
+    private int before;
+
     private boolean keptByOperator;
     private long removalConfirmedMs;
 
@@ -46,6 +49,11 @@ final class RecentRemovals {
         this.alive = alive;
         this.expected = alive;
         this.peak = alive;
+        this.before = alive;
+    }
+
+    int before() {
+        return before;
     }
 
     int alive() {
@@ -91,11 +99,13 @@ final class RecentRemovals {
         alive += (isAlive ? 1 : 0) - (wasAlive ? 1 : 0);
         expected = Math.max(expected, alive);
         peak = Math.max(peak, expected);
+        before = Math.max(before, alive);
     }
 
     /** Instances were deregistered: they are no longer expected. */
     void expectFewer(int count) {
         expected = Math.max(alive, expected - count);
+        before = Math.max(alive, before - count);
     }
 
     /** Time has passed: fewer instances are expected. */

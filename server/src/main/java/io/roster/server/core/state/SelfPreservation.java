@@ -100,7 +100,7 @@ final class SelfPreservation {
         if (removals.isKeptByOperator() && claim.isHeld()) {
             return false;
         }
-        return removals.expected() < limits.minInstances()
+        return removals.before() < limits.minInstances()
                 || removals.listed() - kept - 1 >= (1 - limits.share()) * removals.expected();
     }
 
@@ -110,8 +110,8 @@ final class SelfPreservation {
             removals.removedLater = 0;
             counters.selfPreservationActivations.incrementAndGet();
             log.warn(
-                    "self-preservation of {} begins: of {} instances {} are left and more would be removed; these stay"
-                            + " listed until they return, an operator decides, or {} ms have passed",
+                    "self-preservation of {} begins: of {} instances {} are left and more would be removed; unless they"
+                            + " return or an operator decides, these are removed little by little within {} ms",
                     service.name(),
                     Math.round(removals.expected()),
                     removals.alive(),

@@ -55,7 +55,7 @@ class SelfPreservationTest {
             node.advance(5_000);
             sizes.add(node.list(ORDERS).size());
         }
-        assertThat(sizes).containsExactly(10, 9, 8, 7, 6, 5, 0, 0, 0, 0, 0, 0);
+        assertThat(sizes).containsExactly(10, 9, 8, 7, 6, 5, 5, 4, 3, 2, 1, 0);
         assertThat(node.snapshot(ORDERS).isSelfPreserving()).isFalse();
         assertThat(node.registry().stats().claims()).isZero();
         assertThat(node.registry().stats().heldServices()).isZero();
@@ -252,7 +252,7 @@ class SelfPreservationTest {
         node.settle();
         lose(0, 5);
         assertThat(node.registry().stats().heldRemovals()).isEqualTo(12_500);
-        node.advance(60_000);
+        node.advance(61_000);
         assertThat(node.registry().stats().heldRemovals()).isZero();
         assertThat(node.registry().stats().heldServices()).isZero();
     }

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the server learns by connecting to the instances of lost clients. */
 class LostClientsTest {
@@ -307,5 +308,18 @@ class LostClientsTest {
         node.settle();
 
         assertThat(node.list("orders")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 12, 1_000})
+    void selfPreservationLastsForItsWholeWindow(int size) {
+        List<StreamClient> clients = many(size, 0);
+        prober.allAnswer(Outcome.NO_ANSWER);
+        clients.forEach(StreamClient::disconnects);
+
+        node.advance(30_000);
+        assertThat(node.list("orders")).hasSizeGreaterThanOrEqualTo(size / 4);
+        node.advance(24_000);
+        assertThat(node.list("orders")).isNotEmpty();
     }
 }
