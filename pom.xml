@@ -50,6 +50,7 @@ SPDX-License-Identifier: Apache-2.0
     <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <picocli.version>4.7.7</picocli.version>
+    <java-diff-utils.version>4.15</java-diff-utils.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>
     <jackson.version>2.22.4</jackson.version>
@@ -202,6 +203,11 @@ SPDX-License-Identifier: Apache-2.0
         <groupId>org.webjars.npm</groupId>
         <artifactId>diff</artifactId>
         <version>4.0.2</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.java-diff-utils</groupId>
+        <artifactId>java-diff-utils</artifactId>
+        <version>${java-diff-utils.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

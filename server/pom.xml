@@ -125,6 +125,10 @@ SPDX-License-Identifier: Apache-2.0
       <artifactId>nimbus-jose-jwt</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.github.java-diff-utils</groupId>
+      <artifactId>java-diff-utils</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -345,7 +349,7 @@ SPDX-License-Identifier: Apache-2.0
                 <!-- The command line of a running server. -->
                 <copy file="src/main/scripts/roster" tofile="${project.build.directory}/roster"/>
                 <chmod file="${project.build.directory}/roster" perm="755"/>
-                <exec executable="${java.home}/bin/java" failonerror="true" timeout="60000"
+                <exec executable="${java.home}/bin/java" failonerror="true" timeout="300000"
                       output="${project.build.directory}/class-archive.log">
                   <arg value="-XX:TieredStopAtLevel=1"/>
                   <arg value="-XX:ArchiveClassesAtExit=${project.build.directory}/roster-server.jsa"/>

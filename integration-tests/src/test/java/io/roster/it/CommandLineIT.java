@@ -23,7 +23,7 @@ class CommandLineIT {
                     .filteredOn(line -> line.contains("serves on 127.0.0.1"))
                     .singleElement()
                     .asString()
-                    .contains(Integer.toString(server.grpcPort()))
+                    .contains(Integer.toString(server.grpcPort()), "http://127.0.0.1:" + server.port())
                     .containsPattern("\\d+\\.\\d\\d s after the start of the JVM");
         }
     }
@@ -46,7 +46,7 @@ class CommandLineIT {
 
     @Test
     void helpAndVersionArePrinted() throws InterruptedException {
-        try (RosterProcess help = RosterProcess.run(Map.of(), "--help");
+        try (RosterProcess help = RosterProcess.run(Map.of(), "server", "--help");
                 RosterProcess version = RosterProcess.run(Map.of(), "--version")) {
             assertThat(help.exitCode()).isZero();
             assertThat(String.join("\n", help.output())).contains("--bind", "--port", "--grpc-port", "--config");
@@ -60,11 +60,20 @@ class CommandLineIT {
     }
 
     @Test
+    void aDataDirectoryThatIsAFileIsReportedWithTheReason() throws Exception {
+        Path file = Files.writeString(folder.resolve("data"), "");
+        try (RosterProcess program =
+                RosterProcess.run(Map.of("ROSTER_LOG_LEVEL", "OFF"), "--port=0", "--data-dir=" + file)) {
+            refused(program, file + " is a file (expected: a directory)");
+        }
+    }
+
+    @Test
     void aPortInUseIsReportedInOneLine() throws InterruptedException {
         try (RosterProcess first = RosterProcess.start();
                 RosterProcess second = RosterProcess.run(
                         Map.of("ROSTER_LOG_LEVEL", "OFF"), "--port", Integer.toString(first.port()))) {
-            refused(second, "port " + first.port(), "in use", "expected: a free port");
+            refused(second, "port " + first.grpcPort(), "in use", "expected: a free port", "--port");
         }
     }
 

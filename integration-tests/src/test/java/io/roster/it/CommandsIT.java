@@ -21,6 +21,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands of {@code roster} against a real server. */
 @Tag("long")
@@ -34,9 +36,14 @@ class CommandsIT {
     /** What a command has printed, and how it has ended. */
     private record Result(int code, String output) {}
 
-    private static ProcessBuilder command(RosterProcess server, Map<String, String> environment, String... arguments) {
+    private ProcessBuilder command(RosterProcess server, Map<String, String> environment, String... arguments) {
         Map<String, String> variables = new HashMap<>(Map.of(
-                "JAVA_HOME", System.getProperty("java.home"), "ROSTER_SERVER", "127.0.0.1:" + server.grpcPort()));
+                "JAVA_HOME",
+                System.getProperty("java.home"),
+                "ROSTER_SERVER",
+                "127.0.0.1:" + server.port(),
+                "XDG_CONFIG_HOME",
+                folder.toString()));
         variables.putAll(environment);
         return ServerProgram.process(
                 Stream.concat(Stream.of(ROSTER.toString()), Stream.of(arguments))
@@ -44,14 +51,14 @@ class CommandsIT {
                 variables);
     }
 
-    private static Result run(RosterProcess server, Map<String, String> environment, String... arguments)
+    private Result run(RosterProcess server, Map<String, String> environment, String... arguments)
             throws IOException, InterruptedException {
         Process process = command(server, environment, arguments).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         return new Result(process.waitFor(), output);
     }
 
-    private static String ok(RosterProcess server, String... arguments) throws IOException, InterruptedException {
+    private String ok(RosterProcess server, String... arguments) throws IOException, InterruptedException {
         Result result = run(server, Map.of(), arguments);
         assertThat(result.code())
                 .as("%s: %s", List.of(arguments), result.output())
@@ -69,6 +76,11 @@ class CommandsIT {
             assertThat(ok(server, "services")).containsPattern("public +DEFAULT_GROUP +orders +1 +1");
             assertThat(ok(server, "instances", "orders")).containsPattern("10\\.0\\.0\\.1:8080 +DEFAULT +yes +yes");
             assertThat(ok(server, "clients")).contains("shop", "basket");
+            assertThat(ok(server, "search", "10.0.0.1")).containsPattern("orders +1 of 1 +10\\.0\\.0\\.1:8080 +shop");
+            assertThat(ok(server, "status")).containsPattern("Instances +1 healthy");
+            assertThat(run(server, Map.of(), "deregister", "orders", "10.0.0.1:8080")
+                            .output())
+                    .contains("a connected program keeps it registered");
             assertThat(ok(server, "subscribers", "orders")).contains("1 of 1 subscribers have it", "basket", "has it");
             Path watched = folder.resolve("watched");
             Process watch = command(server, Map.of(), "watch", "orders")
@@ -78,13 +90,15 @@ class CommandsIT {
                 await().atMost(Timeouts.PROCESS)
                         .until(() -> Files.readString(watched).contains("= 10.0.0.1:8080"));
                 assertThat(ok(server, "drain", "orders", "10.0.0.1:8080"))
-                        .contains("All subscribers have the new list");
+                        .contains("All subscribers have the new list", "roster override orders 10.0.0.1:8080 --remove");
                 await().atMost(Timeouts.EVENT)
                         .until(() -> Files.readString(watched).contains("- 10.0.0.1:8080"));
             } finally {
                 watch.destroy();
             }
             assertThat(ok(server, "explain", "orders", "10.0.0.1:8080")).startsWith("Consumers do not get it:");
+            assertThat(ok(server, "search", "--problems")).containsPattern("shop +disabled");
+            assertThat(ok(server, "changes", "orders")).containsPattern("disabled +overridden");
             ok(server, "override", "orders", "10.0.0.1:8080", "--remove");
             assertThat(new ObjectMapper()
                             .readTree(ok(server, "call", "Registry/GetService", "{\"service\":{\"name\":\"orders\"}}"))
@@ -138,6 +152,19 @@ class CommandsIT {
             assertThat(unreachable.code()).isEqualTo(1);
             assertThat(unreachable.output()).startsWith("roster: cannot reach the server at 127.0.0.1:1");
             assertThat(run(server, Map.of(), "servces").output()).contains("did you mean: services");
+            assertThat(run(server, Map.of(), "config", "gte").output()).contains("config gte", "did you mean: get");
+            assertThat(run(server, Map.of(), "server", "--prot=1").output()).contains("did you mean: --port?");
+            assertThat(run(server, Map.of(), "status", "--server=a b").output()).startsWith("roster: --server: a b");
+            for (String missing : List.of(
+                    "instances a",
+                    "explain a 10.0.0.9:80",
+                    "config get a",
+                    "config delete a",
+                    "deregister a 10.0.0.9:80")) {
+                Result result = run(server, Map.of(), missing.split(" ", -1));
+                assertThat(result.code()).as(missing).isEqualTo(1);
+                assertThat(result.output()).contains("roster: not found: ");
+            }
         }
     }
 
@@ -161,21 +188,143 @@ class CommandsIT {
             assertThat(run(server, Map.of("ROSTER_TOKEN", "wrong"), "services", "--ca", authority)
                             .output())
                     .contains("unauthenticated");
+            assertThat(run(server, Map.of(), "services").output()).contains("--tls or --ca");
         }
     }
 
     @Test
-    void bashCompletesTheCommands() throws Exception {
+    void aLoginServesLaterCommandsWhichManageUsersAndTokens() throws Exception {
+        Secured secured = new Secured(folder);
+        Path users = folder.resolve("users.json");
+        Files.writeString(
+                users,
+                Files.readString(users)
+                        .replace("write", "operate")
+                        .replace("public-", "public-*")
+                        .replace("\n", "\r\n"),
+                StandardCharsets.UTF_16);
+        try (RosterProcess server = RosterProcess.start(secured.options());
+                RosterProcess other = RosterProcess.start(secured.optionsInTheClear(folder.resolve("other")))) {
+            Map<String, String> login = Map.of(
+                    "ROSTER_PASSWORD",
+                    Secured.PASSWORD,
+                    "ROSTER_USER",
+                    "deployer",
+                    "ROSTER_CA",
+                    secured.authority().toString());
+            assertThat(run(server, login, "login").output()).contains("https://127.0.0.1:" + server.port());
+            assertThat(run(server, Map.of("ROSTER_SERVER", ""), "status").output())
+                    .contains("running for");
+            assertThat(run(other, Map.of(), "status").output())
+                    .contains("unauthenticated")
+                    .doesNotContain("expired");
+
+            ok(server, "register", "public-news", "127.0.0.1:1");
+            ok(server, "register", "salaries", "127.0.0.1:1");
+            assertThat(run(
+                                    server,
+                                    Map.of("ROSTER_USER", "developer", "ROSTER_PASSWORD", Secured.PASSWORD),
+                                    "search",
+                                    "127.0.0.1")
+                            .output())
+                    .contains("public-news")
+                    .doesNotContain("salaries");
+
+            String token =
+                    ok(server, "token", "create", "ci", "--grant", "read:*").strip();
+            Path password = Files.writeString(folder.resolve("password"), "long enough\n");
+            assertThat(command(server, Map.of(), "user", "set", "tester", "--grant=write:public:shop")
+                            .redirectInput(password.toFile())
+                            .start()
+                            .waitFor())
+                    .isZero();
+            assertThat(ok(server, "user", "list"))
+                    .containsPattern("tester +user +write:public:shop")
+                    .containsPattern("ci +token +read:\\*");
+            assertThat(run(server, Map.of("ROSTER_TOKEN", token), "services").code())
+                    .isZero();
+            ok(server, "token", "delete", "ci");
+            ok(server, "user", "delete", "tester");
+            assertThat(run(server, Map.of("ROSTER_TOKEN", token), "services").code())
+                    .isEqualTo(1);
+            ok(server, "logout");
+            assertThat(run(server, Map.of(), "status").code()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aServerIsNamedAsPeopleHaveIt() throws Exception {
         try (RosterProcess server = RosterProcess.start()) {
-            Path script = Files.writeString(folder.resolve("completion"), ok(server, "completion"));
-            Process bash = new ProcessBuilder(
-                            "bash",
-                            "-c",
-                            "source " + script
-                                    + "; COMP_WORDS=(roster sub); COMP_CWORD=1; _complete_roster; echo \"${COMPREPLY[@]}\"")
-                    .start();
-            assertThat(new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-                    .contains("subscribers");
+            for (String address : List.of(
+                    "127.0.0.1:" + server.grpcPort(),
+                    "http://localhost:" + server.port() + "/nacos",
+                    "127.0.0.1:1, 127.0.0.1:" + server.port())) {
+                assertThat(ok(server, "--server", address, "namespace", "list")).contains("public");
+            }
+            assertThat(server.output()).noneMatch(line -> line.contains("WARN"));
+        }
+    }
+
+    @Test
+    void aConfigurationIsPublishedComparedAndCopied() throws Exception {
+        try (RosterProcess server = RosterProcess.start();
+                RosterClient program = server.client().app("billing").build()) {
+            Path file = Files.writeString(folder.resolve("content"), "limit: 1\n名: 值\n");
+            assertThat(ok(server, "config", "put", "shop.yaml", file.toString(), "-m", "first"))
+                    .contains("revision 1");
+            program.configs().subscribe("shop.yaml", change -> {});
+            assertThat(ok(server, "config", "listeners", "shop.yaml")).containsPattern(":\\d+ +billing");
+            assertThat(run(server, Map.of("VISUAL", "sed -i s/1/2/"), "config", "edit", "shop.yaml")
+                            .output())
+                    .contains("revision 2");
+            assertThat(ok(server, "config", "diff", "shop.yaml")).contains("-limit: 1\n+limit: 2\n");
+            ok(server, "config", "rollback", "shop.yaml", "1");
+            assertThat(ok(server, "config", "history", "shop.yaml"))
+                    .hasLineCount(4)
+                    .contains("first");
+            Files.writeString(file, "limit: 1\n  wrong: 2");
+            assertThat(run(server, Map.of(), "config", "put", "shop.yaml", file.toString())
+                            .output())
+                    .contains("line 2");
+
+            String zip = folder.resolve("all.zip").toString();
+            ok(server, "config", "export", zip);
+            ok(server, "namespace", "create", "test");
+            assertThat(ok(server, "config", "import", zip, "-n", "test")).containsPattern("shop.yaml +added");
+            ok(server, "config", "delete", "shop.yaml");
+            assertThat(run(server, Map.of("ROSTER_NAMESPACE", "test"), "config", "get", "shop.yaml")
+                            .output())
+                    .isEqualTo("limit: 1\n名: 值\n");
+            assertThat(ok(server, "config", "list")).hasLineCount(2);
+            assertThat(ok(server, "call")).contains("Config/History", "Operator/GetServer");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bash", "zsh", "fish"})
+    void aShellCompletesCommandsAndNames(String shell) throws Exception {
+        String program = DebianProgram.find(shell);
+        try (RosterProcess server = RosterProcess.start()) {
+            ok(server, "register", "orders", "127.0.0.1:80");
+            Path script = Files.writeString(folder.resolve("completion"), ok(server, "completion", shell));
+            for (Map.Entry<String, String> typed : Map.of(
+                            "sub", "subscribers", "drain or", "orders", "drain -n public orders ", "127.0.0.1:80")
+                    .entrySet()) {
+                String line = ROSTER + " " + typed.getKey();
+                String ask = switch (shell) {
+                    case "bash" -> "source %s; COMP_LINE='%s'; COMP_POINT=999; _complete_roster; echo $COMPREPLY";
+                    // The completion system of zsh needs a terminal, so two of its functions are replaced.
+                    case "zsh" ->
+                        "compdef() {}; compadd() { echo $found }; source %s; line='%s'; words=(\"${(@s: :)line}\"); CURRENT=$#words; _roster";
+                    default -> "source %s; complete -C '%s'";
+                };
+                Process asked = command(server, Map.of("XDG_DATA_HOME", folder.toString()))
+                        .command(program, "-c", ask.formatted(script, line))
+                        .start();
+                assertThat(new String(asked.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip())
+                        .isEqualTo(typed.getValue());
+            }
+            ok(server, "deregister", "orders", "127.0.0.1:80");
         }
     }
 }

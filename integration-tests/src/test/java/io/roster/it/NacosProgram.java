@@ -45,7 +45,7 @@ final class NacosProgram implements AutoCloseable {
         return start(version, options, address, scenarios);
     }
 
-    private static NacosProgram start(NacosVersion version, List<String> options, String address, String... scenarios) {
+    static NacosProgram start(NacosVersion version, List<String> options, String address, String... scenarios) {
         List<String> arguments = new ArrayList<>(List.of(address));
         arguments.addAll(List.of(scenarios));
         return new NacosProgram(ExternalProgram.java(

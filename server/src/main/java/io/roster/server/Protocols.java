@@ -66,7 +66,9 @@ final class Protocols implements AutoCloseable {
      */
     GrpcServices onGrpcPort(BooleanSupplier isServing) {
         List<ProtectedService> services = new ArrayList<>(roster.definitions());
-        services.addAll(nacos.definitions());
+        if (config.isOn(Setting.NACOS)) {
+            services.addAll(nacos.definitions());
+        }
         services.addAll(xds.definitions());
         return new GrpcServices(services, nacos.connections(), isServing);
     }
@@ -79,8 +81,13 @@ final class Protocols implements AutoCloseable {
     /** What the main port serves. */
     Router onMainPort() {
         Router router = nacosHttp.router();
+        if (!config.isOn(Setting.NACOS)) {
+            router.keepOnly(path -> path.matches("/(health/.*|metrics|v1/roster/.*)"));
+        }
         HttpCalls.addTo(router, roster.definitions());
-        console.addTo(router, config.contextPath());
+        if (config.isOn(Setting.CONSOLE)) {
+            console.addTo(router, config.contextPath());
+        }
         return router;
     }
 

@@ -62,7 +62,7 @@ public final class RosterServer implements AutoCloseable {
             isReady = true;
             // Last: now the others send clients here.
             group.serve(ports.protocols());
-            ports.logAddresses();
+            ports.logSettings();
         } catch (IOException | RuntimeException | Error failure) {
             resources.close();
             throw failure;

@@ -6,10 +6,12 @@ import io.roster.proto.storage.v1.Record;
 import io.roster.server.client.EarlierState;
 import io.roster.server.durable.DurableCommands;
 import io.roster.server.files.DirectoryLock;
+import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.snapshot.SnapshotStore;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +70,12 @@ final class SavedState implements AutoCloseable {
                 lock.close();
             }
             if (config.hasDataDirectory()) {
-                throw unusable;
+                throw new IOException(
+                        "data-dir: "
+                                + (Files.isRegularFile(config.dataDirectory())
+                                        ? config.dataDirectory() + " is a file (expected: a directory)"
+                                        : PrivateFiles.problem(unusable)),
+                        unusable);
             }
             log.warn(
                     "the state of the registry is not saved: {} (expected: a directory that this server can write, or"

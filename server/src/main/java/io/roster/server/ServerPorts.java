@@ -12,6 +12,7 @@ import io.roster.server.settings.BindFailedException;
 import io.roster.server.settings.ResourceLimits;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;
+import io.roster.server.transport.PlainTextClients;
 import io.roster.server.transport.PortConfig;
 import io.roster.server.transport.UnreadResponses;
 import io.roster.server.transport.grpc.GrpcEndpoint;
@@ -47,8 +48,10 @@ final class ServerPorts {
         this.config = base.config();
         ResourceLimits limits = config.resourceLimits();
         UnreadResponses unread = limits.unreadResponses();
-        PortConfig mainPort = new PortConfig(address(config.port()), base.tls(), limits.mainPort(unread));
-        PortConfig grpcPort = new PortConfig(address(config.grpcPort()), base.tls(), limits.grpcPort(unread));
+        PlainTextClients plainText = new PlainTextClients();
+        PlainTextClients allowed = config.isOn(Setting.ALLOW_PLAIN_TEXT) ? plainText : null;
+        PortConfig mainPort = new PortConfig(address(config.port()), base.tls(), allowed, limits.mainPort(unread));
+        PortConfig grpcPort = new PortConfig(address(config.grpcPort()), base.tls(), allowed, limits.grpcPort(unread));
         info = new ServerInfo(
                 new ServerIdentity(UUID.randomUUID().toString(), ServerVersion.text()),
                 limits.shownIn(config.shown()),
@@ -59,7 +62,8 @@ final class ServerPorts {
                 state,
                 data::logView,
                 group.members(),
-                this::dnsName);
+                this::dnsName,
+                plainText::hosts);
         ProtocolContext context = base.node()
                 .context(
                         base.access(),
@@ -70,9 +74,10 @@ final class ServerPorts {
         Resources resources = base.resources();
         protocols = resources.add(
                 new Protocols(config, context, base.streams(), base.node().healthChecks()));
-        http = resources.add(openHttp(mainPort, limits.httpConnections()));
+
         grpc = openGrpc(grpcPort, state);
         resources.add(() -> grpc.close(config.millis(Setting.SHUTDOWN_GRACE) / 5 * 3));
+        http = resources.add(openHttp(mainPort, limits.httpConnections()));
         dns = DnsPort.open(config, context);
         if (dns != null) {
             resources.add(dns.endpoint());
@@ -86,15 +91,15 @@ final class ServerPorts {
     }
 
     void accept() {
-        http.accept();
         grpc.accept();
+        http.accept();
         if (dns != null) {
             dns.endpoint().accept();
         }
     }
 
-    void logAddresses() {
-        log.info("serving on {} ports {} and {} with {}", config.bind(), http.port(), grpc.port(), info.settings());
+    void logSettings() {
+        log.info("settings that differ from their defaults: {}", config.changed());
     }
 
     /** Accepts no more calls, and sends the clients away. */
@@ -133,14 +138,20 @@ final class ServerPorts {
         int wanted = config.count(Setting.MAX_HTTP_CONNECTIONS);
         if (maxConnections < wanted) {
             log.info(
-                    "{}: {} instead of {}, because the process may open only a limited number of files",
+                    "{}: {} instead of {}, because the process may open too few files (remedy: a higher ulimit -n)",
                     Setting.MAX_HTTP_CONNECTIONS.key(),
                     maxConnections,
                     wanted);
         }
         try {
             return HttpEndpoint.open(
-                    port, maxConnections, config.httpLimits(), base.access(), base.loops(), protocols::onMainPort);
+                    port,
+                    maxConnections,
+                    config.httpLimits(),
+                    base.access(),
+                    base.loops(),
+                    protocols::onMainPort,
+                    grpc);
         } catch (IOException | RuntimeException failure) {
             throw new BindFailedException(port.address(), Setting.PORT, failure);
         }
@@ -157,7 +168,11 @@ final class ServerPorts {
                     requests,
                     protocols.onGrpcPort(() -> state.get() == ServerState.READY));
         } catch (IOException | RuntimeException failure) {
-            throw new BindFailedException(port.address(), Setting.GRPC_PORT, failure);
+            // Most people choose only the main port, from which this one follows.
+            throw new BindFailedException(
+                    port.address(),
+                    config.text(Setting.GRPC_PORT).isEmpty() ? Setting.PORT : Setting.GRPC_PORT,
+                    failure);
         }
     }
 

@@ -29,7 +29,8 @@ class ArchitectureTest {
     /** All packages, the highest layer first. A package may use those in lower lines, never those in higher ones. */
     private static final List<List<String>> LAYERS = List.of(
             List.of(".cli"),
-            List.of(".cli.client", ".cli.logging", ".cli.jvm"),
+            List.of(".cli.client", ".cli.jvm"),
+            List.of(".cli.logging"),
             List.of(""),
             List.of(".settings"),
             List.of(

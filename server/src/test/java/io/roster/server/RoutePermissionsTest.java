@@ -172,7 +172,8 @@ class RoutePermissionsTest {
             "roster.v1.Config/List",
             "roster.v1.Config/ListQuotas",
             "roster.v1.Registry/Connect",
-            "roster.v1.Registry/ListServices");
+            "roster.v1.Registry/ListServices",
+            "roster.v1.Registry/Search");
 
     @Test
     void withoutCredentialsOnlyHealthAndLoginAreOpen() {

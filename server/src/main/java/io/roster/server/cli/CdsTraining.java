@@ -14,6 +14,10 @@ import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
 
@@ -44,6 +48,7 @@ final class CdsTraining {
             String persistent = instances + "?serviceName=persistent&ip=127.0.0.1&port=1&ephemeral=false";
             request("POST", persistent);
             request("DELETE", persistent);
+            trainCommands(address);
         } finally {
             Logging.stop();
         }
@@ -67,6 +72,33 @@ final class CdsTraining {
         connection.setReadTimeout(TIMEOUT_MS);
         try (InputStream response = connection.getInputStream()) {
             response.readAllBytes();
+        }
+    }
+
+    /** Makes the archive for commands beside the jar. It needs two steps: an archive made at the exit lacks the classes of picocli. */
+    private static void trainCommands(String address) throws IOException, InterruptedException {
+        Path jar = Path.of(System.getProperty("java.class.path"));
+        Path classes = jar.resolveSibling("roster-commands.classes");
+        runJava("-XX:DumpLoadedClassList=" + classes, "-cp", jar.toString(), CommandTraining.class.getName(), address);
+        runJava(
+                "-Xshare:dump",
+                "-XX:SharedClassListFile=" + classes,
+                "-XX:SharedArchiveFile=" + jar.resolveSibling("roster-commands.jsa"),
+                "-cp",
+                jar.toString());
+        Files.delete(classes);
+    }
+
+    private static void runJava(String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:+UseG1GC",
+                "-XX:TieredStopAtLevel=1"));
+        command.addAll(List.of(arguments));
+        ProcessBuilder java = new ProcessBuilder(command).inheritIO();
+        java.environment().keySet().removeIf(name -> name.startsWith("ROSTER_"));
+        if (java.start().waitFor() != 0) {
+            throw new IOException("failed: " + command);
         }
     }
 }

@@ -2,22 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli;
 
-import io.roster.server.operator.ServerVersion;
 import io.roster.server.settings.ConfigException;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;
-import java.io.IOException;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -36,42 +27,24 @@ final class CommandLineConfig {
 
     private CommandLineConfig() {}
 
-    /** The options and commands of the program. */
+    /** The options of the server; {@link Help} describes them. */
     static CommandSpec spec() {
-        CommandSpec spec = CommandSpec.create()
-                .name("roster-server")
-                .version("Roster " + ServerVersion.text())
-                .mixinStandardHelpOptions(true);
-        spec.usageMessage()
-                .description("Roster, a service registry: keeps a list of the live instances of each service"
-                        + " and pushes changes to subscribers.")
-                .footer(
-                        "`roster server` starts a server with these options.",
-                        "Each option is also an environment variable (--grpc-port: ROSTER_GRPC_PORT)",
-                        "and a key of the configuration file (grpc-port=9848).");
+        CommandSpec spec = CommandSpec.create();
         for (Setting setting : Setting.values()) {
-            String range = setting.type().isNumber() ? " Range: " + setting.range() + '.' : "";
-            String help = setting.description() + range + " Default: " + setting.defaultText() + '.';
-            spec.addOption(option(setting.key(), setting.type().label(), help).build());
+            spec.addOption(option(setting.key(), setting.type().label()).build());
             for (String former : setting.formerKeys()) {
                 if (spec.findOption("--" + former) == null) {
-                    spec.addOption(option(former, setting.type().label(), "")
-                            .hidden(true)
-                            .build());
+                    spec.addOption(
+                            option(former, setting.type().label()).hidden(true).build());
                 }
             }
         }
-        CredentialCommands.specs().forEach(command -> spec.addSubcommand(command.name(), command));
-        DataCommands.specs().forEach(command -> spec.addSubcommand(command.name(), command));
-        return spec.addOption(option(CONFIG, "FILE", "Configuration file: lines of key=value.")
-                .build());
+        return spec.addOption(option(CONFIG, "FILE").build());
     }
 
-    static OptionSpec.Builder option(String key, String label, String description) {
-        OptionSpec.Builder option = OptionSpec.builder("--" + key)
-                .type(String.class)
-                .paramLabel(label)
-                .description(description);
+    static OptionSpec.Builder option(String key, String label) {
+        OptionSpec.Builder option =
+                OptionSpec.builder("--" + key).type(String.class).paramLabel(label);
         // --insecure without a value means --insecure=true.
         return label.equals("BOOLEAN") ? option.arity("0..1").fallbackValue("true") : option;
     }
@@ -86,11 +59,11 @@ final class CommandLineConfig {
             CommandLine.ParseResult options, Map<String, String> environment, Consumer<String> warnings) {
         Map<String, String> variables = EnvironmentVariables.settings(environment, warnings);
         String file = options.matchedOptionValue("--" + CONFIG, variables.get(EnvironmentVariables.CONFIG));
-        Properties inFile = file == null ? new Properties() : read(file);
+        SettingsFile inFile = file == null ? SettingsFile.NONE : SettingsFile.read(file, warnings);
         List<Source> sources = List.of(
                 new Source(key -> "--" + key, name -> options.matchedOptionValue(name, (String) null)),
                 new Source(Setting::variable, variables::get),
-                new Source(key -> key, inFile::getProperty));
+                new Source(key -> key, inFile::get));
         Map<Setting, String> given = new EnumMap<>(Setting.class);
         Map<String, String> renamed = new LinkedHashMap<>();
         for (Setting setting : Setting.values()) {
@@ -103,7 +76,11 @@ final class CommandLineConfig {
             }
         }
         renamed.forEach((former, now) -> warnings.accept(former + " is now called " + now));
-        return ServerConfig.of(given);
+        try {
+            return ServerConfig.of(given);
+        } catch (ConfigException invalid) {
+            throw inFile.located(invalid);
+        }
     }
 
     /**
@@ -129,38 +106,14 @@ final class CommandLineConfig {
         }
     }
 
-    private static Properties read(String file) {
-        Properties properties = new Properties();
-        try (Reader reader = Files.newBufferedReader(Path.of(file), StandardCharsets.UTF_8)) {
-            properties.load(reader);
-        } catch (IOException | IllegalArgumentException failure) {
-            throw new ConfigException("config: " + file + " cannot be read (" + failure + ")");
-        }
-        Set<String> options = spec().optionsMap().keySet();
-        for (String key : new TreeSet<>(properties.stringPropertyNames())) {
-            if (!options.contains("--" + key) || key.equals(CONFIG)) {
-                throw new ConfigException("config: " + file + " has the unknown key " + key + nearest(key));
-            }
-        }
-        return properties;
-    }
-
-    /** Suggests the option with the most similar name, as the option parser does. */
-    private static String nearest(String key) {
-        try {
-            new CommandLine(spec()).parseArgs("--" + key);
-            return "";
-        } catch (CommandLine.UnmatchedArgumentException unknown) {
-            List<String> near = unknown.getSuggestions();
-            return near.isEmpty() ? "" : " (did you mean: " + near.get(0).replaceFirst("^--", "") + "?)";
-        } catch (CommandLine.ParameterException other) {
-            return "";
-        }
-    }
-
     /** A command besides the server. */
     static CommandSpec command(String name, String description) {
-        CommandSpec spec = CommandSpec.create().name(name).mixinStandardHelpOptions(true);
+        CommandSpec spec = CommandSpec.create()
+                .name(name)
+                .addOption(OptionSpec.builder("-h", "--help")
+                        .usageHelp(true)
+                        .description("Show this help.")
+                        .build());
         spec.usageMessage().description(description);
         return spec;
     }

@@ -2,14 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli;
 
+import io.roster.server.cli.client.Terminal;
 import io.roster.server.security.ApiToken;
 import io.roster.server.security.Passwords;
 import io.roster.server.settings.ConfigException;
-import java.io.BufferedReader;
-import java.io.Console;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -37,34 +34,14 @@ final class CredentialCommands {
     static void run(String name) {
         if (name.equals(HASH_PASSWORD)) {
             try {
-                System.out.println(Passwords.hash(password()));
-            } catch (IllegalArgumentException unusable) {
+                System.out.println(Passwords.hash(Terminal.password("Password")));
+            } catch (IOException | IllegalArgumentException unusable) {
                 throw new ConfigException(String.valueOf(unusable.getMessage()));
             }
         } else {
             ApiToken token = ApiToken.random();
             System.out.println("token:  " + token.secret());
             System.out.println("sha256: " + token.sha256());
-        }
-    }
-
-    /**
-     * Reads the password from the console without echo, else from standard input. Newer JVMs have a console even if
-     * there is no terminal.
-     */
-    @SuppressWarnings("SystemConsoleNull")
-    private static String password() {
-        Console console = System.console();
-        if (console != null) {
-            System.err.print("Password: ");
-            char[] typed = console.readPassword();
-            return typed == null ? "" : new String(typed);
-        }
-        try {
-            String line = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
-            return line == null ? "" : line;
-        } catch (IOException failure) {
-            throw new ConfigException("password: cannot be read (" + failure.getMessage() + ")");
         }
     }
 }

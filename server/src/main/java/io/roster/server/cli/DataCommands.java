@@ -32,7 +32,7 @@ final class DataCommands {
         return List.of(
                 spec(
                                 BACKUP,
-                                "Writes the durable data (persistent instances, settings of services, namespaces) to a file. The"
+                                "Writes the durable data (configurations, persistent instances, overrides, settings of services, namespaces, users and tokens that are not in the users file) to a file. The"
                                         + " server may run meanwhile.")
                         .addPositional(file("The backup to write; an existing file is replaced.")),
                 spec(RESTORE, "Creates the durable data of a server from a backup. The server must not run.")
@@ -45,9 +45,8 @@ final class DataCommands {
 
     private static CommandSpec spec(String name, String description) {
         return CommandLineConfig.command(name, description)
-                .addOption(CommandLineConfig.option(
-                                Setting.DATA_DIR.key(),
-                                "DIRECTORY",
+                .addOption(CommandLineConfig.option(Setting.DATA_DIR.key(), "DIRECTORY")
+                        .description(
                                 "The data directory of the server. Default: " + Setting.DATA_DIR.defaultText() + '.')
                         .build());
     }

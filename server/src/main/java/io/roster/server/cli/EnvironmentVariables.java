@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli;
 
+import io.roster.server.cli.client.ClientCommands;
 import io.roster.server.settings.Setting;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,7 +20,7 @@ final class EnvironmentVariables {
     static final String CONFIG = "ROSTER_CONFIG";
 
     /** What the commands for a running server read; a shell may have them when it starts a server. */
-    private static final List<String> OF_COMMANDS = List.of("ROSTER_SERVER", "ROSTER_TOKEN", "ROSTER_PASSWORD");
+    private static final List<String> OF_COMMANDS = List.of("ROSTER_TOKEN", "ROSTER_PASSWORD");
 
     /**
      * What Kubernetes sets in each pod for a Service whose name begins with "roster":
@@ -54,6 +55,7 @@ final class EnvironmentVariables {
     private static Set<String> known() {
         Set<String> names = new HashSet<>(OF_COMMANDS);
         names.add(CONFIG);
+        ClientCommands.COMMON_OPTIONS.forEach(option -> names.add(ClientCommands.variable(option)));
         for (Setting setting : Setting.values()) {
             names.add(setting.variable());
             setting.formerKeys().forEach(key -> names.add(Setting.variable(key)));

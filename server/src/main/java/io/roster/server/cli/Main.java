@@ -6,7 +6,6 @@ import ch.qos.logback.classic.Level;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.server.RosterServer;
 import io.roster.server.cli.client.ClientCommands;
-import io.roster.server.cli.client.ServerCommand;
 import io.roster.server.cli.jvm.ClassArchive;
 import io.roster.server.cli.jvm.NameCache;
 import io.roster.server.cli.jvm.NettyProperties;
@@ -18,12 +17,11 @@ import io.roster.server.operator.ServerVersion;
 import io.roster.server.settings.ConfigException;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;
+import io.roster.server.text.Text;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
@@ -31,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
-/** The main program: reads the configuration and runs a server until the process is stopped. */
+/** The main program: runs a command, or a server until the process is stopped. */
 public final class Main {
 
     private static final int EXIT_INVALID = 2;
@@ -44,60 +42,35 @@ public final class Main {
 
     private Main() {}
 
-    /** Runs the server. The exit code is 2 if the configuration is invalid or the server cannot start. */
+    /** Runs the server or a command. The exit code is 2 if the arguments are invalid or the server cannot start. */
     public static void main(String[] args) throws InterruptedException {
-        CommandLine commandLine = new CommandLine(CommandLineConfig.spec());
-        if (startsServer(args)) {
-            NameCache.shorten();
-        } else {
-            ClientCommands.addTo(commandLine);
-        }
+        List<String> arguments = ClientCommands.commandFirst(List.of(args));
         try {
-            CommandLine.ParseResult options = commandLine.parseArgs(args);
-            if (CommandLine.printHelpIfRequested(options)) {
-                return;
+            if (startsServer(arguments)) {
+                NameCache.shorten();
+                List<String> options = arguments.subList(arguments.indexOf("server") == 0 ? 1 : 0, arguments.size());
+                List<String> warnings = new ArrayList<>();
+                serve(
+                        CommandLineConfig.gather(
+                                new CommandLine(CommandLineConfig.spec()).parseArgs(options.toArray(new String[0])),
+                                System.getenv(),
+                                warnings::add),
+                        warnings);
+            } else {
+                System.exit(new Commands(System.out, System.err).run(arguments));
             }
-            if (options.hasSubcommand()) {
-                run(options.subcommand(), commandLine);
-                return;
-            }
-            List<String> warnings = new ArrayList<>();
-            serve(CommandLineConfig.gather(options, System.getenv(), warnings::add), warnings);
-        } catch (CommandLine.UnmatchedArgumentException unknown) {
-            String near = unknown.getSuggestions().isEmpty()
-                    ? ""
-                    : " (did you mean: " + unknown.getSuggestions().get(0) + "?)";
-            fail(unknown.getMessage() + near);
-        } catch (CommandLine.ParameterException | ConfigException unusable) {
+        } catch (CommandLine.ParameterException wrong) {
+            fail(Commands.problem(wrong));
+        } catch (ConfigException unusable) {
             fail(String.valueOf(unusable.getMessage()));
         }
     }
 
-    private static boolean startsServer(String[] args) {
-        return args.length == 0
-                || (args[0].startsWith("-") && !List.of("-h", "--help").contains(args[0]));
-    }
-
-    private static void run(CommandLine.ParseResult command, CommandLine all) {
-        String name = command.commandSpec().name();
-        if (command.commandSpec().userObject() instanceof ServerCommand remote) {
-            Logging.start(Level.ERROR);
-            int code = remote.execute(writer(System.out), writer(System.err));
-            Logging.stop();
-            if (code != 0) {
-                System.exit(code);
-            }
-        } else if (ClientCommands.isCompletion(name)) {
-            System.out.println(ClientCommands.completion(all));
-        } else if (DataCommands.has(name)) {
-            DataCommands.run(command);
-        } else {
-            CredentialCommands.run(name);
-        }
-    }
-
-    private static PrintWriter writer(PrintStream stream) {
-        return new PrintWriter(stream, false, StandardCharsets.UTF_8);
+    /** Without a command, the program is the server. */
+    private static boolean startsServer(List<String> arguments) {
+        return arguments.isEmpty()
+                || ((arguments.get(0).equals("server") || arguments.get(0).startsWith("-"))
+                        && Collections.disjoint(arguments, List.of("-h", "--help", "--help=all", "-V", "--version")));
     }
 
     private static void serve(ServerConfig config, List<String> warnings) throws InterruptedException {
@@ -122,15 +95,21 @@ public final class Main {
         }));
         System.out.println(String.format(
                 Locale.ROOT,
-                "Roster %s serves on %s: main port %d (HTTP), gRPC port %d%s, %.2f s after the start of the JVM",
+                "Roster %s serves on %s: main port %d (HTTP), gRPC port %d%s, %.2f s after the start of the JVM%s",
                 ServerVersion.text(),
                 config.bind(),
                 server.port(),
                 server.grpcPort(),
                 server.dnsPort() == 0 ? "" : ", DNS port " + server.dnsPort(),
-                secondsSinceJvmStart()));
+                secondsSinceJvmStart(),
+                config.isOn(Setting.CONSOLE) ? "; console: " + url(config, server.port()) : ""));
         ClassArchive.report();
         stopped.await();
+    }
+
+    private static String url(ServerConfig config, int port) {
+        String host = List.of("0.0.0.0", "::").contains(config.bind()) ? "127.0.0.1" : config.bind();
+        return (config.text(Setting.TLS_CERT).isEmpty() ? "http://" : "https://") + Text.address(host, port);
     }
 
     /** Ends the process after a time even if a part of the server does not stop, because a thread hangs. */
@@ -149,7 +128,7 @@ public final class Main {
     }
 
     private static void fail(String problem) {
-        System.err.println("roster-server: " + problem);
+        System.err.println("roster: " + problem);
         System.exit(EXIT_INVALID);
     }
 }

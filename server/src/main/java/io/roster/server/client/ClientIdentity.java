@@ -15,7 +15,8 @@ public record ClientIdentity(
         String id,
         String principal,
         boolean isLeased,
-        @Nullable SessionHash session) {
+        @Nullable SessionHash session,
+        String app) {
 
     public ClientIdentity {
         if (id.isEmpty() || (session != null && IpPortBasedClient.isIdOfAddress(id))) {
@@ -31,6 +32,11 @@ public record ClientIdentity(
         } else if (client instanceof RemoteClient remote) {
             session = remote.session();
         }
-        return new ClientIdentity(client.id(), client.principal(), isLeased, session);
+        return new ClientIdentity(
+                client.id(),
+                client.principal(),
+                isLeased,
+                session,
+                client.info().app());
     }
 }

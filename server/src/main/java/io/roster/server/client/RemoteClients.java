@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The clients of one run of another server of the cluster, as far as they have registered instances. Thread: any. */
@@ -60,9 +61,12 @@ public final class RemoteClients {
     /** The client with this identity, created if it does not exist. */
     public RemoteClient client(ClientIdentity identity, long nowMs) {
         String id = identity.id();
-        ClientInfo info = infos.computeIfAbsent(
-                identity.principal(), name -> new ClientInfo("cluster", member, name, "", "", Map.of(), connectedAtMs));
         RemoteClient present = clients.get(id);
+        ClientInfo info = present != null
+                        && present.info().app().equals(identity.app())
+                        && present.info().principal().equals(identity.principal())
+                ? present.info()
+                : info(identity);
         while (present == null || !present.stayOpen(nowMs)) {
             if (present != null) {
                 // Its last registration has just ended.
@@ -81,9 +85,18 @@ public final class RemoteClients {
         return present;
     }
 
+    /** Clients without an application share theirs. */
+    private ClientInfo info(ClientIdentity identity) {
+        Function<String, ClientInfo> create =
+                name -> new ClientInfo("cluster", member, name, identity.app(), "", Map.of(), connectedAtMs);
+        return identity.app().isEmpty()
+                ? infos.computeIfAbsent(identity.principal(), create)
+                : create.apply(identity.principal());
+    }
+
     /** A client that only subscribes, to show it to operators; it is not kept. */
     public RemoteClient describe(String id, ClientInfo info) {
-        return new RemoteClient(new ClientIdentity(id, "", false, null), this, info, 0);
+        return new RemoteClient(new ClientIdentity(id, "", false, null, ""), this, info, 0);
     }
 
     /** The client with this id, or null. */

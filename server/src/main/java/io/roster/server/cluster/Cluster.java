@@ -19,7 +19,7 @@ import io.roster.server.cluster.ask.LogMembers;
 import io.roster.server.cluster.ask.LogProgress;
 import io.roster.server.cluster.ask.MemberCalls;
 import io.roster.server.cluster.ask.MemberChanges;
-import io.roster.server.cluster.ask.MemberSubscribers;
+import io.roster.server.cluster.ask.OperatorQuestions;
 import io.roster.server.cluster.ask.SharedChecks;
 import io.roster.server.cluster.ask.SharedDecisions;
 import io.roster.server.cluster.ask.SubscriberReports;
@@ -47,10 +47,10 @@ import io.roster.server.loop.Threads;
 import io.roster.server.operator.MemberInfo;
 import io.roster.server.operator.MemberView;
 import io.roster.server.operator.Members;
+import io.roster.server.operator.OtherServers;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.Propagation;
 import io.roster.server.push.SubscriberReport;
-import io.roster.server.push.SubscriptionView;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.TokenKey;
 import io.roster.server.security.tls.ServerTls;
@@ -95,6 +95,7 @@ public final class Cluster implements Members, AutoCloseable {
     private final ActiveChecks checks;
     private final LogProgress progress;
     private final SubscriberReports subscribers;
+    private final OperatorQuestions questions;
     private final ConfigClients configClients;
     private final Registry registry;
 
@@ -150,6 +151,7 @@ public final class Cluster implements Members, AutoCloseable {
                 streams,
                 access::auditJoin);
         this.saved = new SavedCopies(keys.directory(), () -> membership.view().copies());
+        this.questions = new OperatorQuestions(calls, membership);
         this.progress = new LogProgress(loops.all().get(0));
         this.subscribers = new SubscriberReports(
                 membership, calls, registry, propagation, loops.all().get(0), progress);
@@ -161,8 +163,7 @@ public final class Cluster implements Members, AutoCloseable {
     private @Nullable KeyProofs proofs(TokenKey keys, AccessControl access) throws IOException {
         byte[] key = access.isOn() ? access.tokenKey() : keys.readIfPresent();
         if (key == null) {
-            log.warn(
-                    "the cluster port accepts every caller (expected: the same token-key on all servers, or cluster-ca)");
+            ClusterKey.logAbsence(logMembers.self());
             return null;
         }
         return new KeyProofs(
@@ -221,8 +222,8 @@ public final class Cluster implements Members, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<List<SubscriptionView>> subscriptionsTo(ServiceName service) {
-        return MemberSubscribers.ask(calls, membership.view().connected(), service);
+    public OtherServers others() {
+        return questions;
     }
 
     @Override
@@ -293,6 +294,7 @@ public final class Cluster implements Members, AutoCloseable {
                         membership,
                         checks,
                         subscribers,
+                        questions,
                         configClients,
                         registry,
                         watcher.thread()),

@@ -104,7 +104,7 @@ public final class ConfigRules {
     }
 
     /** The type that the end of a name stands for, or null. */
-    static @Nullable String typeOf(String dataId) {
+    public static @Nullable String typeOf(String dataId) {
         int dot = dataId.lastIndexOf('.');
         return dot < 0 ? null : TYPES.get(dataId.substring(dot + 1).toLowerCase(Locale.ROOT));
     }

@@ -106,7 +106,7 @@ public final class GrayRule {
      * @param address its address without the port
      * @param labels the labels that the client has sent
      */
-    boolean matches(ConfigKey key, String address, Map<String, String> labels) {
+    public boolean matches(ConfigKey key, String address, Map<String, String> labels) {
         return switch (kind) {
             case ADDRESS ->
                 Arrays.binarySearch(addresses, address.hashCode()) >= 0

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +15,15 @@ import org.jspecify.annotations.Nullable;
  * @param gray the gray version that it should have; empty for the one of all clients
  * @param isCurrent whether it has the version that it should have
  */
-public record ListeningClient(String address, String app, long revision, String md5, String gray, boolean isCurrent) {
+public record ListeningClient(
+        String address,
+        int port,
+        String app,
+        Map<String, String> labels,
+        long revision,
+        String md5,
+        String gray,
+        boolean isCurrent) {
 
     /**
      * A client that has sent the MD5 of its content.
@@ -24,11 +33,19 @@ public record ListeningClient(String address, String app, long revision, String 
      * @param md5 empty if the client has none
      */
     public static ListeningClient of(
-            String address, String app, @Nullable ConfigEntry entry, @Nullable ConfigVersion wanted, String md5) {
+            String address,
+            int port,
+            String app,
+            Map<String, String> labels,
+            @Nullable ConfigEntry entry,
+            @Nullable ConfigVersion wanted,
+            String md5) {
         String wantedMd5 = wanted == null ? "" : wanted.digest().md5Text();
         return new ListeningClient(
                 address,
+                port,
                 app,
+                labels,
                 wanted != null && wantedMd5.equals(md5)
                         ? wanted.revision()
                         : entry == null || md5.isEmpty() ? 0 : revision(entry, md5),

@@ -67,7 +67,7 @@ final class Explainer {
                     selected);
             override(newest);
             if (newest.isHeld()) {
-                add(Topic.SELF_PRESERVATION, "its client is lost, but self-preservation holds its removal back", false);
+                add(Topic.SELF_PRESERVATION, "self-preservation holds its removal back", false);
             }
         }
         view(selected);
@@ -125,6 +125,8 @@ final class Explainer {
                             + claim.limits().timeoutMs() + " ms and is removed after "
                             + claim.limits().deleteMs() + " ms",
                     false);
+        } else if (newest.isHeld()) {
+            add(Topic.CLIENT, "its client is lost", false);
         } else if (claim.client().isClosed()) {
             add(Topic.CLIENT, "its client is lost; its program may still register it again", false);
         } else if (claim.isAwaitingReturn()) {

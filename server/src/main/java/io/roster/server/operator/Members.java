@@ -7,7 +7,6 @@ import io.roster.server.config.ListeningClient;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.SubscriberReport;
-import io.roster.server.push.SubscriptionView;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -33,9 +32,8 @@ public interface Members {
         return CompletableFuture.completedFuture(SubscriberReport.EMPTY);
     }
 
-    /** The subscriptions to a service on the other servers, as far as they answer. */
-    default CompletableFuture<List<SubscriptionView>> subscriptionsTo(ServiceName service) {
-        return CompletableFuture.completedFuture(List.of());
+    default OtherServers others() {
+        return OtherServers.NONE;
     }
 
     /**

@@ -188,8 +188,8 @@ public final class OperatorService {
     /** The subscriptions to a service, on all servers. */
     public CompletableFuture<List<SubscriptionView>> subscriptionsTo(Caller caller, ServiceName service) {
         access.authorize(caller, Role.OPERATE, service, "ListSubscribers");
-        return EventLoop.concatenate(
-                List.of(fanouts.subscriptionsTo(service), server.members().subscriptionsTo(service)));
+        return EventLoop.concatenate(List.of(
+                fanouts.subscriptionsTo(service), server.members().others().subscriptionsTo(service)));
     }
 
     /** All registrations of a service with their clients, visible to consumers or not. */

@@ -24,6 +24,7 @@ import java.util.function.Supplier;
  * @param durableLog the log of the durable data
  * @param members the servers of the cluster
  * @param dns says by which DNS name a service is found; empty if DNS is off
+ * @param plainTextClients the hosts that use plain text although the server has a certificate
  */
 public record ServerInfo(
         ServerIdentity identity,
@@ -35,4 +36,5 @@ public record ServerInfo(
         Supplier<ServerState> state,
         Supplier<DurableLogView> durableLog,
         Members members,
-        Function<ServiceName, String> dns) {}
+        Function<ServiceName, String> dns,
+        Supplier<List<String>> plainTextClients) {}

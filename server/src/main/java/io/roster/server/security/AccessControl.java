@@ -298,7 +298,7 @@ public final class AccessControl implements AutoCloseable {
 
     /** Tests whether a caller may read a service. Each test uses the present permissions. */
     public Predicate<ServiceName> readable(Caller caller) {
-        return isOn() ? service -> current(caller).may(Role.READ, service) : service -> true;
+        return permitted(caller, Role.READ);
     }
 
     /**
@@ -364,5 +364,10 @@ public final class AccessControl implements AutoCloseable {
         if (logins != null) {
             logins.close();
         }
+    }
+
+    /** Tests whether a caller has a role for a service. Each test uses the present permissions. */
+    public Predicate<ServiceName> permitted(Caller caller, Role role) {
+        return isOn() ? service -> current(caller).may(role, service) : service -> true;
     }
 }

@@ -3,6 +3,7 @@
 package io.roster.server.security;
 
 import io.roster.server.core.model.ServiceName;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A role on some services or configurations.
@@ -15,6 +16,8 @@ public record Grant(Role role, String namespace, Scope scope, String prefix) {
 
     /** Stands for every namespace. */
     public static final String EVERY = "*";
+
+    public static final String PREFIXES = "the beginning of names, with a star only at its end";
 
     /** What a grant is about. */
     public enum Scope {
@@ -30,6 +33,12 @@ public record Grant(Role role, String namespace, Scope scope, String prefix) {
      */
     public Grant(Role role, String namespace, String servicePrefix) {
         this(role, namespace, servicePrefix.isEmpty() ? Scope.ALL : Scope.SERVICES, servicePrefix);
+    }
+
+    /** A prefix as people write it, with a star or spaces at its end; null if it would match nothing. */
+    public static @Nullable String prefixOf(String text) {
+        String prefix = text.strip().replaceFirst("\\*$", "");
+        return text.isEmpty() || (!text.isBlank() && prefix.matches("[^*\\s]*")) ? prefix : null;
     }
 
     private boolean isIn(String wanted) {

@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security;
 
+import com.google.common.base.CharMatcher;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -21,5 +23,22 @@ public final class SettingFiles {
             throw UnusableFileException.unreadable(setting, file, failure, expected);
         }
         throw new UnusableFileException(setting, file, "is longer than " + maxBytes + " bytes", expected);
+    }
+
+    /** The same for a text as editors save it: in UTF-8 or UTF-16, with a byte order mark, with spaces that do not break. */
+    public static String text(String setting, Path file, int maxBytes, String expected) throws UnusableFileException {
+        byte[] bytes = read(setting, file, maxBytes, expected);
+        boolean isUtf16 = bytes.length > 1 && (bytes[0] & 0xfe) == 0xfe && (bytes[0] ^ bytes[1]) == 1;
+        String text = new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
+        int wrong = CharMatcher.anyOf("\uFFFD\0").indexIn(text);
+        if (wrong >= 0) {
+            throw new UnusableFileException(
+                    setting,
+                    file,
+                    "is not UTF-8 in line "
+                            + text.substring(0, wrong + 1).lines().count(),
+                    "this file saved as UTF-8");
+        }
+        return text.replaceAll("[\\uFEFF\\u200B]", "").replaceAll("[\\u00A0\\u3000]", " ");
     }
 }

@@ -10,7 +10,6 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,7 +110,7 @@ record UsersFile(Path path) {
     }
 
     private Content content() throws UnusableFileException {
-        byte[] json = SettingFiles.read(SETTING, path, MAX_BYTES, EXPECTED);
+        String json = SettingFiles.text(SETTING, path, MAX_BYTES, EXPECTED);
         Content content;
         try {
             content = JSON.readValue(json, Content.class);
@@ -120,8 +119,6 @@ record UsersFile(Path path) {
         } catch (JsonProcessingException unreadable) {
             // Jackson's message may quote the file, and so a password that stands in the place of its hash.
             throw unusable("is not valid JSON of this format" + at(unreadable), EXPECTED);
-        } catch (IOException failure) {
-            throw UnusableFileException.unreadable(SETTING, path, failure, EXPECTED);
         }
         if (content == null) {
             throw unusable("is null", EXPECTED);
@@ -173,7 +170,7 @@ record UsersFile(Path path) {
                         "has the unknown role \"" + cut(text(grant.role())) + "\" for " + name,
                         "read, write or operate");
         };
-        String namespace = text(grant.namespace());
+        String namespace = text(grant.namespace()).strip();
         if (namespace.isEmpty()) {
             throw unusable("has a grant without a namespace for " + name, "a namespace, or \"*\" for all");
         }
@@ -182,9 +179,13 @@ record UsersFile(Path path) {
         if (!service.isEmpty() && !config.isEmpty()) {
             throw unusable("has a grant with service and config for " + name, "one of them, or two grants");
         }
-        return config.isEmpty()
-                ? new Grant(role, namespace, service)
-                : new Grant(role, namespace, Grant.Scope.CONFIGS, config.equals("*") ? "" : config);
+        String prefix = Grant.prefixOf(service + config);
+        if (prefix == null) {
+            throw unusable("has a grant for \"" + cut(service + config) + "\" for " + name, Grant.PREFIXES);
+        }
+        Grant.Scope scope =
+                !config.isEmpty() ? Grant.Scope.CONFIGS : service.isEmpty() ? Grant.Scope.ALL : Grant.Scope.SERVICES;
+        return new Grant(role, namespace, scope, prefix);
     }
 
     private X500Principal subject(Principal principal, String subject) throws UnusableFileException {

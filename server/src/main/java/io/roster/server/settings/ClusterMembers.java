@@ -2,10 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.settings;
 
+import com.google.common.base.Splitter;
 import com.google.common.net.InetAddresses;
 import io.roster.server.cluster.member.Member;
 import io.roster.server.cluster.member.MemberList;
 import io.roster.server.cluster.member.MemberSource;
+import io.roster.server.security.SettingFiles;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -23,12 +25,14 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The value of {@link Setting#CLUSTER_MEMBERS}: a list of addresses, a file with one, or a DNS name. */
 final class ClusterMembers implements MemberSource {
 
     private static final Pattern ADDRESS = Pattern.compile("(?:\\[([^\\]]+)\\]|([^:\\s]+)):(\\d{1,5})");
     private static final int MAX = 9;
+    private static final int MAX_FILE_BYTES = 1 << 20;
     private static final String FILE = "file:";
     private static final String DNS = "dns:";
 
@@ -70,15 +74,20 @@ final class ClusterMembers implements MemberSource {
         }
         String name = member(member).name();
         Path file = Path.of(text.substring(FILE.length())).toAbsolutePath();
-        List<String> lines = new ArrayList<>(Files.readAllLines(file));
-        boolean isThere = lines.stream().map(String::strip).anyMatch(name::equals);
+        List<String> lines = new ArrayList<>(lines());
+        boolean isThere = addresses(lines).contains(name);
         if (isThere == isAdded) {
             return;
         }
         if (isAdded) {
             lines.add(name);
         } else {
-            lines.removeIf(line -> line.strip().equals(name));
+            lines.removeIf(line -> addresses(line).equals(List.of(name)));
+            lines.replaceAll(line -> addresses(line).contains(name)
+                    ? addresses(line).stream()
+                            .filter(each -> !each.equals(name))
+                            .collect(Collectors.joining(","))
+                    : line);
         }
         try {
             var unused = select(addresses(lines));
@@ -98,7 +107,7 @@ final class ClusterMembers implements MemberSource {
     @Override
     public MemberList read() throws IOException {
         if (text.startsWith(FILE)) {
-            return select(addresses(Files.readAllLines(Path.of(text.substring(FILE.length())))));
+            return select(addresses(lines()));
         } else if (text.startsWith(DNS)) {
             MemberList found = select(inDns(member(text.substring(DNS.length()))));
             return new MemberList(found.self(), found.others(), Math.max(size, found.size()));
@@ -106,12 +115,33 @@ final class ClusterMembers implements MemberSource {
         return select(Arrays.asList(text.split(",", -1)));
     }
 
-    /** One address in each line; empty lines and those that begin with # have no meaning. */
-    private static List<String> addresses(List<String> lines) {
-        return lines.stream()
-                .map(String::strip)
-                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+    private List<String> lines() throws IOException {
+        return SettingFiles.text(
+                        Setting.CLUSTER_MEMBERS.key(),
+                        Path.of(text.substring(FILE.length())),
+                        MAX_FILE_BYTES,
+                        "a file with addresses")
+                .lines()
                 .toList();
+    }
+
+    private List<String> addresses(List<String> lines) {
+        List<String> all = new ArrayList<>();
+        for (int i = 0; i < lines.size(); i++) {
+            for (String address : addresses(lines.get(i))) {
+                if (!ADDRESS.matcher(address).matches()) {
+                    throw ConfigException.of(
+                            Setting.CLUSTER_MEMBERS, text + " has " + address + " in line " + (i + 1), "HOST:PORT");
+                }
+                all.add(address);
+            }
+        }
+        return all;
+    }
+
+    /** As in the file of Nacos, a line may have several addresses and a comment. Spreadsheets add quotes. */
+    private static List<String> addresses(String line) {
+        return Splitter.onPattern("[\\s,;\"]").omitEmptyStrings().splitToList(line.replaceFirst("#.*", ""));
     }
 
     /** A server with addresses of both kinds would be found twice, so IPv6 addresses count only without others. */

@@ -20,14 +20,12 @@ import io.roster.server.transport.http.HttpLimits;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The configuration of a server: one value for each {@link Setting}, all checked by the constructor. Immutable. */
 public final class ServerConfig {
 
     private static final Path DATA_DIRECTORY = Path.of("roster-data");
-    private static final Pattern CONTEXT_PATH = Pattern.compile("(/[A-Za-z0-9._~-]+)+");
 
     /** How long clients have to reconnect after a process pause. */
     private static final long PAUSE_GRACE_MS = 10_000;
@@ -41,19 +39,11 @@ public final class ServerConfig {
         this.values = values;
         this.tls = new TlsSettings(values);
         this.cluster = new ClusterSetup(this, values, tls);
-        for (Setting setting : Setting.values()) {
-            if (setting.type().isNumber()
-                    && !(values.text(setting).isEmpty()
-                            && setting.defaultValue().isEmpty())) {
-                values.number(setting);
-            }
-        }
+        values.check();
         if (values.text(Setting.GRPC_PORT).isEmpty() && port() > 64_535) {
             throw ConfigException.of(Setting.PORT, values.text(Setting.PORT), "at most 64535, or set grpc-port");
         }
-        isHealthChecked();
-        values.flag(Setting.INSECURE);
-        values.flag(Setting.WARM_START);
+
         values.share(Setting.PRINCIPAL_SHARE);
         contextPath();
         corsOrigins();
@@ -176,6 +166,16 @@ public final class ServerConfig {
         return values.text(Setting.BIND);
     }
 
+    /** The value of a setting that is true or false. */
+    public boolean isOn(Setting setting) {
+        return values.flag(setting);
+    }
+
+    /** The settings that do not have their defaults, for people. */
+    public String changed() {
+        return values.changed();
+    }
+
     public int port() {
         return (int) values.number(Setting.PORT);
     }
@@ -282,11 +282,7 @@ public final class ServerConfig {
 
     /** The path prefix of the Nacos HTTP APIs: empty, or {@code /} and a path. */
     public String contextPath() {
-        String path = values.text(Setting.CONTEXT_PATH);
-        if (!path.isEmpty() && !path.equals("/") && !CONTEXT_PATH.matcher(path).matches()) {
-            throw ConfigException.of(Setting.CONTEXT_PATH, path, Setting.CONTEXT_PATH.range());
-        }
-        return path.equals("/") ? "" : path;
+        return values.pathPrefix(Setting.CONTEXT_PATH);
     }
 
     /** The settings of the registry itself. */

@@ -16,13 +16,13 @@ public enum Setting {
             "127.0.0.1",
             ValueType.text("ADDRESS", "an address of this machine"),
             "Address that both ports listen on. If other machines can reach it, users or insecure is required."),
-    PORT(Group.SERVER, "8848", ValueType.PORT, "Main port (HTTP). 0: any free port."),
+    PORT(Group.SERVER, "8848", ValueType.PORT, "Main port: HTTP, gRPC and the console. 0: any free port."),
     GRPC_PORT(
             Group.SERVER,
             "",
             "main port + 1000, or any free port if the main port is 0",
             ValueType.PORT,
-            "gRPC port. 0: any free port."),
+            "A second port for gRPC, which Nacos clients compute. 0: any free port."),
     CLUSTER_MEMBERS(
             Group.CLUSTER,
             "",
@@ -356,6 +356,8 @@ public enum Setting {
             ValueType.COUNT,
             "Maximum number of client commands that wait for each event loop; further ones are refused.",
             "max-waiting-commands"),
+    CONSOLE(Group.HTTP, "true", ValueType.BOOLEAN, "Serve the web console."),
+    NACOS(Group.HTTP, "true", ValueType.BOOLEAN, "Serve the APIs of Nacos, over HTTP and gRPC."),
     CONTEXT_PATH(
             Group.HTTP,
             "/nacos",
@@ -448,6 +450,11 @@ public enum Setting {
             ValueType.BOOLEAN,
             "Start without authentication although other machines can reach the server: every client may do"
                     + " everything."),
+    ALLOW_PLAIN_TEXT(
+            Group.SECURITY,
+            "false",
+            ValueType.BOOLEAN,
+            "Accept clients without TLS although there is a certificate, for the time of a move. The console names them."),
     TOKEN_KEY(
             Group.SECURITY,
             "",
@@ -467,7 +474,7 @@ public enum Setting {
             "Least severe level that is logged: TRACE, DEBUG, INFO, WARN, ERROR or OFF.");
 
     /** A section of the documentation. */
-    enum Group {
+    public enum Group {
         SERVER("Server"),
         CLUSTER("Cluster"),
         LIVENESS("Grace periods, heartbeats and self-preservation"),
@@ -483,7 +490,7 @@ public enum Setting {
             this.title = title;
         }
 
-        String title() {
+        public String title() {
             return title;
         }
     }
@@ -521,8 +528,40 @@ public enum Setting {
         this.formerKeys = List.of(formerKeys);
     }
 
-    Group group() {
+    public Group group() {
         return group;
+    }
+
+    /** Whether many operators set it: the help shows these first. */
+    public boolean isCommon() {
+        return switch (this) {
+            case BIND,
+                    PORT,
+                    GRPC_PORT,
+                    DATA_DIR,
+                    LOG_LEVEL,
+                    CLUSTER_MEMBERS,
+                    CLUSTER_PORT,
+                    CLUSTER_ADVERTISE,
+                    CLUSTER_CA,
+                    CLUSTER_SIZE,
+                    ACK_LEVEL,
+                    USERS,
+                    INSECURE,
+                    TOKEN_KEY,
+                    TLS_CERT,
+                    TLS_KEY,
+                    TLS_CLIENT_CA,
+                    ALLOW_PLAIN_TEXT,
+                    CONSOLE,
+                    NACOS,
+                    CONTEXT_PATH,
+                    DNS_PORT,
+                    CHECKED_NETWORKS,
+                    STARTUP_GRACE,
+                    HEARTBEAT_TIMEOUT -> true;
+            default -> false;
+        };
     }
 
     /** The key in the configuration file, and the name of the option without its dashes. */

@@ -10,12 +10,16 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The value of each {@link Setting}, read as the type that its user needs. Immutable. */
 final class SettingValues {
 
     private static final Pattern SHARE = Pattern.compile("0(\\.[0-9]{1,9})?|1(\\.0{1,9})?");
+
+    private static final Pattern PATH_PREFIX = Pattern.compile("/|(/[A-Za-z0-9._~-]+)*");
+    private static final Pattern LEVEL = Pattern.compile("(?i)ALL|TRACE|DEBUG|INFO|WARN|ERROR|OFF");
 
     private final Map<Setting, String> texts;
 
@@ -31,6 +35,38 @@ final class SettingValues {
     /** A copy of the values as texts. */
     Map<Setting, String> texts() {
         return new EnumMap<>(texts);
+    }
+
+    /** Checks the numbers, the flags and the level of the log. */
+    void check() {
+        for (Setting setting : Setting.values()) {
+            if (setting.type().isNumber()
+                    && !(text(setting).isEmpty() && setting.defaultValue().isEmpty())) {
+                number(setting);
+            } else if (setting.type().equals(ValueType.BOOLEAN)) {
+                flag(setting);
+            }
+        }
+        if (!LEVEL.matcher(text(Setting.LOG_LEVEL)).matches()) {
+            throw ConfigException.of(Setting.LOG_LEVEL, text(Setting.LOG_LEVEL), Setting.LOG_LEVEL.range());
+        }
+    }
+
+    String changed() {
+        String all = texts.keySet().stream()
+                .filter(setting -> !text(setting).equals(setting.defaultValue()))
+                .map(setting -> setting.key() + '=' + text(setting))
+                .collect(Collectors.joining(", "));
+        return all.isEmpty() ? "none" : all;
+    }
+
+    /** The value of a setting that begins the paths of requests: empty, or {@code /} and a path. */
+    String pathPrefix(Setting setting) {
+        String path = text(setting);
+        if (!PATH_PREFIX.matcher(path).matches()) {
+            throw ConfigException.of(setting, path, setting.range());
+        }
+        return path.equals("/") ? "" : path;
     }
 
     /** The value as text; empty if the setting has neither a value nor a default. */
@@ -87,7 +123,7 @@ final class SettingValues {
      */
     boolean flag(Setting setting) {
         String value = text(setting);
-        if (!"true".equals(value) && !"false".equals(value)) {
+        if (!"true".equalsIgnoreCase(value) && !"false".equalsIgnoreCase(value)) {
             throw ConfigException.of(setting, value, setting.range());
         }
         return Boolean.parseBoolean(value);

@@ -31,6 +31,9 @@ record TlsSettings(SettingValues values) {
                     values.text(Setting.TLS_CLIENT_AUTH),
                     authority.isEmpty() ? "tls-client-ca, too" : "optional or required beside tls-client-ca");
         }
+        if (values.flag(Setting.ALLOW_PLAIN_TEXT) && clientAuth == TlsFiles.ClientAuth.REQUIRED) {
+            throw ConfigException.of(Setting.ALLOW_PLAIN_TEXT, "true", "false while all clients need certificates");
+        }
         return certificate.isEmpty()
                 ? null
                 : new TlsFiles(

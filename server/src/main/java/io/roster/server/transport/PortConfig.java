@@ -10,6 +10,10 @@ import org.jspecify.annotations.Nullable;
  * The address, TLS configuration and limits of a port.
  *
  * @param tls null for plain text
+ * @param plainText counts the clients without TLS; null if they are refused
  */
 public record PortConfig(
-        InetSocketAddress address, @Nullable ServerTls tls, PortLimits limits) {}
+        InetSocketAddress address,
+        @Nullable ServerTls tls,
+        @Nullable PlainTextClients plainText,
+        PortLimits limits) {}

@@ -73,7 +73,7 @@ class FormerSettingsTest {
 
     @Test
     void helpShowsOnlyPresentNames() {
-        assertThat(new CommandLine(CommandLineConfig.spec()).getUsageMessage())
+        assertThat(Help.ofServer(true))
                 .contains("--event-loops", "--max-grace-period")
                 .doesNotContain("--loops", "--settling", "--max-grace=", "--mass-loss");
     }

@@ -9,6 +9,8 @@ import io.roster.server.cluster.member.Member;
 import io.roster.server.cluster.member.MemberList;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -61,6 +63,23 @@ class ClusterMembersTest {
                 Arrays.stream(others)
                         .mapToObj(port -> new Member("127.0.0.1", port))
                         .toList());
+    }
+
+    @Test
+    void aFileIsReadAsEditorsAndSpreadsheetsSaveIt(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("members");
+        ClusterMembers source = new ClusterMembers("file:" + file, "127.0.0.1", 7_848, 3);
+        for (String text : List.of(
+                "\uFEFF127.0.0.1:7848\r\n127.0.0.1:7948 # second\r\n",
+                "\"127.0.0.1:7848\";\n\"127.0.0.1:7948\";",
+                "127.0.0.1:7848,\u00A0127.0.0.1:7948")) {
+            for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16)) {
+                Files.writeString(file, text, charset);
+                assertThat(source.read()).isEqualTo(members(7_948));
+            }
+        }
+        Files.writeString(file, "127.0.0.1:7848\nmembers");
+        assertThatThrownBy(source::read).hasMessageContaining("members in line 2");
     }
 
     @Test

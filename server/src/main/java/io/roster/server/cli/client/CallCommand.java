@@ -7,22 +7,26 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
+import io.roster.proto.v1.AuthGrpc;
+import io.roster.proto.v1.ConfigGrpc;
 import io.roster.proto.v1.OperatorGrpc;
 import io.roster.proto.v1.RegistryGrpc;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** The command {@code call}. */
-@Command(name = "call", description = "Makes any unary call of the gRPC API and prints the answer as JSON.")
+@Command(description = "Makes any unary call of the gRPC API and prints the answer as JSON.")
 final class CallCommand extends ServerCommand {
 
     @Parameters(
             index = "0",
+            arity = "0..1",
             paramLabel = "METHOD",
-            description = "A method of the Operator or Registry service, such as GetServer or Registry/GetService.")
+            description = "Such as GetServer or Config/History. Default: lists the methods.")
     private String method = "";
 
     @Parameters(
@@ -35,16 +39,24 @@ final class CallCommand extends ServerCommand {
 
     @Override
     void run(Connection server, PrintWriter out) {
-        MethodDescriptor<?, ?> called = Stream.of(
-                        OperatorGrpc.getServiceDescriptor(), RegistryGrpc.getServiceDescriptor())
-                .flatMap(service -> service.getMethods().stream())
-                .filter(each -> each.getType() == MethodDescriptor.MethodType.UNARY)
+        if (method.isEmpty()) {
+            names().forEach(out::println);
+            return;
+        }
+        MethodDescriptor<?, ?> called = methods()
                 .filter(each -> each.getFullMethodName().endsWith('/' + method)
                         || each.getFullMethodName().endsWith('.' + method)
                         || each.getFullMethodName().equals(method))
                 .findFirst()
-                .orElseThrow(() -> new UnusableOptionException(
-                        "method: " + method + " (expected: a unary call, such as GetServer)"));
+                .orElseThrow(() ->
+                        new CommandException("method: " + method + " (expected: one that `roster call` lists)"
+                                + Suggestion.of(
+                                        method,
+                                        method.contains("/")
+                                                ? names()
+                                                : methods()
+                                                        .map(each -> String.valueOf(each.getBareMethodName()))
+                                                        .toList())));
         out.println(json(call(server, called), false));
     }
 
@@ -57,10 +69,27 @@ final class CallCommand extends ServerCommand {
         try {
             JsonFormat.parser().merge(request, message);
         } catch (InvalidProtocolBufferException malformed) {
-            throw new UnusableOptionException("request: " + malformed.getMessage() + " (expected: a "
+            throw new CommandException("request: " + malformed.getMessage() + " (expected: a "
                     + message.getDescriptorForType().getFullName() + " in JSON)");
         }
         return (Message)
                 ClientCalls.blockingUnaryCall(server.channel(), called, Connection.options(), (Q) message.build());
+    }
+
+    private static Stream<MethodDescriptor<?, ?>> methods() {
+        return Stream.of(
+                        OperatorGrpc.getServiceDescriptor(),
+                        RegistryGrpc.getServiceDescriptor(),
+                        ConfigGrpc.getServiceDescriptor(),
+                        AuthGrpc.getServiceDescriptor())
+                .flatMap(service -> service.getMethods().stream())
+                .filter(each -> each.getType() == MethodDescriptor.MethodType.UNARY);
+    }
+
+    static List<String> names() {
+        return methods()
+                .map(each -> each.getFullMethodName().replace("roster.v1.", ""))
+                .sorted()
+                .toList();
     }
 }

@@ -2,47 +2,184 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.client;
 
+import io.roster.proto.v1.ServerSummary;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
-import picocli.AutoComplete;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.OptionSpec;
 
-/** The commands that ask a running server, and the one that lets bash complete them. */
+/** The commands that ask a running server. Only the one that is called is built, because that takes a while. Used by one thread. */
 public final class ClientCommands {
 
-    private static final String COMPLETION = "completion";
+    /** The options that have a variable, such as ROSTER_TOKEN_FILE. They may also stand before the command. */
+    public static final List<String> COMMON_OPTIONS =
+            List.of("--server", "--tls", "--ca", "--token-file", "--user", "--json", "--namespace", "--group");
+
+    private static final List<String> FLAGS = List.of("--tls", "--json");
+
+    private static final Map<String, Class<? extends ServerCommand>> ALL = new LinkedHashMap<>();
+
+    static {
+        ALL.put("search", SearchCommand.class);
+        ALL.put("services", ServicesCommand.class);
+        ALL.put("instances", InstancesCommand.class);
+        ALL.put("watch", WatchCommand.class);
+        ALL.put("subscribers", SubscribersCommand.class);
+        ALL.put("changes", ChangesCommand.class);
+        ALL.put("explain", ExplainCommand.class);
+        ALL.put("register", RegisterCommand.class);
+        ALL.put("deregister", DeregisterCommand.class);
+        ALL.put("drain", DrainCommand.class);
+        ALL.put("override", OverrideCommand.class);
+        ALL.put("held", HeldCommand.class);
+        ALL.put("config get", ConfigQueries.Get.class);
+        ALL.put("config put", ConfigChanges.Put.class);
+        ALL.put("config edit", ConfigChanges.Edit.class);
+        ALL.put("config list", ConfigQueries.ListAll.class);
+        ALL.put("config listeners", ConfigQueries.Listeners.class);
+        ALL.put("config history", ConfigQueries.History.class);
+        ALL.put("config diff", ConfigQueries.Diff.class);
+        ALL.put("config rollback", ConfigChanges.Rollback.class);
+        ALL.put("config delete", ConfigChanges.Delete.class);
+        ALL.put("config import", ConfigChanges.Import.class);
+        ALL.put("config export", ConfigQueries.Export.class);
+        ALL.put("status", StatusCommand.class);
+        ALL.put("members", MembersCommand.class);
+        ALL.put("clients", ClientsCommand.class);
+        ALL.put("namespace list", NamespaceCommands.ListAll.class);
+        ALL.put("namespace create", NamespaceCommands.Create.class);
+        ALL.put("namespace delete", NamespaceCommands.Delete.class);
+        ALL.put("user list", AccessCommands.ListAll.class);
+        ALL.put("user set", AccessCommands.SetUser.class);
+        ALL.put("user delete", AccessCommands.DeleteUser.class);
+        ALL.put("token list", AccessCommands.ListAll.class);
+        ALL.put("token create", AccessCommands.CreateToken.class);
+        ALL.put("token delete", AccessCommands.DeleteToken.class);
+        ALL.put("login", AccessCommands.Login.class);
+        ALL.put("call", CallCommand.class);
+    }
 
     private ClientCommands() {}
 
-    /** Adds the commands. This takes a while, so the server does without it when it starts. */
-    public static void addTo(CommandLine commandLine) {
-        List.of(
-                        new ServicesCommand(),
-                        new InstancesCommand(),
-                        new WatchCommand(),
-                        new SubscribersCommand(),
-                        new ClientsCommand(),
-                        new ExplainCommand(),
-                        new DrainCommand(),
-                        new OverrideCommand(),
-                        new HeldCommand(),
-                        new MembersCommand(),
-                        new CallCommand())
-                .forEach(commandLine::addSubcommand);
-        CommandSpec completion = CommandSpec.create().name(COMPLETION).mixinStandardHelpOptions(true);
-        completion
-                .usageMessage()
-                .description("Prints a script that lets bash complete these commands: source <(roster completion)");
-        commandLine.addSubcommand(COMPLETION, completion);
+    /** The names; some have two words. */
+    public static Set<String> names() {
+        return Collections.unmodifiableSet(ALL.keySet());
     }
 
-    /** Whether a command prints the script for bash. */
-    public static boolean isCompletion(String name) {
-        return name.equals(COMPLETION);
+    /** The same arguments with the command first. */
+    public static List<String> commandFirst(List<String> arguments) {
+        int start = 0;
+        while (start < arguments.size()) {
+            String word = arguments.get(start);
+            String option = word.split("=", 2)[0];
+            if (!COMMON_OPTIONS.contains(option) && !option.equals("-n") && !option.equals("-g")) {
+                break;
+            }
+            start += FLAGS.contains(option) || !word.equals(option) ? 1 : 2;
+        }
+        if (start == 0) {
+            return arguments;
+        }
+        if (start >= arguments.size()) {
+            return List.of("help");
+        }
+        int end = start
+                + (start + 1 < arguments.size()
+                                && ALL.containsKey(arguments.get(start) + ' ' + arguments.get(start + 1))
+                        ? 2
+                        : 1);
+        List<String> ordered = new ArrayList<>(arguments.subList(start, end));
+        ordered.addAll(arguments.subList(0, start));
+        ordered.addAll(arguments.subList(end, arguments.size()));
+        return ordered;
     }
 
-    /** The script for bash. */
-    public static String completion(CommandLine commandLine) {
-        return AutoComplete.bash("roster", commandLine);
+    /** The command that the arguments begin with, or null. */
+    public static @Nullable String nameIn(List<String> arguments) {
+        if (arguments.size() > 1 && ALL.containsKey(arguments.get(0) + ' ' + arguments.get(1))) {
+            return arguments.get(0) + ' ' + arguments.get(1);
+        }
+        return !arguments.isEmpty() && ALL.containsKey(arguments.get(0)) ? arguments.get(0) : null;
+    }
+
+    /** What follows the name of the command. */
+    static String[] after(String name, List<String> arguments) {
+        return arguments
+                .subList(name.contains(" ") && !arguments.get(0).equals(name) ? 2 : 1, arguments.size())
+                .toArray(new String[0]);
+    }
+
+    /** The commands that begin with a word, such as {@code config}: their second words and what they do. */
+    public static Map<String, String> below(String word) {
+        Map<String, String> below = new LinkedHashMap<>();
+        ALL.forEach((name, type) -> {
+            if (name.startsWith(word + ' ')) {
+                below.put(
+                        name.substring(word.length() + 1),
+                        Objects.requireNonNull(type.getAnnotation(Command.class))
+                                .description()[0]);
+            }
+        });
+        return below;
+    }
+
+    /** The name of the variable for one of the common options. */
+    public static String variable(String option) {
+        return "ROSTER_" + option.substring(2).toUpperCase(Locale.ROOT).replace('-', '_');
+    }
+
+    static CommandLine parser(String name) {
+        // No option has these types, and loading them takes a while.
+        System.setProperty("picocli.converters.excludes", "java.time.*,java.sql.*");
+        System.setProperty("picocli.disable.closures", "true");
+        return new CommandLine(Objects.requireNonNull(ALL.get(name)))
+                .setCommandName("roster " + name)
+                .setExpandAtFiles(false)
+                .setOverwrittenOptionsAllowed(true)
+                .setDefaultValueProvider(argument -> {
+                    String value =
+                            argument instanceof OptionSpec option && COMMON_OPTIONS.contains(option.longestName())
+                                    ? System.getenv(variable(option.longestName()))
+                                    : null;
+                    return value == null || value.isEmpty() ? null : value;
+                });
+    }
+
+    /**
+     * Runs a command.
+     *
+     * @param arguments begin with its name
+     * @return the exit code
+     * @throws CommandLine.ParameterException if the arguments do not fit
+     */
+    public static int run(String name, List<String> arguments, PrintWriter out, PrintWriter err) {
+        // Loading the messages and building the parser are the slow steps, so they run side by side.
+        CompletableFuture<?> messages =
+                CompletableFuture.supplyAsync(ServerSummary::getDescriptor, task -> new Thread(task).start());
+        CommandLine parser = parser(name);
+        if (parser.parseArgs(after(name, arguments)).isUsageHelpRequested()) {
+            parser.usage(out);
+            out.flush();
+            return 0;
+        }
+        messages.join();
+        return parser.<ServerCommand>getCommand().execute(out, err);
+    }
+
+    /** Forgets what {@code roster login} has saved. */
+    public static void logOut() throws IOException {
+        Files.deleteIfExists(SavedLogin.file());
     }
 }

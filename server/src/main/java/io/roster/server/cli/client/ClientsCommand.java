@@ -3,6 +3,7 @@
 package io.roster.server.cli.client;
 
 import io.roster.proto.v1.ClientDetail;
+import io.roster.proto.v1.ClientSummary;
 import io.roster.proto.v1.GetClientRequest;
 import io.roster.proto.v1.ListClientsRequest;
 import io.roster.proto.v1.ListClientsResponse;
@@ -11,7 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** The command {@code clients}. */
-@Command(name = "clients", description = "Lists the clients of the server, or shows one of them.")
+@Command(description = "Lists the clients of all servers, or shows one of them.")
 final class ClientsCommand extends ServerCommand {
 
     @Parameters(arity = "0..1", paramLabel = "ID", description = "The id of one client.")
@@ -20,13 +21,18 @@ final class ClientsCommand extends ServerCommand {
     @Override
     void run(Connection server, PrintWriter out) {
         if (!id.isEmpty()) {
-            ClientDetail client = server.operator()
-                    .getClient(GetClientRequest.newBuilder().setClientId(id).build());
-            out.println(json(client, false));
+            show(
+                    server.operator()
+                            .getClient(GetClientRequest.newBuilder()
+                                    .setClientId(id)
+                                    .setAllServers(true)
+                                    .build()),
+                    out);
             return;
         }
-        Table table = new Table("ID", "PROTOCOL", "APP", "LIBRARY", "INSTANCES", "SUBSCRIPTIONS", "IDLE");
-        ListClientsRequest.Builder request = ListClientsRequest.newBuilder().setPageSize(PAGE);
+        Table table = new Table("ID", "PROTOCOL", "APP", "LIBRARY", "INSTANCES", "SUBSCRIPTIONS", "IDLE", "SERVER");
+        ListClientsRequest.Builder request =
+                ListClientsRequest.newBuilder().setPageSize(PAGE).setAllServers(true);
         ListClientsResponse page;
         do {
             page = server.operator().listClients(request.build());
@@ -41,7 +47,8 @@ final class ClientsCommand extends ServerCommand {
                             each.getSdk(),
                             each.getRegistrations(),
                             each.getSubscriptions(),
-                            Table.duration(each.getIdleMs())));
+                            Table.duration(each.getIdleMs()),
+                            each.getServer().isEmpty() ? "-" : each.getServer()));
             request.setPageToken(page.getNextPageToken());
         } while (!page.getNextPageToken().isEmpty());
         if (!isJson()) {
@@ -49,5 +56,22 @@ final class ClientsCommand extends ServerCommand {
         }
     }
 
-    private static final int PAGE = 1_000;
+    private void show(ClientDetail detail, PrintWriter out) {
+        // Scripts read JSON here also without the option.
+        if (isJson() || !Terminal.isPresent()) {
+            out.println(json(detail, true));
+            return;
+        }
+        ClientSummary client = detail.getClient();
+        Table table = new Table("Client", id);
+        table.row("Address", client.getAddress());
+        table.row("Application", client.getApp());
+        table.row("Library", client.getSdk());
+        detail.getRegistrationsList()
+                .forEach(each -> table.row(
+                        "Registered",
+                        ServiceArgument.text(each.getService()) + ' ' + Table.address(each.getInstance())));
+        detail.getSubscriptionsList().forEach(each -> table.row("Subscribed", ServiceArgument.text(each.getService())));
+        table.print(out);
+    }
 }

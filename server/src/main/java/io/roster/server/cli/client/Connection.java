@@ -7,11 +7,16 @@ import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
 import io.roster.proto.v1.AuthGrpc;
+import io.roster.proto.v1.ConfigGrpc;
 import io.roster.proto.v1.LoginRequest;
 import io.roster.proto.v1.OperatorGrpc;
 import io.roster.proto.v1.RegistryGrpc;
+import java.io.IOException;
+import java.net.UnknownHostException;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -19,55 +24,103 @@ import org.jspecify.annotations.Nullable;
 final class Connection implements AutoCloseable {
 
     /** Longer than the longest time for which a call may wait on the server. */
-    private static final long TIMEOUT_S = 40;
+    static final long TIMEOUT_S = 40;
 
-    private static final Metadata.Key<String> AUTHORIZATION =
+    static final int MAX_RESPONSE_BYTES = 256 << 20;
+    static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
-    private final ManagedChannel channel;
-    private Channel authenticated;
+    private final ServerAddress address;
+    private final @Nullable HttpChannel http;
+    private @Nullable ManagedChannel grpc;
 
-    /**
-     * @param token null for a server without authentication
-     */
-    Connection(ManagedChannel channel, @Nullable String token) {
-        this.channel = channel;
-        this.authenticated = token == null ? channel : with(channel, token);
+    /** Empty for a server without authentication. */
+    private String token = "";
+
+    private Connection(ServerAddress address, @Nullable HttpChannel http) {
+        this.address = address;
+        this.http = http;
     }
 
-    private static Channel with(Channel channel, String token) {
-        Metadata headers = new Metadata();
-        headers.put(AUTHORIZATION, "Bearer " + token);
-        return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+    /** Connects to the first server that accepts connections. */
+    static Connection open(List<ServerAddress> servers) {
+        IOException failure = null;
+        for (ServerAddress server : servers) {
+            HttpChannel http = server.overHttp();
+            try {
+                return new Connection(server, http.isMainPort() ? http : null);
+            } catch (IOException unreachable) {
+                failure = unreachable;
+            }
+        }
+        throw Status.UNAVAILABLE
+                .withDescription(failure instanceof UnknownHostException ? "unknown host" : null)
+                .withCause(failure)
+                .asRuntimeException();
+    }
+
+    ServerAddress address() {
+        return address;
+    }
+
+    String token() {
+        return token;
+    }
+
+    void use(String secret) {
+        if (!secret.matches("[!-~]*")) {
+            throw new CommandException("token: it has spaces or other characters that no token has");
+        }
+        token = secret;
     }
 
     void logIn(String user, String password) {
-        String token = AuthGrpc.newBlockingStub(channel)
+        token = "";
+        use(AuthGrpc.newBlockingStub(channel())
                 .withDeadlineAfter(TIMEOUT_S, TimeUnit.SECONDS)
                 .login(LoginRequest.newBuilder()
                         .setUser(user)
                         .setPassword(password)
                         .build())
-                .getAccessToken();
-        authenticated = token.isEmpty() ? channel : with(channel, token);
+                .getAccessToken());
     }
 
     OperatorGrpc.OperatorBlockingStub operator() {
-        return OperatorGrpc.newBlockingStub(authenticated).withDeadlineAfter(TIMEOUT_S, TimeUnit.SECONDS);
+        return OperatorGrpc.newBlockingStub(channel()).withDeadlineAfter(TIMEOUT_S, TimeUnit.SECONDS);
     }
 
     RegistryGrpc.RegistryBlockingStub registry() {
-        return RegistryGrpc.newBlockingStub(authenticated).withDeadlineAfter(TIMEOUT_S, TimeUnit.SECONDS);
+        return RegistryGrpc.newBlockingStub(channel()).withDeadlineAfter(TIMEOUT_S, TimeUnit.SECONDS);
+    }
+
+    ConfigGrpc.ConfigBlockingStub configs() {
+        return ConfigGrpc.newBlockingStub(channel()).withDeadlineAfter(TIMEOUT_S, TimeUnit.SECONDS);
     }
 
     /** The registry without a time limit, for streams. */
     RegistryGrpc.RegistryBlockingStub streams() {
-        return RegistryGrpc.newBlockingStub(authenticated);
+        return RegistryGrpc.newBlockingStub(authenticated(grpc()));
     }
 
-    /** The channel with the credentials of the caller. */
+    /** The channel for unary calls, with the credentials of the caller. */
     Channel channel() {
-        return authenticated;
+        return authenticated(http == null ? grpc() : http);
+    }
+
+    private Channel grpc() {
+        if (grpc == null) {
+            grpc = address.overGrpc();
+        }
+        return grpc;
+    }
+
+    private Channel authenticated(Channel channel) {
+        if (token.isEmpty()) {
+            return channel;
+        }
+        Metadata headers = new Metadata();
+        headers.put(AUTHORIZATION, "Bearer " + token);
+        return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
     static CallOptions options() {
@@ -76,6 +129,8 @@ final class Connection implements AutoCloseable {
 
     @Override
     public void close() {
-        channel.shutdownNow();
+        if (grpc != null) {
+            grpc.shutdownNow();
+        }
     }
 }

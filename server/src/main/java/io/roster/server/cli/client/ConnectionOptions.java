@@ -2,13 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.client;
 
-import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -17,12 +15,13 @@ final class ConnectionOptions {
 
     private static final String TOKEN = "ROSTER_TOKEN";
     private static final String PASSWORD = "ROSTER_PASSWORD";
+    private static final String LOCAL = "127.0.0.1:8848,127.0.0.1:9848";
 
     @Option(
             names = "--server",
-            paramLabel = "HOST:PORT",
-            defaultValue = "${env:ROSTER_SERVER:-127.0.0.1:9848}",
-            description = "The gRPC port of the server. Default: the variable ROSTER_SERVER, else 127.0.0.1:9848.")
+            paramLabel = "ADDRESS",
+            description =
+                    "HOST:PORT or a URL, with the main port or the gRPC port; several with commas. Default: that of roster login, else 127.0.0.1:8848.")
     private String server = "";
 
     @Option(names = "--tls", description = "Encrypt the connection. The JDK must trust the server's certificate.")
@@ -37,7 +36,7 @@ final class ConnectionOptions {
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "A file with a token. Default: the token in the variable ROSTER_TOKEN.")
+            description = "A file with a token. Default: the token in ROSTER_TOKEN, else that of roster login.")
     private @Nullable Path tokenFile;
 
     @Option(
@@ -48,57 +47,57 @@ final class ConnectionOptions {
     private @Nullable String user;
 
     String address() {
-        return server;
+        return server.isBlank() ? LOCAL : server;
     }
 
     /** Connects, and logs in if there is a user. */
-    Connection open() {
-        Connection connection = new Connection(channel(), token());
+    Connection open() throws IOException {
+        SavedLogin saved = SavedLogin.read();
+        if (server.isBlank()) {
+            server = saved.server();
+        }
+        Connection connection = Connection.open(Stream.of(address().split(",", -1))
+                .map(each -> address(each, saved))
+                .toList());
         if (user != null) {
-            connection.logIn(user, password());
+            connection.logIn(user, password(user));
+        } else if (tokenFile != null) {
+            connection.use(Files.readString(tokenFile).strip());
+        } else {
+            // No other server gets the saved token.
+            connection.use(Objects.requireNonNullElse(
+                            System.getenv(TOKEN), url(connection.address()).equals(saved.server()) ? saved.token() : "")
+                    .strip());
         }
         return connection;
     }
 
-    private ManagedChannel channel() {
-        NettyChannelBuilder channel = NettyChannelBuilder.forTarget(server).maxInboundMessageSize(256 << 20);
-        try {
-            if (authorities != null) {
-                channel.sslContext(GrpcSslContexts.forClient()
-                        .trustManager(authorities.toFile())
-                        .build());
-            } else if (!isEncrypted) {
-                channel.usePlaintext();
-            }
-            return channel.build();
-        } catch (IOException | IllegalArgumentException unusable) {
-            throw new UnusableOptionException(
-                    "--ca: " + authorities + " cannot be used (" + unusable.getMessage() + ")");
-        }
+    private ServerAddress address(String text, SavedLogin saved) {
+        ServerAddress given = ServerAddress.of(text, isEncrypted, authorities);
+        return authorities == null && saved.server().equals("https://" + given.hostPort())
+                ? ServerAddress.of(
+                        saved.server(), true, saved.authorities().isEmpty() ? null : Path.of(saved.authorities()))
+                : given;
     }
 
-    private @Nullable String token() {
-        if (tokenFile == null) {
-            return System.getenv(TOKEN);
-        }
-        try {
-            return Files.readString(tokenFile).strip();
-        } catch (IOException unreadable) {
-            throw new UnusableOptionException("--token-file: " + tokenFile + " cannot be read");
-        }
+    private static String url(ServerAddress address) {
+        return (address.trust() == null ? "http://" : "https://") + address.hostPort();
     }
 
-    @SuppressWarnings("SystemConsoleNull") // Newer JVMs have a console even if there is no terminal.
-    private static String password() {
+    /** What later commands need to connect in the same way. */
+    SavedLogin toSave(Connection connection) {
+        SavedLogin before = SavedLogin.read();
+        String url = url(connection.address());
+        String kept = url.equals(before.server()) ? before.authorities() : "";
+        return new SavedLogin(
+                url, authorities == null ? kept : authorities.toAbsolutePath().toString(), connection.token());
+    }
+
+    private static String password(String user) throws IOException {
         String password = System.getenv(PASSWORD);
-        if (password != null) {
-            return password;
+        if (password == null && !Terminal.isPresent()) {
+            throw new CommandException("--user: no password (expected: the variable " + PASSWORD + ")");
         }
-        Console console = System.console();
-        char[] typed = console == null ? null : console.readPassword("Password: ");
-        if (typed == null) {
-            throw new UnusableOptionException("--user: no password (expected: the variable " + PASSWORD + ")");
-        }
-        return new String(typed);
+        return password == null ? Terminal.password("Password of " + user) : password;
     }
 }

@@ -10,9 +10,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The command {@code drain}. */
-@Command(
-        name = "drain",
-        description = "Takes an instance out of traffic, and waits until every subscriber has the new list.")
+@Command(description = "Takes an instance out of traffic, and waits until every subscriber has the new list.")
 final class DrainCommand extends ServerCommand {
 
     @Mixin
@@ -39,14 +37,15 @@ final class DrainCommand extends ServerCommand {
                         .build());
         boolean isComplete = drained.getPropagation().getComplete();
         if (isJson()) {
-            out.println(json(drained, false));
+            out.println(json(drained, true));
         } else if (isComplete) {
             out.println("All subscribers have the new list. Let running requests finish, then stop the program.");
+            out.println("To bring it back: roster override " + instance.text() + " --remove");
         } else {
             PropagationText.print(drained.getPropagation(), out);
         }
         if (!isComplete) {
-            throw new UnusableOptionException("not all subscribers know yet; repeat the command to wait again");
+            throw new CommandException("not all subscribers know yet; repeat the command to wait again");
         }
     }
 }

@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The command {@code explain}. */
-@Command(name = "explain", description = "Explains why consumers get an instance, or why they do not.")
+@Command(description = "Explains why consumers get an instance, or why they do not.")
 final class ExplainCommand extends ServerCommand {
 
     @Mixin
@@ -29,11 +29,16 @@ final class ExplainCommand extends ServerCommand {
                         .setView(View.newBuilder().setHealthyOnly(isHealthyOnly))
                         .build());
         if (isJson()) {
-            out.println(json(answer, false));
-            return;
+            out.println(json(answer, true));
+        } else {
+            out.println(answer.getListed() ? "Consumers get it:" : "Consumers do not get it:");
+            answer.getFactsList()
+                    .forEach(fact ->
+                            out.println((fact.getReason() ? "  ! " : "  - ") + Table.printable(fact.getText())));
         }
-        out.println(answer.getListed() ? "Consumers get it:" : "Consumers do not get it:");
-        answer.getFactsList()
-                .forEach(fact -> out.println((fact.getReason() ? "  ! " : "  - ") + Table.printable(fact.getText())));
+        if (answer.getFactsList().stream()
+                .anyMatch(fact -> fact.getReason() && fact.getTopic().equals("REGISTRATION"))) {
+            throw new CommandException("not found: instance " + instance.text());
+        }
     }
 }

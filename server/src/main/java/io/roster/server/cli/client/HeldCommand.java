@@ -14,9 +14,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The command {@code held}. */
-@Command(
-        name = "held",
-        description = "Lists the removals that self-preservation holds back, or decides about those of one service.")
+@Command(description = "Lists the removals that self-preservation holds back, or decides about those of one service.")
 final class HeldCommand extends ServerCommand {
 
     @Parameters(arity = "0..1", paramLabel = "SERVICE", description = "The name of a service. Default: all.")
@@ -58,7 +56,7 @@ final class HeldCommand extends ServerCommand {
         ListHeldRemovalsResponse held =
                 server.operator().listHeldRemovals((name.isEmpty() ? request : request.setService(service)).build());
         if (isJson()) {
-            out.println(json(held, false));
+            out.println(json(held, true));
             return;
         }
         Table table = new Table("SERVICE", "HELD", "ALIVE", "EXPECTED", "KEPT");
@@ -70,5 +68,8 @@ final class HeldCommand extends ServerCommand {
                         each.getExpected(),
                         each.getKept() ? "yes" : "no"));
         table.print(out);
+        if (held.getHeldRemovalsCount() > 0) {
+            out.println("EXPECTED is the recent number of instances; it falls to ALIVE as the window passes.");
+        }
     }
 }

@@ -24,17 +24,22 @@ final class InstanceArgument {
         return service.ref();
     }
 
-    /** Fails with an {@link UnusableOptionException} if the address is malformed. An IPv6 address is in brackets. */
+    /** Fails with an {@link CommandException} if the address is malformed. An IPv6 address is in brackets. */
     InstanceKey key() {
         int colon = address.lastIndexOf(':');
         String port = address.substring(colon + 1);
         if (colon < 1 || !port.matches("\\d{1,5}")) {
-            throw new UnusableOptionException("instance: " + address + " (expected: IP:PORT, such as 10.0.0.7:8080)");
+            throw new CommandException("instance: " + address + " (expected: IP:PORT, such as 10.0.0.7:8080)");
         }
         return InstanceKey.newBuilder()
                 .setIp(address.substring(0, colon).replaceAll("^\\[|]$", ""))
                 .setPort(Integer.parseInt(port))
                 .setCluster(cluster)
                 .build();
+    }
+
+    /** The instance as commands name it. */
+    String text() {
+        return ServiceArgument.text(service()) + ' ' + address + (cluster.isEmpty() ? "" : " --cluster " + cluster);
     }
 }

@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** The command {@code instances}. */
-@Command(name = "instances", description = "Lists the instances of a service, also those that consumers do not get.")
+@Command(description = "Lists the instances of a service, also those that consumers do not get.")
 final class InstancesCommand extends ServerCommand {
 
     @Mixin
@@ -26,8 +26,11 @@ final class InstancesCommand extends ServerCommand {
         ListClaimsResponse claims = server.operator()
                 .listClaims(
                         ListClaimsRequest.newBuilder().setService(service.ref()).build());
+        if (claims.getClaimsCount() == 0) {
+            service.requireIn(server);
+        }
         if (isJson()) {
-            out.println(json(claims, false));
+            out.println(json(claims, true));
             return;
         }
         Table table = new Table("INSTANCE", "CLUSTER", "HEALTHY", "ENABLED", "WEIGHT", "CLIENT", "METADATA");

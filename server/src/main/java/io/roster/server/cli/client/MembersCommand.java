@@ -2,22 +2,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.client;
 
+import io.roster.proto.v1.DurableLog;
 import io.roster.proto.v1.ListMembersRequest;
 import io.roster.proto.v1.ListMembersResponse;
 import io.roster.server.text.Text;
 import java.io.PrintWriter;
-import java.util.Locale;
 import picocli.CommandLine.Command;
 
 /** The command {@code members}. */
-@Command(name = "members", description = "Lists the servers of the cluster.")
+@Command(description = "Lists the servers of the cluster.")
 final class MembersCommand extends ServerCommand {
 
     @Override
     void run(Connection server, PrintWriter out) {
         ListMembersResponse members = server.operator().listMembers(ListMembersRequest.getDefaultInstance());
         if (isJson()) {
-            out.println(json(members, false));
+            out.println(json(members, true));
             return;
         }
         if (members.getMembersCount() == 0) {
@@ -28,7 +28,7 @@ final class MembersCommand extends ServerCommand {
         members.getMembersList()
                 .forEach(each -> table.row(
                         each.getName(),
-                        each.getState().name().replace("STATE_", "").toLowerCase(Locale.ROOT),
+                        Table.words(each.getState()),
                         Table.duration(each.getStateMs()),
                         Text.address(each.getHost(), each.getGrpcPort()),
                         each.getVersion(),
@@ -36,7 +36,16 @@ final class MembersCommand extends ServerCommand {
                         each.getRepairs(),
                         String.join(" ", each.getDifferentSettingsList())));
         table.print(out);
-        String leader = members.getDurableLog().getLeader();
-        out.println(leader.isEmpty() ? "Durable log: no leader" : "Durable log: led by " + leader);
+        out.println("Durable log: " + Table.printable(text(members.getDurableLog())));
+    }
+
+    static String text(DurableLog log) {
+        if (!log.getProblem().isEmpty()) {
+            return log.getProblem();
+        }
+        if (log.getLeader().isEmpty()) {
+            return log.getTerm() == 0 ? "starts with the first change" : "no leader";
+        }
+        return log.getServersCount() > 1 ? "led by " + log.getLeader() : "on this server";
     }
 }

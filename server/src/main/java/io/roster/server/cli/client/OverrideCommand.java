@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.client;
 
+import io.roster.proto.v1.InstanceOverride;
 import io.roster.proto.v1.RemoveOverrideRequest;
 import io.roster.proto.v1.SetOverrideRequest;
 import java.io.PrintWriter;
@@ -14,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The command {@code override}. */
-@Command(name = "override", description = "Overrides registered values of an instance, or removes the override.")
+@Command(description = "Overrides registered values of an instance, or removes the override.")
 final class OverrideCommand extends ServerCommand {
 
     @Mixin
@@ -53,6 +54,11 @@ final class OverrideCommand extends ServerCommand {
                 .putAllMetadata(metadata);
         Optional.ofNullable(isEnabled).ifPresent(request::setEnabled);
         Optional.ofNullable(weight).ifPresent(request::setWeight);
-        out.println(json(server.operator().setOverride(request.build()), false));
+        InstanceOverride override = server.operator().setOverride(request.build());
+        // Scripts read JSON here also without the option.
+        out.println(
+                isJson() || !Terminal.isPresent()
+                        ? json(override, true)
+                        : "Overridden. To undo it: roster override " + instance.text() + " --remove");
     }
 }

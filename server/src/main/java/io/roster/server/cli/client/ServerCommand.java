@@ -7,6 +7,8 @@ import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.roster.server.files.PrivateFiles;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.HexFormat;
 import java.util.Locale;
@@ -15,34 +17,49 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** A command that asks a running server. Used by one thread. */
-@Command(mixinStandardHelpOptions = true)
-public abstract class ServerCommand {
+@Command(sortOptions = false, abbreviateSynopsis = true, usageHelpWidth = 100)
+abstract class ServerCommand {
+
+    static final int PAGE = 1_000;
 
     /** The exit code if the server has refused the command or cannot be reached. */
     private static final int EXIT_REFUSED = 1;
 
     @Mixin
-    private final ConnectionOptions connection = new ConnectionOptions();
+    final ConnectionOptions connection = new ConnectionOptions();
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help.")
+    boolean isHelp;
 
     @Option(names = "--json", description = "Print the answer of the server as JSON, as the gRPC API defines it.")
     private boolean isJson;
 
     /** Sends the requests and prints the answers. */
-    abstract void run(Connection server, PrintWriter out);
+    abstract void run(Connection server, PrintWriter out) throws IOException;
 
     /**
      * Connects to the server and runs the command.
      *
      * @return the exit code
      */
-    public final int execute(PrintWriter out, PrintWriter err) {
+    final int execute(PrintWriter out, PrintWriter err) {
         try (Connection server = connection.open()) {
-            run(server, out);
+            try {
+                run(server, out);
+            } finally {
+                out.flush();
+            }
             return 0;
         } catch (StatusRuntimeException refusal) {
             err.println("roster: " + Table.printable(text(refusal)));
             return EXIT_REFUSED;
-        } catch (UnusableOptionException unusable) {
+        } catch (IOException unusable) {
+            err.println("roster: " + Table.printable(PrivateFiles.problem(unusable)));
+            return EXIT_REFUSED;
+        } catch (CommandException unusable) {
             err.println("roster: " + Table.printable(String.valueOf(unusable.getMessage())));
             return EXIT_REFUSED;
         } finally {
@@ -57,9 +74,15 @@ public abstract class ServerCommand {
         Throwable cause = status.getCause();
         String detail = cause == null || cause.getMessage() == null ? "" : " (" + cause.getMessage() + ')';
         String code = status.getCode().name().toLowerCase(Locale.ROOT).replace('_', ' ');
-        return status.getCode() == Status.Code.UNAVAILABLE
-                ? "cannot reach the server at " + connection.address() + text + detail
-                : code + text;
+        if (status.getCode() == Status.Code.UNAUTHENTICATED) {
+            return code + text + "; try: roster login --user NAME";
+        }
+        boolean isCut = text.contains("Network closed") || text.contains("http2 exception");
+        if (cause == null && !isCut) {
+            return code + text;
+        }
+        return "cannot reach the server at " + connection.address() + text + detail
+                + (isCut ? "; a server with a certificate needs --tls or --ca" : "");
     }
 
     /** Whether answers are printed as JSON. */
@@ -90,5 +113,19 @@ public abstract class ServerCommand {
             }
         });
         return safe.toString();
+    }
+
+    /** Prints the answer as JSON if that was asked for, else the text. */
+    final void print(MessageOrBuilder answer, String text, PrintWriter out) {
+        out.println(isJson ? json(answer, true) : Table.printable(text));
+    }
+
+    /** Prints the answer as JSON if that was asked for, else the table. */
+    final void print(MessageOrBuilder answer, Table table, PrintWriter out) {
+        if (isJson) {
+            out.println(json(answer, true));
+        } else {
+            table.print(out);
+        }
     }
 }

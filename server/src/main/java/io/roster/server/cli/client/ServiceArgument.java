@@ -2,7 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.client;
 
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.roster.proto.v1.GetServiceRequest;
+import io.roster.proto.v1.ListServicesRequest;
 import io.roster.proto.v1.ServiceRef;
+import java.util.List;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
@@ -19,12 +24,34 @@ final class ServiceArgument {
         return group.service(name);
     }
 
-    /** The name of a service; the group and the namespace only if they are not the default ones. */
-    static String text(ServiceRef service) {
-        String text = service.getName();
-        if (!service.getGroup().equals("DEFAULT_GROUP")) {
-            text += " -g " + service.getGroup();
+    /** Fails if the service does not exist. */
+    void requireIn(Connection server) {
+        try {
+            var unused = server.registry()
+                    .getService(GetServiceRequest.newBuilder().setService(ref()).build());
+        } catch (StatusRuntimeException refusal) {
+            if (refusal.getStatus().getCode() != Status.Code.NOT_FOUND) {
+                throw refusal;
+            }
+            List<String> known = server
+                    .registry()
+                    .listServices(ListServicesRequest.newBuilder()
+                            .setNamespace(ref().getNamespace())
+                            .setGroup(ref().getGroup())
+                            .setPageSize(ServerCommand.PAGE)
+                            .build())
+                    .getServicesList()
+                    .stream()
+                    .map(each -> each.getService().getName())
+                    .toList();
+            throw new CommandException("not found: service " + text(ref()) + Suggestion.of(name, known));
         }
-        return service.getNamespace().equals("public") ? text : text + " -n " + service.getNamespace();
+    }
+
+    /** A service as commands name it: the group and the namespace only if they are not the default ones. */
+    static String text(ServiceRef service) {
+        return service.getName()
+                + (List.of("", "DEFAULT_GROUP").contains(service.getGroup()) ? "" : " -g " + service.getGroup())
+                + (List.of("", "public").contains(service.getNamespace()) ? "" : " -n " + service.getNamespace());
     }
 }

@@ -6,34 +6,25 @@ import io.roster.proto.v1.ListServicesRequest;
 import io.roster.proto.v1.ListServicesResponse;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** The command {@code services}. */
-@Command(name = "services", description = "Lists the services with their numbers of instances.")
+@Command(description = "Lists the services with their numbers of instances.")
 final class ServicesCommand extends ServerCommand {
 
     @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Only services whose names begin with this text.")
     private String prefix = "";
 
-    @Option(
-            names = {"-n", "--namespace"},
-            paramLabel = "NAME",
-            description = "Only services of this namespace. Default: all.")
-    private String namespace = "*";
-
-    @Option(
-            names = {"-g", "--group"},
-            paramLabel = "NAME",
-            description = "Only services of this group. Default: all.")
-    private String group = "";
+    @Mixin
+    private final GroupFilter filter = new GroupFilter();
 
     @Override
     void run(Connection server, PrintWriter out) {
         Table table = new Table("NAMESPACE", "GROUP", "SERVICE", "INSTANCES", "HEALTHY", "REVISION");
         ListServicesRequest.Builder request = ListServicesRequest.newBuilder()
-                .setNamespace(namespace)
-                .setGroup(group)
+                .setNamespace(filter.namespace.isEmpty() ? "*" : filter.namespace)
+                .setGroup(filter.group)
                 .setNamePrefix(prefix)
                 .setPageSize(PAGE);
         ListServicesResponse page;
@@ -56,6 +47,4 @@ final class ServicesCommand extends ServerCommand {
             table.print(out);
         }
     }
-
-    private static final int PAGE = 1_000;
 }

@@ -9,9 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** The command {@code subscribers}. */
-@Command(
-        name = "subscribers",
-        description = "Lists the subscribers of a service, and shows whether they have the current list.")
+@Command(description = "Lists the subscribers of a service, and shows whether they have the current list.")
 final class SubscribersCommand extends ServerCommand {
 
     @Mixin
@@ -23,8 +21,11 @@ final class SubscribersCommand extends ServerCommand {
                 .getPropagation(GetPropagationRequest.newBuilder()
                         .setService(service.ref())
                         .build());
+        if (propagation.getSubscribers() == 0) {
+            service.requireIn(server);
+        }
         if (isJson()) {
-            out.println(json(propagation, false));
+            out.println(json(propagation, true));
         } else {
             PropagationText.print(propagation, out);
         }

@@ -2,10 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.client;
 
+import io.roster.proto.v1.InstanceKey;
+import io.roster.server.text.Text;
 import java.io.PrintWriter;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 
 /** Prints rows in columns. Used by one thread. */
 final class Table {
@@ -64,5 +71,23 @@ final class Table {
             return ms / 60_000 + " min";
         }
         return ms < 172_800_000 ? ms / 3_600_000 + " h" : ms / 86_400_000 + " d";
+    }
+
+    static String address(InstanceKey instance) {
+        return Text.address(instance.getIp(), instance.getPort());
+    }
+
+    /** A time of day with its date, in the zone of the reader. */
+    static String time(long epochMs) {
+        return LocalDateTime.ofInstant(Instant.ofEpochMilli(epochMs), ZoneId.systemDefault())
+                .format(DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT));
+    }
+
+    /** A constant of a message in words: {@code check failed} for {@code REASON_CHECK_FAILED}. */
+    static String words(Enum<?> constant) {
+        return constant.name()
+                .substring(constant.name().indexOf('_') + 1)
+                .toLowerCase(Locale.ROOT)
+                .replace('_', ' ');
     }
 }

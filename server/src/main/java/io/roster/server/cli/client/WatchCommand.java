@@ -3,6 +3,7 @@
 package io.roster.server.cli.client;
 
 import io.roster.proto.v1.Instance;
+import io.roster.proto.v1.InstanceKey;
 import io.roster.proto.v1.ServerMessage;
 import io.roster.proto.v1.WatchRequest;
 import io.roster.server.text.Text;
@@ -10,13 +11,15 @@ import java.io.PrintWriter;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
+import java.util.HashSet;
 import java.util.Iterator;
+import java.util.Set;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** The command {@code watch}. */
-@Command(name = "watch", description = "Prints the list of a service and then each change, until it is interrupted.")
+@Command(description = "Prints the list of a service and then each change (+ added, ~ changed, - removed).")
 final class WatchCommand extends ServerCommand {
 
     @Mixin
@@ -29,6 +32,8 @@ final class WatchCommand extends ServerCommand {
                         .setService(service.ref())
                         .setAcceptsParts(true)
                         .build());
+        Set<InstanceKey> listed = new HashSet<>();
+        boolean isContinued = false;
         while (messages.hasNext()) {
             ServerMessage message = messages.next();
             if (isJson()) {
@@ -36,14 +41,23 @@ final class WatchCommand extends ServerCommand {
             } else if (message.hasSnapshot()) {
                 out.println(now() + " revision " + message.getSnapshot().getRevision() + ", "
                         + message.getSnapshot().getInstancesCount() + " instances");
-                message.getSnapshot().getInstancesList().forEach(each -> out.println("  = " + text(each)));
+                if (!isContinued) {
+                    listed.clear();
+                }
+                isContinued = message.getSnapshot().getMore();
+                for (Instance each : message.getSnapshot().getInstancesList()) {
+                    listed.add(key(each));
+                    out.println("  = " + text(each));
+                }
             } else if (message.hasDiff()) {
                 out.println(now() + " revision " + message.getDiff().getToRevision());
-                message.getDiff().getUpsertedList().forEach(each -> out.println("  + " + text(each)));
+                message.getDiff()
+                        .getUpsertedList()
+                        .forEach(each -> out.println((listed.add(key(each)) ? "  + " : "  ~ ") + text(each)));
+                message.getDiff().getRemovedList().forEach(listed::remove);
                 message.getDiff()
                         .getRemovedList()
-                        .forEach(each ->
-                                out.println("  - " + Table.printable(Text.address(each.getIp(), each.getPort()))));
+                        .forEach(each -> out.println("  - " + Table.printable(Table.address(each))));
             } else {
                 out.println(now() + " " + Table.printable(message.getGoAway().getMessage()));
             }
@@ -65,5 +79,13 @@ final class WatchCommand extends ServerCommand {
                 + (instance.getHealthy() ? "" : " unhealthy")
                 + (instance.getWeight() == 1 ? "" : " weight " + instance.getWeight())
                 + (instance.getMetadataCount() == 0 ? "" : " " + new TreeMap<>(instance.getMetadataMap())));
+    }
+
+    private static InstanceKey key(Instance instance) {
+        return InstanceKey.newBuilder()
+                .setIp(instance.getIp())
+                .setPort(instance.getPort())
+                .setCluster(instance.getCluster())
+                .build();
     }
 }

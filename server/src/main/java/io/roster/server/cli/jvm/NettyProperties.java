@@ -16,11 +16,15 @@ public final class NettyProperties {
     /** The events of Netty's memory pools would load the Flight Recorder at the first connection. This takes 80 ms. */
     private static final String RECORDS_EVENTS = "false";
 
+    /** Ids of channels never leave the process. Netty would search for a hardware address, and warn if there is none. */
+    private static final String MACHINE_ID = "02:00:00:00:00:01";
+
     private NettyProperties() {}
 
     /** Sets the properties that the command line of the JVM does not set. Must be called before Netty is used. */
     public static void set() {
         System.getProperties().putIfAbsent(PREFIX + "leakDetection.samplingInterval", LEAK_SAMPLING);
         System.getProperties().putIfAbsent(PREFIX + "jfr.enabled", RECORDS_EVENTS);
+        System.getProperties().putIfAbsent(PREFIX + "machineId", MACHINE_ID);
     }
 }

@@ -20,6 +20,7 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The secret by which members without certificates recognize each other: {@code token.key}. Once all members have proved that they
@@ -54,6 +55,13 @@ public final class ClusterKey {
         this.members = members;
         this.disk = disk;
         this.isRequired = Files.exists(file) && isSignature(Files.readString(file, StandardCharsets.ISO_8859_1), FILE);
+    }
+
+    /** Logs that a member has no key. That is no warning at a loopback address, which only programs of this machine reach. */
+    public static void logAbsence(String member) {
+        log.atLevel(member.matches("(127\\..*|localhost|\\[::1]):\\d+") ? Level.INFO : Level.WARN)
+                .log(
+                        "the cluster port accepts every caller (expected: the same token-key on all servers, or cluster-ca)");
     }
 
     /** Whether calls and answers without a proof are refused. */

@@ -78,7 +78,9 @@ public final class ConfigClients {
         return result.getClientsList().stream()
                 .map(each -> new ListeningClient(
                         each.getAddress(),
+                        each.getPort(),
                         each.getApp(),
+                        each.getLabelsMap(),
                         each.getRevision(),
                         each.getMd5(),
                         each.getGray(),
@@ -122,7 +124,9 @@ public final class ConfigClients {
                 own.of(ConfigMapper.key(request.getKey()))
                         .forEach(each -> result.addClientsBuilder()
                                 .setAddress(each.address())
+                                .setPort(each.port())
                                 .setApp(each.app())
+                                .putAllLabels(each.labels())
                                 .setRevision(each.revision())
                                 .setMd5(each.md5())
                                 .setGray(each.gray())

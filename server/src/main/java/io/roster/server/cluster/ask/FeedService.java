@@ -49,6 +49,7 @@ public final class FeedService extends ClusterGrpc.ClusterImplBase {
     private final Membership membership;
     private final ActiveChecks checks;
     private final SubscriberReports subscribers;
+    private final OperatorQuestions questions;
     private final ConfigClients configClients;
     private final Registry registry;
     private final Executor slow;
@@ -69,11 +70,13 @@ public final class FeedService extends ClusterGrpc.ClusterImplBase {
             Membership membership,
             ActiveChecks checks,
             SubscriberReports subscribers,
+            OperatorQuestions questions,
             ConfigClients configClients,
             Registry registry,
             Executor slow) {
         this.checks = checks;
         this.subscribers = subscribers;
+        this.questions = questions;
         this.configClients = configClients;
         this.registry = registry;
         this.server = server;
@@ -96,11 +99,13 @@ public final class FeedService extends ClusterGrpc.ClusterImplBase {
                     StoredMapper.key(result.getInstance()),
                     result.getFailing());
             response.onCompleted();
+        } else if (question.hasOperatorCall()) {
+            answerInParts(questions.answer(question.getOperatorCall()), response);
         } else if (question.hasSubscribersOf()) {
             answerInParts(
                     subscribers
                             .own(StoredMapper.name(question.getSubscribersOf()))
-                            .thenApply(MemberSubscribers::answers),
+                            .thenApply(OperatorQuestions::answers),
                     response);
         } else {
             answerInParts(membership.answers().answer(question, slow), response);

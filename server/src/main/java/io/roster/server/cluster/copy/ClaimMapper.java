@@ -115,14 +115,16 @@ public final class ClaimMapper {
                 client.getLeased(),
                 client.getSession().isEmpty()
                         ? null
-                        : SessionHash.ofBytes(client.getSession().toByteArray()));
+                        : SessionHash.ofBytes(client.getSession().toByteArray()),
+                client.getApp());
     }
 
     static ReplicatedClient replicated(ClientIdentity client) {
         ReplicatedClient.Builder message = ReplicatedClient.newBuilder()
                 .setId(client.id())
                 .setPrincipal(client.principal())
-                .setLeased(client.isLeased());
+                .setLeased(client.isLeased())
+                .setApp(client.app());
         if (client.session() != null) {
             message.setSession(ByteString.copyFrom(client.session().bytes()));
         }

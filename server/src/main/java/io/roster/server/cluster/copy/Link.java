@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Receives the registrations of another member's clients. If the connection breaks, it connects again; the
@@ -209,7 +210,9 @@ final class Link {
         }
         // A member that is down can have another reason later, such as a certificate that has expired.
         if ((wasConnected || calls.route() == null) && reported.size() < MAX_REPORTED && reported.add(reason)) {
-            log.warn("member {} is not connected: {}", member, reason);
+            // The servers of a new cluster start one after the other.
+            boolean isLate = runs.mirror() == null && reason.matches("(?s).*(refused|resolve host).*");
+            log.atLevel(isLate ? Level.INFO : Level.WARN).log("member {} is not connected: {}", member, reason);
         }
 
         calls.route(needsRelay && !isLeaving ? context.routes().apply(member.name()) : null);

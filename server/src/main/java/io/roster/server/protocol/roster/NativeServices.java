@@ -3,7 +3,6 @@
 package io.roster.server.protocol.roster;
 
 import io.roster.proto.v1.GoAway;
-import io.roster.proto.v1.Servers;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.protocol.roster.call.NativeDecoder;
 import io.roster.server.protocol.roster.call.OpenStreams;
@@ -71,10 +70,9 @@ public final class NativeServices {
 
     /** Sends all clients the servers of the cluster if another one has connected. Called on one loop. */
     public void announceServers() {
-        List<String> servers = context.servers();
+        List<String> servers = context.servers(0);
         if (servers.size() > 1 && !announced.containsAll(servers)) {
-            context.streams()
-                    .announce(Servers.newBuilder().addAllServers(servers).build());
+            context.streams().announce();
         }
         // Those that are missing now may return, and the clients keep them.
         announced.addAll(servers);

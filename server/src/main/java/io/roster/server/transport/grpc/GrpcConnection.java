@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,7 +83,9 @@ public final class GrpcConnection extends ChannelInboundHandlerAdapter {
             if (channel != null) {
                 keepAlive.add(connection, channel);
             }
-            return transport.toBuilder().set(KEY, connection).build();
+            SSLSession session = channel == null ? null : Connections.session(channel);
+            Attributes.Builder all = transport.toBuilder().set(KEY, connection);
+            return (session == null ? all : all.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, session)).build();
         }
     }
 

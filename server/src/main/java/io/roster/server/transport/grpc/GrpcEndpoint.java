@@ -7,6 +7,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.protobuf.services.ChannelzService;
@@ -14,6 +15,7 @@ import io.roster.server.security.AccessControl;
 import io.roster.server.security.Permission;
 import io.roster.server.transport.PartialMessageBudget;
 import io.roster.server.transport.PortConfig;
+import io.roster.server.transport.netty.Http2Server;
 import io.roster.server.transport.netty.NettyEventLoops;
 import io.roster.server.transport.netty.NewConnections;
 import io.roster.server.transport.netty.TlsContexts;
@@ -22,7 +24,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** The gRPC port, with the services of all protocols and with health, reflection and channelz. Thread: any. */
-public final class GrpcEndpoint {
+public final class GrpcEndpoint implements Http2Server {
 
     /** Accepts clients that ping every 5 s; gRPC's default would disconnect them. */
     private static final long MIN_CLIENT_PING_MS = 4_000;
@@ -85,6 +87,9 @@ public final class GrpcEndpoint {
                 services.isServing());
         ServerChannel listener = loops.newListener(port.limits().connections(), fresh);
         listener.config().setAutoRead(false);
+        if (port.tls() != null) {
+            listener.pipeline().addLast(new TlsConnections(TlsContexts.forGrpc(port.tls()), port.plainText(), loops));
+        }
         NettyServerBuilder builder = NettyServerBuilder.forAddress(port.address())
                 .bossEventLoopGroup(loops.group())
                 .workerEventLoopGroup(loops.group())
@@ -103,9 +108,7 @@ public final class GrpcEndpoint {
                 .addTransportFilter(
                         new GrpcConnection.Filter(port.limits().unread(), fresh, new KeepAlive(loops.all())))
                 .addTransportFilter(services.connections());
-        if (port.tls() != null) {
-            builder.sslContext(TlsContexts.forGrpc(port.tls()));
-        }
+
         for (ProtectedService service : services.all()) {
             add(builder, access, service, requests);
         }
@@ -151,6 +154,19 @@ public final class GrpcEndpoint {
     /** Accepts connections from now on. */
     public void accept() {
         listener.config().setAutoRead(true);
+    }
+
+    @Override
+    public void take(Channel connection, Runnable then) {
+        TlsConnections.pass(listener, connection, listener.pipeline(), then);
+    }
+
+    @Override
+    public void onRequest(Channel connection) {
+        GrpcConnection state = connection.pipeline().get(GrpcConnection.class);
+        if (state != null) {
+            state.onCall();
+        }
     }
 
     /** All services of the port. */

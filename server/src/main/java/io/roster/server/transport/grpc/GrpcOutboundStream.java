@@ -2,12 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.transport.grpc;
 
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.OutboundStream;
 import io.roster.server.transport.UnreadResponses;
+import java.net.InetSocketAddress;
 import java.util.function.Consumer;
 
 /**
@@ -46,6 +48,13 @@ public final class GrpcOutboundStream implements OutboundStream {
         this.connection = GrpcConnection.of(call.getAttributes());
         // Larger amounts of unread messages are counted, and a stream reports only that it is no longer ready.
         call.setOnReadyThreshold(UnreadResponses.SMALL_BYTES);
+    }
+
+    /** The port to which the client has connected; 0 if there is none. */
+    public int port() {
+        return call.getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR) instanceof InetSocketAddress local
+                ? local.getPort()
+                : 0;
     }
 
     /** Opens both directions. */

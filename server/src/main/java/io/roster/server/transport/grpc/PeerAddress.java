@@ -16,6 +16,11 @@ import java.net.SocketAddress;
  */
 public record PeerAddress(String host, String address) {
 
+    /** 0 if there is none. */
+    public int port() {
+        return address.equals(host) ? 0 : Integer.parseInt(address.substring(host.length() + 1));
+    }
+
     /** The address by which clients are counted; see {@link ClientNetwork}. */
     String network() {
         return ClientNetwork.of(host);

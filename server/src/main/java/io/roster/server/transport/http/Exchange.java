@@ -6,7 +6,6 @@ import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
@@ -268,7 +267,7 @@ public final class Exchange {
 
     /** Whether the connection is encrypted. */
     public boolean isSecure() {
-        return connection.channel().pipeline().get(SslHandler.class) != null;
+        return Connections.session(connection.channel()) != null;
     }
 
     public void setHeader(String name, String value) {

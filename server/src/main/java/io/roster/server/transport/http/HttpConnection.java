@@ -18,7 +18,6 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 import io.roster.server.transport.netty.Connections;
 import java.util.ArrayDeque;
@@ -255,7 +254,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     private boolean isInputShutdown() {
-        return ((DuplexChannel) channel).isInputShutdown();
+        return channel instanceof DuplexChannel socket && socket.isInputShutdown();
     }
 
     @Override
@@ -337,8 +336,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     /** The response is written: reads the next request, or closes the connection. */
     private void end() {
         if (isRefused && !isRead) {
-            if (channel.pipeline().get(SslHandler.class) == null) {
-                ((DuplexChannel) channel).shutdownOutput();
+            if (channel instanceof DuplexChannel socket && Connections.session(channel) == null) {
+                socket.shutdownOutput();
             }
             channel.eventLoop().schedule((Runnable) channel::close, REFUSED_MS, TimeUnit.MILLISECONDS);
         } else if (isLast) {

@@ -8,6 +8,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.handler.codec.DateFormatter;
 import io.grpc.netty.shaded.io.netty.handler.ssl.NotSslRecordException;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.transport.netty.Connections;
 import java.util.Date;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -98,12 +99,19 @@ final class HttpConnections extends ChannelInboundHandlerAdapter {
         if (count.incrementAndGet() >= max) {
             context.channel().config().setAutoRead(false);
         }
-        connection.closeFuture().addListener(end -> {
-            if (count.getAndDecrement() == max) {
-                updateAccepting();
-            }
-        });
+        Connections.whenLeft(connection, this::leave);
         context.fireChannelRead(connection);
+    }
+
+    /** Counts a request over HTTP/2 as a connection; returns false if there are too many. {@link #leave} must follow. */
+    boolean enter() {
+        return count.incrementAndGet() <= max;
+    }
+
+    void leave() {
+        if (count.getAndDecrement() == max) {
+            updateAccepting();
+        }
     }
 
     /** On the loop of the listening socket, where connections are also counted; so the last update is right. */

@@ -3,33 +3,29 @@
 package io.roster.server.transport.http;
 
 import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
-import io.grpc.netty.shaded.io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
-import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
-import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpDecoderConfig;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.loop.Threads;
 import io.roster.server.security.AccessControl;
-import io.roster.server.security.tls.ServerTls;
 import io.roster.server.transport.PortConfig;
+import io.roster.server.transport.netty.Connections;
+import io.roster.server.transport.netty.Http2Server;
 import io.roster.server.transport.netty.NettyEventLoops;
 import io.roster.server.transport.netty.NewConnections;
-import io.roster.server.transport.netty.TlsContexts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The main port, which serves HTTP. The event loops of the registry read requests and write responses. They also handle short
+ * The main port, which serves HTTP and passes gRPC on. The event loops of the registry read requests and write responses. They also handle short
  * requests, such as heartbeats; a few threads handle the others. Thread: any.
  */
 public final class HttpEndpoint implements AutoCloseable {
@@ -38,9 +34,6 @@ public final class HttpEndpoint implements AutoCloseable {
     private static final int WORKERS = 5;
 
     private static final int BACKLOG = 1_024;
-
-    /** Bounds what a connection has read while an earlier request is answered. */
-    private static final int MAX_READ_BYTES = 4_096;
 
     private final HttpConnections connections;
     private final RequestHandler handler;
@@ -74,7 +67,8 @@ public final class HttpEndpoint implements AutoCloseable {
             HttpLimits limits,
             AccessControl access,
             NettyEventLoops loops,
-            Supplier<Router> newRouter)
+            Supplier<Router> newRouter,
+            Http2Server http2)
             throws IOException {
         // Each connection has one request at a time, so the number of waiting ones is limited.
         ExecutorService workers =
@@ -89,17 +83,15 @@ public final class HttpEndpoint implements AutoCloseable {
                 workers);
         ChannelFuture binding = new ServerBootstrap()
                 .group(loops.group())
-                .channelFactory(() -> loops.newListener(port.limits().connections(), new NewConnections()))
+                .channelFactory(() -> newListener(loops, port))
                 .handler(connections)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.AUTO_READ, false)
                 .childOption(ChannelOption.TCP_NODELAY, true)
-                .childOption(
-                        ChannelOption.RECVBUF_ALLOCATOR,
-                        new AdaptiveRecvByteBufAllocator(MAX_READ_BYTES / 8, MAX_READ_BYTES / 4, MAX_READ_BYTES))
+
                 // A client may close its side after the request and still read the response.
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
-                .childHandler(initializer(port.tls(), limits, connections, handler))
+                .childHandler(new MainPortConnections(port, limits, connections, handler, http2))
                 .bind(port.address())
                 .awaitUninterruptibly();
         Throwable failure = binding.cause();
@@ -111,23 +103,16 @@ public final class HttpEndpoint implements AutoCloseable {
                 connections, handler, workers, connections.start(loops.all().get(0)), binding.channel());
     }
 
-    private static ChannelInitializer<Channel> initializer(
-            @Nullable ServerTls tls, HttpLimits limits, HttpConnections connections, RequestHandler handler)
-            throws IOException {
-        SslContext context = tls == null ? null : TlsContexts.forHttp(tls);
-        HttpDecoderConfig config = new HttpDecoderConfig()
-                .setMaxInitialLineLength(limits.headerBytes())
-                .setMaxHeaderSize(limits.headerBytes());
-        return new ChannelInitializer<>() {
+    private static ServerChannel newListener(NettyEventLoops loops, PortConfig port) {
+        ServerChannel listener = loops.newListener(port.limits().connections(), new NewConnections());
+        listener.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
             @Override
-            protected void initChannel(Channel connection) {
-                ChannelPipeline pipeline = connection.pipeline();
-                if (context != null) {
-                    pipeline.addLast(context.newHandler(connection.alloc()));
-                }
-                pipeline.addLast(new HttpServerCodec(config), new HttpConnection(connections, handler, connection));
+            public void channelRead(ChannelHandlerContext context, Object accepted) {
+                Connections.mayLeave((Channel) accepted);
+                context.fireChannelRead(accepted);
             }
-        };
+        });
+        return listener;
     }
 
     /**

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -77,6 +78,13 @@ public final class Router {
     /** Sets how requests below a path are answered that have no route. */
     public void unknownBelow(String base, UnknownPath unknown) {
         unknownBelow.put(base + '/', unknown);
+    }
+
+    /** Removes the routes whose paths do not pass a test. */
+    public void keepOnly(Predicate<String> path) {
+        exact.keySet().removeIf(path.negate());
+        prefixes.keySet().removeIf(path.negate());
+        unknownBelow.keySet().removeIf(path.negate());
     }
 
     /** The route of a request; there is always one. Empty segments of the path are ignored: {@code //a/} is {@code /a}. */

@@ -32,18 +32,26 @@ final class ConnectionLimitHandler extends ChannelInboundHandlerAdapter {
         Channel connection = (Channel) accepted;
         if (!(connection.remoteAddress() instanceof InetSocketAddress peer)) {
             // The connection is already closed, so its address is unknown.
-            connection.unsafe().closeForcibly();
+            refuse(connection);
             return;
         }
         InetAddress from = peer.getAddress();
         if (limit.enter(from, fresh::closeOldest)) {
             fresh.add(peer, connection);
             // One listener for both purposes, because each needs memory in every connection.
-            connection.closeFuture().addListener(end -> leave(peer));
+            Connections.whenLeft(connection, () -> leave(peer));
             context.fireChannelRead(connection);
         } else {
-            connection.unsafe().closeForcibly();
+            refuse(connection);
             limit.leave(from);
+        }
+    }
+
+    private static void refuse(Channel connection) {
+        if (connection.isRegistered()) {
+            connection.close();
+        } else {
+            connection.unsafe().closeForcibly();
         }
     }
 }

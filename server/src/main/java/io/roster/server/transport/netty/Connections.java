@@ -4,15 +4,20 @@ package io.roster.server.transport.netty;
 
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.socket.DuplexChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import io.grpc.netty.shaded.io.netty.util.AttributeKey;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** What all ports do with their connections. Thread: any. */
 public final class Connections {
+
+    private static final AttributeKey<CompletableFuture<Void>> LEFT = AttributeKey.valueOf("left");
 
     private Connections() {}
 
@@ -35,8 +40,38 @@ public final class Connections {
 
     /** The trusted certificate of the client, or null if it has sent none. */
     public static @Nullable X509Certificate certificate(Channel connection) {
+        return certificate(session(connection));
+    }
+
+    /** The TLS session of a connection, or of that of an HTTP/2 stream; null for plain text. */
+    public static @Nullable SSLSession session(Channel channel) {
+        Channel connection = channel instanceof DuplexChannel || channel.parent() == null ? channel : channel.parent();
         SslHandler tls = connection.pipeline().get(SslHandler.class);
-        return tls == null ? null : certificate(tls.engine().getSession());
+        return tls == null ? null : tls.engine().getSession();
+    }
+
+    /** Lets a connection {@link #leave} its port before it ends. */
+    public static void mayLeave(Channel connection) {
+        CompletableFuture<Void> left = new CompletableFuture<>();
+        connection.attr(LEFT).set(left);
+        var unused = connection.closeFuture().addListener(end -> left.complete(null));
+    }
+
+    /** The connection counts for another port from now on. */
+    public static void leave(Channel connection) {
+        connection.attr(LEFT).getAndSet(null).complete(null);
+    }
+
+    /** Runs a task when a connection no longer counts for the port that has it now. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The task does not fail.
+    public static void whenLeft(Channel connection, Runnable task) {
+        CompletableFuture<Void> left =
+                connection.hasAttr(LEFT) ? connection.attr(LEFT).get() : null;
+        if (left == null) {
+            connection.closeFuture().addListener(end -> task.run());
+        } else {
+            left.thenRun(task);
+        }
     }
 
     /** The certificate that the peer of a TLS session has presented; null if there is none. */

@@ -3,6 +3,7 @@
 package io.roster.server.transport.netty;
 
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.FixedRecvByteBufAllocator;
@@ -49,8 +50,15 @@ public final class NettyEventLoops implements AutoCloseable {
      */
     public NettyEventLoops(String name, int count, int mailboxLimit) {
         ThreadFactory threads = new DefaultThreadFactory(name, true);
-        this.group = new MultiThreadIoEventLoopGroup(
-                count, threads, epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        this.group =
+                new MultiThreadIoEventLoopGroup(
+                        count, threads, epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory()) {
+                    /** gRPC also gets connections whose first bytes were read already. */
+                    @Override
+                    public ChannelFuture register(Channel channel) {
+                        return channel.isRegistered() ? channel.newSucceededFuture() : super.register(channel);
+                    }
+                };
         for (EventExecutor executor : group) {
             loops.add(new NettyEventLoop(executor, mailboxLimit));
         }

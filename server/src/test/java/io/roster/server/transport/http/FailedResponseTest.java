@@ -4,6 +4,7 @@ package io.roster.server.transport.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.server.fixture.NoHttp2;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.Permission;
@@ -49,11 +50,13 @@ class FailedResponseTest {
         PortConfig port = new PortConfig(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 null,
+                null,
                 new PortLimits(
                         new ConnectionLimit("port", 10, 10, System::nanoTime), memory, UnreadResponses.unlimited()));
         HttpLimits limits = new HttpLimits(8_192, 1_000, 60_000, CorsOrigins.NONE);
         try (NettyEventLoops loops = new NettyEventLoops(1, 100);
-                HttpEndpoint http = HttpEndpoint.open(port, 10, limits, AccessControl.off(), loops, () -> router)) {
+                HttpEndpoint http =
+                        HttpEndpoint.open(port, 10, limits, AccessControl.off(), loops, () -> router, new NoHttp2())) {
             http.accept();
             try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), http.port())) {
                 socket.setSoTimeout(60_000);

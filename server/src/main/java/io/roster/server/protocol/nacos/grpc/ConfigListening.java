@@ -15,6 +15,7 @@ import io.roster.server.protocol.nacos.model.ConfigNames;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Principal;
 import io.roster.server.transport.grpc.GrpcOutboundStream;
+import io.roster.server.transport.grpc.PeerAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -54,6 +55,7 @@ final class ConfigListening implements ListeningClients.Waiter {
     private final GrpcOutboundStream out;
     private final EventLoop loop;
     private final String address;
+    private final int port;
     private final Map<String, String> labels;
     private final Map<ConfigKey, Listener> listeners = new HashMap<>(0);
 
@@ -98,16 +100,21 @@ final class ConfigListening implements ListeningClients.Waiter {
     }
 
     /**
-     * @param address the client's address without the port
+     *
      * @param labels the labels that the client has sent
      */
     ConfigListening(
-            NacosContext context, EventLoop loop, GrpcOutboundStream out, String address, Map<String, String> labels) {
+            NacosContext context,
+            EventLoop loop,
+            GrpcOutboundStream out,
+            PeerAddress peer,
+            Map<String, String> labels) {
         this.context = context;
         this.configs = context.shared().operator().configs();
         this.loop = loop;
         this.out = out;
-        this.address = address;
+        this.address = peer.host();
+        this.port = peer.port();
         this.labels = withoutPrefix(labels);
     }
 
@@ -250,7 +257,9 @@ final class ConfigListening implements ListeningClients.Waiter {
         ConfigEntry entry = configs.all().find(key);
         return ListeningClient.of(
                 address,
+                port,
                 labels.getOrDefault(APP_LABEL, ""),
+                labels,
                 entry,
                 entry == null ? null : versionFor(entry, clientIp),
                 md5);

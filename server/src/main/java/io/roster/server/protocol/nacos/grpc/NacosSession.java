@@ -90,7 +90,7 @@ final class NacosSession implements OutboundStream {
         outbox.confirmBy((service, view) -> pendingAcks.receipt(new PendingAcks.ListKey(service, view)));
         this.watches = new FuzzyWatches(context, context.watches(), loop, out);
         this.configs = new ConfigListening(
-                context, loop, out, connection.peer().host(), client.info().labels());
+                context, loop, out, connection.peer(), client.info().labels());
         this.configWatches = new FuzzyWatches(context, context.configWatches(), loop, out);
         context.keepAlive(fanout).add(this);
     }

@@ -3,7 +3,6 @@
 package io.roster.server.protocol.roster.call;
 
 import io.roster.proto.v1.GoAway;
-import io.roster.proto.v1.Servers;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,7 +25,7 @@ public final class OpenStreams {
         }
 
         /** The servers of the cluster to which the client can connect have changed. */
-        default void announce(Servers servers) {}
+        default void announce() {}
 
         /** Permissions have changed: ends the stream if its caller may no longer read what it is subscribed to. */
         void reauthorize();
@@ -68,8 +67,8 @@ public final class OpenStreams {
         return asked;
     }
 
-    public void announce(Servers servers) {
-        open.forEach(stream -> stream.announce(servers));
+    public void announce() {
+        open.forEach(OpenStream::announce);
     }
 
     public void reauthorize() {

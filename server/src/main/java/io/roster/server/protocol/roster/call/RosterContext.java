@@ -6,6 +6,7 @@ import io.roster.proto.v1.Have;
 import io.roster.server.operator.MemberView;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.push.Outbox;
+import io.roster.server.text.Text;
 import io.roster.server.transport.grpc.StreamLimits;
 import java.util.List;
 
@@ -24,11 +25,17 @@ public record RosterContext(
         NativeDecoder decoder,
         long maxGracePeriodMs) {
 
-    /** The gRPC addresses of the servers of the cluster to which clients can connect now. */
-    public List<String> servers() {
-        return shared.operator().server().members().all().stream()
+    /** The addresses of the servers of the cluster to which a client can connect now.
+     *
+     * @param port the port that it uses: a firewall may pass only the main ports */
+    public List<String> servers(int port) {
+        List<MemberView> all = shared.operator().server().members().all();
+        boolean isMain = !all.isEmpty() && all.get(0).info().port() == port;
+        return all.stream()
                 .filter(MemberView::isUsable)
-                .map(MemberView::grpcAddress)
+                .map(member -> isMain
+                        ? Text.address(member.info().host(), member.info().port())
+                        : member.grpcAddress())
                 .toList();
     }
 

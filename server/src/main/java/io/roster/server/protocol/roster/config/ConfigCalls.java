@@ -126,7 +126,7 @@ public final class ConfigCalls {
         ConfigCommand.Publish command = new ConfigCommand.Publish(
                 key,
                 request.getGray(),
-                request.getGray().isEmpty() ? null : rule(request),
+                request.getGray().isEmpty() ? null : rule(request.getGray(), request.getRule()),
                 content,
                 attributes,
                 condition(request.hasExpectedRevision() ? (Long) request.getExpectedRevision() : null),
@@ -170,8 +170,7 @@ public final class ConfigCalls {
         return current == null ? "" : current.attributes().type();
     }
 
-    private static GrayRule rule(PublishConfigRequest request) {
-        io.roster.proto.v1.GrayRule rule = request.getRule();
+    static GrayRule rule(String name, io.roster.proto.v1.GrayRule rule) {
         GrayRule decoded = switch (rule.getClientsCase()) {
             case ADDRESSES -> new GrayRule(GrayRule.Kind.ADDRESS, rule.getAddresses(), rule.getPriority());
             case TAG -> new GrayRule(GrayRule.Kind.TAG, rule.getTag(), rule.getPriority());
@@ -180,7 +179,7 @@ public final class ConfigCalls {
                 new GrayRule(GrayRule.Kind.PERCENT, Integer.toString(rule.getPercent()), rule.getPriority());
             case CLIENTS_NOT_SET -> throw RegistryException.invalid("rule", "none", "addresses, tag, label or percent");
         };
-        return ConfigRules.gray(request.getGray(), decoded);
+        return ConfigRules.gray(name, decoded);
     }
 
     private static ConfigCommand.Condition condition(@Nullable Long revision) {

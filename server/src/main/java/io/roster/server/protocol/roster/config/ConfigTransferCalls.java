@@ -15,8 +15,10 @@ import io.roster.proto.v1.ListConfigQuotasResponse;
 import io.roster.server.config.ConfigArchive;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigEntry;
+import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigQuota;
 import io.roster.server.config.ConfigRules;
+import io.roster.server.config.GrayRule;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.operator.ConfigOperations;
 import io.roster.server.operator.ConfigTransfers;
@@ -31,6 +33,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /** The calls of operators about many configurations, or about their clients. Thread: any that may work for long. */
 record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
@@ -38,12 +41,13 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
     private static final String IMPORT = "Config.Import";
 
     void addTo(UnaryMethods methods) {
-        methods.slow(
-                ConfigGrpc.getListListenersMethod(),
-                configs.searches(),
-                (request, caller) -> configs.listening(
-                                caller, ConfigCalls.key(request.getKey(), decoder), "Config.ListListeners")
-                        .thenApply(ConfigTransferCalls::listeners));
+        methods.slow(ConfigGrpc.getListListenersMethod(), configs.searches(), (request, caller) -> {
+            ConfigKey key = ConfigCalls.key(request.getKey(), decoder);
+            GrayRule rule = request.hasRule() ? ConfigCalls.rule("tried", request.getRule()) : null;
+            return configs.listening(caller, key, "Config.ListListeners")
+                    .thenApply(all -> listeners(
+                            all, client -> rule != null && rule.matches(key, client.address(), client.labels())));
+        });
         methods.slow(ConfigGrpc.getExportMethod(), configs.searches(), this::export);
         methods.slow(ConfigGrpc.getImportMethod(), configs.transfers().imports(), this::importAll);
         methods.now(ConfigGrpc.getListQuotasMethod(), (request, caller) -> listQuotas(caller));
@@ -54,7 +58,8 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
         });
     }
 
-    private static ListConfigListenersResponse listeners(Map<String, List<ListeningClient>> byServer) {
+    private static ListConfigListenersResponse listeners(
+            Map<String, List<ListeningClient>> byServer, Predicate<ListeningClient> isReached) {
         List<ConfigListener> all = new ArrayList<>();
         byServer.forEach((server, clients) -> clients.forEach(each -> all.add(ConfigListener.newBuilder()
                 .setAddress(each.address())
@@ -63,6 +68,8 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
                 .setCurrent(each.isCurrent())
                 .setGray(each.gray())
                 .setServer(server)
+                .setPort(each.port())
+                .setReached(isReached.test(each))
                 .build())));
         all.sort(Comparator.comparing(ConfigListener::getCurrent).thenComparing(ConfigListener::getAddress));
         return ListConfigListenersResponse.newBuilder()

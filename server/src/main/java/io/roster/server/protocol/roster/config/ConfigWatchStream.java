@@ -194,7 +194,9 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         boolean isCurrent = entry == null || entry.history().get(0).revision() <= sent;
         return new ListeningClient(
                 peer().host(),
-                "",
+                peer().port(),
+                labels.getOrDefault("app", ""),
+                labels,
                 isCurrent && wanted != null ? wanted.revision() : 0,
                 isCurrent && wanted != null ? wanted.digest().md5Text() : "",
                 wanted == null ? "" : wanted.gray(),

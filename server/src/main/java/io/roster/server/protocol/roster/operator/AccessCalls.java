@@ -118,15 +118,19 @@ final class AccessCalls {
             if (!config.isEmpty() && !message.getServicePrefix().isEmpty()) {
                 throw RegistryException.invalid("grants.config_prefix", config, "no service_prefix at the same time");
             }
+            String prefix = io.roster.server.security.Grant.prefixOf(config + message.getServicePrefix());
+            if (prefix == null || message.getServicePrefix().strip().equals("*")) {
+                throw RegistryException.invalid(
+                        config.isEmpty() ? "grants.service_prefix" : "grants.config_prefix",
+                        config + message.getServicePrefix(),
+                        io.roster.server.security.Grant.PREFIXES + "; none for all");
+            }
+            String namespace = message.getNamespace().strip();
             grants.add(
                     config.isEmpty()
-                            ? new io.roster.server.security.Grant(
-                                    role, message.getNamespace(), message.getServicePrefix())
+                            ? new io.roster.server.security.Grant(role, namespace, prefix)
                             : new io.roster.server.security.Grant(
-                                    role,
-                                    message.getNamespace(),
-                                    io.roster.server.security.Grant.Scope.CONFIGS,
-                                    config.equals(ALL_CONFIGS) ? "" : config));
+                                    role, namespace, io.roster.server.security.Grant.Scope.CONFIGS, prefix));
         }
         return grants;
     }

@@ -3,34 +3,76 @@
 package io.roster.server.protocol.roster.operator;
 
 import com.google.common.collect.Lists;
+import io.roster.proto.v1.ClientDetail;
 import io.roster.proto.v1.ClientKind;
+import io.roster.proto.v1.ClientSummary;
 import io.roster.proto.v1.DiscoveryClient;
 import io.roster.proto.v1.ListClientsRequest;
 import io.roster.proto.v1.ListClientsResponse;
 import io.roster.proto.v1.ListDiscoveryClientsResponse;
 import io.roster.proto.v1.OperatorGrpc;
 import io.roster.server.client.Client;
+import io.roster.server.client.RemoteClient;
 import io.roster.server.core.state.Registry;
 import io.roster.server.operator.DiscoveryClientView;
 import io.roster.server.operator.OperatorService;
+import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.protocol.roster.call.PageSize;
 import io.roster.server.protocol.roster.call.UnaryMethods;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The calls of the Operator service about clients. Thread: any. */
 final class ClientCalls {
 
     private ClientCalls() {}
 
-    static void addTo(UnaryMethods methods, OperatorService operator, Registry registry) {
-        methods.now(
+    static void addTo(UnaryMethods methods, ProtocolContext shared) {
+        OperatorService operator = shared.operator();
+        Registry registry = shared.registry();
+        Function<Client, CompletableFuture<ClientDetail>> detail = client -> shared.fanouts()
+                .subscriptionsOf(client)
+                .thenApply(all -> OperatorEncoder.detail(client, all, registry.nowMs()));
+        var pages = SharedCall.of(
+                operator,
                 OperatorGrpc.getListClientsMethod(),
-                (request, caller) ->
-                        page(request, operator.clientsAfter(caller, request.getPageToken()), registry.nowMs()));
+                request -> CompletableFuture.completedFuture(
+                        page(request, shared.clients().after(request.getPageToken()), registry.nowMs())));
+        var details = SharedCall.of(operator, OperatorGrpc.getGetClientMethod(), request -> {
+            Client client = shared.clients().find(request.getClientId());
+            return isOwn(client)
+                    ? detail.apply(Objects.requireNonNull(client))
+                    : CompletableFuture.completedFuture(ClientDetail.getDefaultInstance());
+        });
+        methods.later(OperatorGrpc.getListClientsMethod(), (request, caller) -> {
+            ListClientsResponse own =
+                    page(request, operator.clientsAfter(caller, request.getPageToken()), registry.nowMs());
+            return pages.ask(request, request.getAllServers())
+                    .thenApply(
+                            others -> others.isEmpty() ? own : merged(own, others, PageSize.of(request.getPageSize())));
+        });
         methods.later(OperatorGrpc.getGetClientMethod(), (request, caller) -> {
-            Client client = operator.client(caller, request.getClientId());
-            return operator.subscriptionsOf(caller, client)
-                    .thenApply(all -> OperatorEncoder.detail(client, all, registry.nowMs()));
+            operator.authorize(caller, "GetClient");
+            return details.ask(
+                            request,
+                            request.getAllServers() && !isOwn(shared.clients().find(request.getClientId())))
+                    .thenCompose(others -> {
+                        for (var other : others.entrySet()) {
+                            if (other.getValue().hasClient()) {
+                                ClientDetail.Builder found = other.getValue().toBuilder();
+                                found.getClientBuilder().setServer(other.getKey());
+                                return CompletableFuture.completedFuture(found.build());
+                            }
+                        }
+                        return detail.apply(operator.client(caller, request.getClientId()));
+                    });
         });
         methods.later(
                 OperatorGrpc.getListDiscoveryClientsMethod(),
@@ -55,6 +97,28 @@ final class ClientCalls {
             }
         }
         return page.build();
+    }
+
+    private static boolean isOwn(@Nullable Client client) {
+        return client != null && !(client instanceof RemoteClient);
+    }
+
+    private static ListClientsResponse merged(
+            ListClientsResponse own, Map<String, ListClientsResponse> others, int size) {
+        List<ClientSummary> all = new ArrayList<>(own.getClientsList());
+        others.forEach((server, page) -> page.getClientsList()
+                .forEach(client -> all.add(client.toBuilder().setServer(server).build())));
+        all.sort(Comparator.comparing(ClientSummary::getClientId));
+        if (all.size() < size) {
+            return ListClientsResponse.newBuilder().addAllClients(all).build();
+        }
+        // Several servers can have a client with the last id.
+        String last = all.get(size - 1).getClientId();
+        all.removeIf(client -> client.getClientId().compareTo(last) > 0);
+        return ListClientsResponse.newBuilder()
+                .addAllClients(all)
+                .setNextPageToken(last)
+                .build();
     }
 
     private static DiscoveryClient encoded(DiscoveryClientView client) {

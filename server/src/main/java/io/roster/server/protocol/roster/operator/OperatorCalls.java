@@ -12,6 +12,7 @@ import io.roster.proto.v1.OperatorGrpc;
 import io.roster.proto.v1.RemoveMemberResponse;
 import io.roster.proto.v1.ResolveHeldRemovalsRequest;
 import io.roster.proto.v1.ResolveHeldRemovalsResponse;
+import io.roster.proto.v1.ServerSummary;
 import io.roster.proto.v1.SetLogLevelResponse;
 import io.roster.server.core.command.EphemeralCommand.ResolveHeldRemovals;
 import io.roster.server.core.command.HeldRemovalsDecision;
@@ -22,6 +23,7 @@ import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.protocol.roster.call.NativeDecoder;
 import io.roster.server.protocol.roster.call.UnaryMethods;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** The Operator service, and its calls about the whole server and its cluster. Thread: any. */
 public final class OperatorCalls {
@@ -40,7 +42,7 @@ public final class OperatorCalls {
         addMembers(methods, operator);
         addHeldRemovals(methods, operator, decoder);
         new ServiceCalls(operator, shared.registry(), decoder).addTo(methods);
-        ClientCalls.addTo(methods, operator, shared.registry());
+        ClientCalls.addTo(methods, shared);
         NamespaceCalls.addTo(methods, operator, decoder);
         PropagationCalls.addTo(methods, operator.propagation(), epoch, decoder);
         HistoryCalls.addTo(methods, operator.history(), decoder);
@@ -49,9 +51,17 @@ public final class OperatorCalls {
     }
 
     private static void addServer(UnaryMethods methods, OperatorService operator, long epoch) {
-        methods.now(
+        var summaries = SharedCall.of(
+                operator,
                 OperatorGrpc.getGetServerMethod(),
-                (request, caller) -> OperatorEncoder.server(operator.server(), operator.stats(caller), epoch));
+                request -> CompletableFuture.completedFuture(
+                        OperatorEncoder.server(operator.server(), operator.stats(), epoch)));
+        methods.later(OperatorGrpc.getGetServerMethod(), (request, caller) -> {
+            ServerSummary own = OperatorEncoder.server(operator.server(), operator.stats(caller), epoch);
+            return summaries
+                    .ask(request, request.getAllServers())
+                    .thenApply(others -> others.values().stream().reduce(own, OperatorCalls::sum));
+        });
         methods.now(
                 OperatorGrpc.getEndStartupGraceMethod(),
                 (request, caller) -> EndStartupGraceResponse.newBuilder()
@@ -64,11 +74,34 @@ public final class OperatorCalls {
                         .build());
     }
 
+    /** Each server has all services and instances, so these are not added. */
+    private static ServerSummary sum(ServerSummary own, ServerSummary other) {
+        return own.toBuilder()
+                .setServers(own.getServers() + 1)
+                .setClients(own.getClients() + other.getClients())
+                .setStreams(own.getStreams() + other.getStreams())
+                .setConnections(own.getConnections() + other.getConnections())
+                .setSubscriptions(own.getSubscriptions() + other.getSubscriptions())
+                .setHeartbeats(own.getHeartbeats() + other.getHeartbeats())
+                .setRejectedCommands(own.getRejectedCommands() + other.getRejectedCommands())
+                .setRejectedStreams(own.getRejectedStreams() + other.getRejectedStreams())
+                .setRejectedConnections(own.getRejectedConnections() + other.getRejectedConnections())
+                .setSlowConsumers(own.getSlowConsumers() + other.getSlowConsumers())
+                .addAllPlainTextClients(other.getPlainTextClientsList().stream()
+                        .filter(host -> !own.getPlainTextClientsList().contains(host))
+                        .toList())
+                .build();
+    }
+
     private static void addMembers(UnaryMethods methods, OperatorService operator) {
         methods.now(
                 OperatorGrpc.getListMembersMethod(),
                 (request, caller) -> ListMembersResponse.newBuilder()
                         .addAllMembers(Lists.transform(operator.members(caller), OperatorEncoder::member))
+                        .setChangeable(operator.server()
+                                .settings()
+                                .getOrDefault("cluster-members", "")
+                                .startsWith("file:"))
                         .setDurableLog(OperatorEncoder.durableLog(
                                 operator.server().durableLog().get()))
                         .build());

@@ -82,6 +82,8 @@ final class OperatorEncoder {
                 .addAllPrincipals(
                         stats.principals().stream().map(OperatorEncoder::usage).toList())
                 .putAllLimits(server.settings())
+                .addAllPlainTextClients(server.plainTextClients().get())
+                .setServers(1)
                 .build();
     }
 

@@ -273,10 +273,12 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
     }
 
     @Override
-    public void announce(Servers servers) {
+    public void announce() {
         onLoop(() -> {
             if (session != null && !isLeaving && !out().isClosed()) {
-                out().send(ServerMessage.newBuilder().setServers(servers).build());
+                out().send(ServerMessage.newBuilder()
+                        .setServers(Servers.newBuilder().addAllServers(context.servers(out().port())))
+                        .build());
             }
         });
     }

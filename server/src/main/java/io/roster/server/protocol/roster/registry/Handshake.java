@@ -232,7 +232,7 @@ final class Handshake {
 
     /** Welcomes a new client. */
     ConnectSession welcome(NewClient created, Fanout fanout, GrpcOutboundStream out, ReplyWriter replies) {
-        Welcome.Builder welcome = welcome(created.client()).setSession(created.session());
+        Welcome.Builder welcome = welcome(created.client(), out).setSession(created.session());
         return open(created.client(), welcome, fanout, out, replies);
     }
 
@@ -241,7 +241,8 @@ final class Handshake {
      */
     ConnectSession welcomeBack(
             ConnectionBasedClient client, Fanout fanout, GrpcOutboundStream out, ReplyWriter replies) {
-        Welcome.Builder welcome = welcome(client).setSession(hello.getSession()).setResumed(isConnectionBased());
+        Welcome.Builder welcome =
+                welcome(client, out).setSession(hello.getSession()).setResumed(isConnectionBased());
         return open(client, welcome, fanout, out, replies);
     }
 
@@ -267,7 +268,7 @@ final class Handshake {
                 context, caller, client, registrations, outbox, encoder, replies, receipts, namespace);
     }
 
-    private Welcome.Builder welcome(ConnectionBasedClient client) {
+    private Welcome.Builder welcome(ConnectionBasedClient client, GrpcOutboundStream out) {
         ProtocolContext shared = context.shared();
         HeartbeatLimits heartbeats = shared.registry().limits().heartbeats();
         ServerIdentity identity = shared.operator().server().identity();
@@ -284,6 +285,6 @@ final class Handshake {
                 .setProtocolVersion(PROTOCOL_VERSION)
                 .setServerVersion(identity.version())
                 .setGracePeriodMs(gracePeriodMs)
-                .addAllServers(context.servers());
+                .addAllServers(context.servers(out.port()));
     }
 }

@@ -79,6 +79,7 @@ public final class RegistryCalls {
         methods.later(RegistryGrpc.getHeartbeatMethod(), calls::heartbeat);
         methods.now(RegistryGrpc.getGetServiceMethod(), calls::getService);
         methods.later(RegistryGrpc.getListServicesMethod(), calls::listServices);
+        methods.later(RegistryGrpc.getSearchMethod(), new SearchCall(context)::search);
         methods.now(OutboundMarshaller.of(RegistryGrpc.getListInstancesMethod()), calls::listInstances);
         return methods.service()
                 .add(

@@ -4,6 +4,7 @@ package io.roster.server.protocol.nacos.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.server.fixture.NoHttp2;
 import io.roster.server.operator.DurableLogView;
 import io.roster.server.operator.Members;
 import io.roster.server.operator.ServerState;
@@ -43,13 +44,15 @@ class ReadinessTest {
         PortConfig port = new PortConfig(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 null,
+                null,
                 new PortLimits(
                         new ConnectionLimit("port", 10, 10, System::nanoTime),
                         new PartialMessageBudget(1_000),
                         UnreadResponses.unlimited()));
         HttpLimits limits = new HttpLimits(8_192, 1_000, 10_000, CorsOrigins.NONE);
         try (NettyEventLoops loops = new NettyEventLoops(1, 100);
-                HttpEndpoint http = HttpEndpoint.open(port, 10, limits, AccessControl.off(), loops, () -> router)) {
+                HttpEndpoint http =
+                        HttpEndpoint.open(port, 10, limits, AccessControl.off(), loops, () -> router, new NoHttp2())) {
             http.accept();
             assertThat(ready(http)).startsWith("HTTP/1.1 503").endsWith("{\"status\":\"starting\"}");
             state.set(ServerState.READY);

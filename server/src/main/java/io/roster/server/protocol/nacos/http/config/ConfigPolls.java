@@ -170,7 +170,13 @@ final class ConfigPolls {
             return isOver()
                     ? null
                     : ListeningClient.of(
-                            address, "", entry, entry == null ? null : entry.versionFor(address, labels), md5);
+                            address,
+                            0,
+                            "",
+                            labels,
+                            entry,
+                            entry == null ? null : entry.versionFor(address, labels),
+                            md5);
         }
     }
 

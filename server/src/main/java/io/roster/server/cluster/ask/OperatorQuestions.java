@@ -4,14 +4,21 @@ package io.roster.server.cluster.ask;
 
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import io.roster.proto.cluster.v1.Answer;
+import io.roster.proto.cluster.v1.ClusterGrpc;
+import io.roster.proto.cluster.v1.OperatorCall;
 import io.roster.proto.cluster.v1.Question;
 import io.roster.proto.cluster.v1.Subscriber;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.client.RemoteClients;
+import io.roster.server.cluster.copy.Membership;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.operator.OtherServers;
 import io.roster.server.push.SubscriptionView;
 import io.roster.server.storage.StoredMapper;
 import java.util.ArrayList;
@@ -19,16 +26,52 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
-/** The subscribers that other members have. Stateless; thread: any. */
-public final class MemberSubscribers {
+/** Asks other members what operators want to know, and answers them. Thread: any. */
+public final class OperatorQuestions implements OtherServers {
     private static final long TIMEOUT_MS = 3_000;
 
-    private MemberSubscribers() {}
+    private final MemberCalls calls;
+    private final Membership membership;
+    private final Map<String, Function<byte[], CompletableFuture<byte[]>>> methods = new ConcurrentHashMap<>();
 
-    /** Asks members. One that does not answer in time, or is too old for the question, is left out. */
-    public static CompletableFuture<List<SubscriptionView>> ask(
-            MemberCalls calls, List<String> members, ServiceName service) {
+    public OperatorQuestions(MemberCalls calls, Membership membership) {
+        this.calls = calls;
+        this.membership = membership;
+    }
+
+    @Override
+    public CompletableFuture<Map<String, byte[]>> call(String method, byte[] request) {
+        Question question = Question.newBuilder()
+                .setOperatorCall(OperatorCall.newBuilder().setMethod(method).setRequest(ByteString.copyFrom(request)))
+                .build();
+        return calls.ask(membership.view().connected(), ClusterGrpc.getAskMethod(), question, TIMEOUT_MS)
+                .thenApply(answers -> Maps.transformValues(
+                        answers.given(), answer -> answer.getResponse().toByteArray()));
+    }
+
+    @Override
+    public void answer(String method, Function<byte[], CompletableFuture<byte[]>> own) {
+        methods.put(method, own);
+    }
+
+    CompletableFuture<Iterator<Answer>> answer(OperatorCall call) {
+        var own = methods.get(call.getMethod());
+        return own == null
+                ? CompletableFuture.failedFuture(Status.UNIMPLEMENTED.asException())
+                : CompletableFuture.completedFuture(call.getRequest().toByteArray())
+                        .thenCompose(own)
+                        .thenApply(response -> List.of(Answer.newBuilder()
+                                        .setResponse(ByteString.copyFrom(response))
+                                        .build())
+                                .iterator());
+    }
+
+    @Override
+    public CompletableFuture<List<SubscriptionView>> subscriptionsTo(ServiceName service) {
+        List<String> members = membership.view().connected();
         Question question = Question.newBuilder()
                 .setSubscribersOf(StoredMapper.name(service))
                 .build();

@@ -2,12 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.client;
 
-/** An option or a file that it names cannot be used. The message is for the user. */
-final class UnusableOptionException extends RuntimeException {
+/** A command cannot do what was asked. The message is for the user. */
+final class CommandException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    UnusableOptionException(String message) {
+    CommandException(String message) {
         super(message);
     }
 }

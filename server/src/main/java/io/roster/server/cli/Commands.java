@@ -1,0 +1,151 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli;
+
+import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.cli.client.Completion;
+import io.roster.server.cli.client.Suggestion;
+import io.roster.server.files.PrivateFiles;
+import io.roster.server.operator.ServerVersion;
+import io.roster.server.settings.ConfigException;
+import io.roster.server.text.Text;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** Runs every command but the server. Used by one thread. */
+final class Commands {
+
+    private static final List<String> LOCAL = List.of(
+            "server",
+            "backup",
+            "restore",
+            "recover",
+            "hash-password",
+            "new-token",
+            "logout",
+            "completion",
+            "version",
+            "help");
+
+    private final PrintWriter out;
+    private final PrintWriter err;
+
+    Commands(OutputStream out, OutputStream err) {
+        this.out = new PrintWriter(out, false, StandardCharsets.UTF_8);
+        this.err = new PrintWriter(err, false, StandardCharsets.UTF_8);
+    }
+
+    /**
+     * Runs the command that the arguments begin with.
+     *
+     * @return the exit code
+     * @throws ConfigException if there is no such command, or it cannot use its files
+     * @throws CommandLine.ParameterException if the arguments do not fit
+     */
+    int run(List<String> arguments) {
+        String name = ClientCommands.nameIn(arguments);
+        if (name != null) {
+            return ClientCommands.run(name, arguments, out, err);
+        }
+        List<String> rest = arguments.subList(1, arguments.size());
+        boolean asksForHelp = rest.contains("--help") || rest.contains("-h");
+        switch (arguments.get(0)) {
+            case "help", "--help", "-h" -> {
+                if (rest.isEmpty() || asksForHelp) {
+                    out.print(Help.COMMANDS);
+                } else {
+                    return run(Stream.concat(rest.stream(), Stream.of("--help")).toList());
+                }
+            }
+
+            case "version" -> out.println("Roster " + ServerVersion.text());
+            case "completion" ->
+                out.println(
+                        asksForHelp
+                                ? "Usage: source <(roster completion bash), the same with zsh, or: roster completion fish | source"
+                                : script(rest.isEmpty() ? "bash" : rest.get(0)));
+            case "__complete" -> Completion.of(rest, LOCAL).forEach(out::println);
+            case "logout" -> out.println(asksForHelp ? "Forgets what roster login has saved." : logOut());
+            default -> {
+                if (arguments.contains("--version") || arguments.contains("-V")) {
+                    return run(List.of("version"));
+                }
+                if (arguments.get(0).equals("server") || arguments.get(0).startsWith("-")) {
+                    out.print(Help.ofServer(arguments.contains("--help=all")));
+                } else {
+                    runOther(arguments.get(0), rest);
+                }
+            }
+        }
+        out.flush();
+        return 0;
+    }
+
+    private static String script(String shell) {
+        String script = Completion.script(shell);
+        if (script == null) {
+            throw new ConfigException("shell: " + Text.shown(shell) + " (expected: bash, zsh or fish)");
+        }
+        return script;
+    }
+
+    private static String logOut() {
+        try {
+            ClientCommands.logOut();
+            return "Logged out.";
+        } catch (IOException failure) {
+            throw new ConfigException(PrivateFiles.problem(failure));
+        }
+    }
+
+    private void runOther(String word, List<String> rest) {
+        Map<String, String> below = ClientCommands.below(word);
+        if (!below.isEmpty()) {
+            if (!rest.isEmpty() && !rest.get(0).startsWith("-")) {
+                throw unknown(word + ' ' + rest.get(0), Suggestion.of(rest.get(0), below.keySet()));
+            }
+            out.print(Help.of(word, below));
+            return;
+        }
+        CommandSpec spec = Stream.concat(CredentialCommands.specs().stream(), DataCommands.specs().stream())
+                .filter(each -> each.name().equals(word))
+                .findFirst()
+                .orElseThrow(() -> unknown(word, Suggestion.of(word, Completion.of(List.of(), LOCAL))));
+        CommandLine.ParseResult command = new CommandLine(spec).parseArgs(rest.toArray(new String[0]));
+        if (command.isUsageHelpRequested()) {
+            spec.name("roster " + word).commandLine().usage(out);
+        } else if (DataCommands.has(word)) {
+            DataCommands.run(command);
+        } else {
+            CredentialCommands.run(word);
+        }
+    }
+
+    private static ConfigException unknown(String typed, String suggestion) {
+        return new ConfigException("unknown command: " + Text.shown(typed)
+                + (suggestion.isEmpty() ? " (roster help lists them)" : suggestion));
+    }
+
+    /** What is wrong with the arguments of a command or of the server, in one line. */
+    static String problem(CommandLine.ParameterException wrong) {
+        if (!(wrong instanceof CommandLine.UnmatchedArgumentException unknown)) {
+            return String.valueOf(wrong.getMessage());
+        }
+        String typed = unknown.getUnmatched().get(0).split("=", 2)[0];
+        List<String> options = wrong.getCommandLine().getCommandSpec().options().stream()
+                .filter(option -> !option.hidden())
+                .map(OptionSpec::longestName)
+                .toList();
+        return typed.startsWith("-")
+                ? "unknown option: " + Text.shown(typed) + Suggestion.of(typed, options)
+                : "unexpected argument: " + Text.shown(typed);
+    }
+}

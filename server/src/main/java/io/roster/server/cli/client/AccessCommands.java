@@ -1,0 +1,172 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.client;
+
+import io.roster.proto.v1.CreateTokenRequest;
+import io.roster.proto.v1.CreateTokenResponse;
+import io.roster.proto.v1.DeleteTokenRequest;
+import io.roster.proto.v1.DeleteUserRequest;
+import io.roster.proto.v1.Grant;
+import io.roster.proto.v1.ListPrincipalsRequest;
+import io.roster.proto.v1.ListPrincipalsResponse;
+import io.roster.proto.v1.ListServicesRequest;
+import io.roster.proto.v1.SetUserRequest;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands about users, tokens and the login. */
+final class AccessCommands {
+
+    private static final String GRANT = "ROLE:NAMESPACE[:PREFIX]";
+    private static final String GRANT_HELP =
+            "read, write or operate; a namespace or *; how the names of services begin. Can be repeated.";
+
+    private AccessCommands() {}
+
+    private static List<Grant> grants(List<String> texts) {
+        return texts.stream()
+                .map(text -> {
+                    String[] parts = text.split(":", 3);
+                    if (parts.length < 2 || !List.of("read", "write", "operate").contains(parts[0])) {
+                        throw new CommandException(
+                                "--grant: " + text + " (expected: " + GRANT + ", such as read:public)");
+                    }
+                    return Grant.newBuilder()
+                            .setRole(Grant.Role.valueOf("ROLE_" + parts[0].toUpperCase(Locale.ROOT)))
+                            .setNamespace(parts[1])
+                            .setServicePrefix(parts.length > 2 ? parts[2] : "")
+                            .build();
+                })
+                .toList();
+    }
+
+    private static String text(Grant grant) {
+        return Table.words(grant.getRole())
+                + ':'
+                + grant.getNamespace()
+                + (grant.getServicePrefix().isEmpty() ? "" : ':' + grant.getServicePrefix())
+                + (grant.getConfigPrefix().isEmpty() ? "" : " (configurations " + grant.getConfigPrefix() + ')');
+    }
+
+    @Command(description = "Lists the users, tokens and certificates.")
+    static final class ListAll extends ServerCommand {
+        @Override
+        void run(Connection server, PrintWriter out) {
+            ListPrincipalsResponse all = server.operator().listPrincipals(ListPrincipalsRequest.getDefaultInstance());
+            Table table = new Table("NAME", "KIND", "GRANTS", "ROLES", "IN USERS FILE");
+            all.getPrincipalsList()
+                    .forEach(each -> table.row(
+                            each.getName(),
+                            Table.words(each.getKind()),
+                            each.getGrantsList().stream()
+                                    .map(AccessCommands::text)
+                                    .collect(Collectors.joining(" ")),
+                            String.join(" ", each.getRolesList()),
+                            each.getInUsersFile() ? "yes" : "no"));
+            print(all, table, out);
+        }
+    }
+
+    @Command(
+            description =
+                    "Creates a user, or replaces its grants and roles. Reads the password from the terminal or standard input.")
+    static final class SetUser extends ServerCommand {
+        @Parameters(paramLabel = "USER", description = "The name of the user.")
+        private String name = "";
+
+        @Option(names = "--grant", paramLabel = GRANT, description = GRANT_HELP)
+        private final List<String> grants = new ArrayList<>();
+
+        @Option(names = "--role", paramLabel = "NAME", description = "A role, such as ROLE_ADMIN. Can be repeated.")
+        private final List<String> roles = new ArrayList<>();
+
+        @Override
+        void run(Connection server, PrintWriter out) throws IOException {
+            SetUserRequest.Builder user = SetUserRequest.newBuilder()
+                    .setName(name)
+                    .addAllGrants(grants(grants))
+                    .addAllRoles(roles);
+            String password = Terminal.password("Password for " + name + " (empty: keep it)");
+            print(
+                    server.operator().setUser((password.isEmpty() ? user : user.setPassword(password)).build()),
+                    "Saved.",
+                    out);
+        }
+    }
+
+    @Command(description = "Removes a user.")
+    static final class DeleteUser extends ServerCommand {
+        @Parameters(paramLabel = "USER", description = "The name of the user.")
+        private String name = "";
+
+        @Override
+        void run(Connection server, PrintWriter out) {
+            print(
+                    server.operator()
+                            .deleteUser(
+                                    DeleteUserRequest.newBuilder().setName(name).build()),
+                    "Deleted.",
+                    out);
+        }
+    }
+
+    @Command(description = "Creates a token for a program, and prints it this one time.")
+    static final class CreateToken extends ServerCommand {
+        @Parameters(paramLabel = "TOKEN", description = "A name for the token.")
+        private String name = "";
+
+        @Option(names = "--grant", required = true, paramLabel = GRANT, description = GRANT_HELP)
+        private final List<String> grants = new ArrayList<>();
+
+        @Override
+        void run(Connection server, PrintWriter out) {
+            CreateTokenResponse created = server.operator()
+                    .createToken(CreateTokenRequest.newBuilder()
+                            .setName(name)
+                            .addAllGrants(grants(grants))
+                            .build());
+            print(created, created.getToken(), out);
+        }
+    }
+
+    @Command(description = "Revokes a token.")
+    static final class DeleteToken extends ServerCommand {
+        @Parameters(paramLabel = "TOKEN", description = "The name of the token.")
+        private String name = "";
+
+        @Override
+        void run(Connection server, PrintWriter out) {
+            print(
+                    server.operator()
+                            .deleteToken(DeleteTokenRequest.newBuilder()
+                                    .setName(name)
+                                    .build()),
+                    "Revoked.",
+                    out);
+        }
+    }
+
+    @Command(
+            description =
+                    "Saves the server, --ca and the token of the login for later commands. It does not save the password.")
+    static final class Login extends ServerCommand {
+        @Override
+        void run(Connection server, PrintWriter out) throws IOException {
+            var unused = server.registry()
+                    .listServices(ListServicesRequest.newBuilder()
+                            .setNamespace("*")
+                            .setPageSize(1)
+                            .build());
+            SavedLogin login = connection.toSave(server);
+            login.save();
+            out.println("Commands now ask " + login.server() + ". Saved in " + SavedLogin.file() + '.');
+        }
+    }
+}

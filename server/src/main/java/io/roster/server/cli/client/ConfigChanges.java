@@ -1,0 +1,224 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.client;
+
+import com.google.protobuf.ByteString;
+import io.roster.proto.v1.Configuration;
+import io.roster.proto.v1.DeleteConfigRequest;
+import io.roster.proto.v1.ExistingConfigs;
+import io.roster.proto.v1.ImportConfigsRequest;
+import io.roster.proto.v1.ImportConfigsResponse;
+import io.roster.proto.v1.PublishConfigRequest;
+import io.roster.proto.v1.RollbackConfigRequest;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands {@code config ...} that publish and remove. */
+final class ConfigChanges {
+
+    private static final String WHY = "Why; the history shows it.";
+    private static final String FORCE = "Publish even if the syntax is wrong.";
+
+    private ConfigChanges() {}
+
+    @Command(description = "Publishes a configuration. Its syntax is checked first.")
+    static final class Put extends ConfigCommand {
+        @Parameters(
+                index = "1",
+                arity = "0..1",
+                paramLabel = "FILE",
+                description = "The content. Default: standard input.")
+        private String file = "-";
+
+        @Option(
+                names = "--type",
+                paramLabel = "TYPE",
+                description = "Such as yaml or json. Default: as before, or as the name ends.")
+        private @Nullable String type;
+
+        @Option(
+                names = {"-m", "--message"},
+                paramLabel = "TEXT",
+                description = WHY)
+        private String message = "";
+
+        @Option(names = "--force", description = FORCE)
+        private boolean isForced;
+
+        @Override
+        void run(Connection server, PrintWriter out) throws IOException {
+            PublishConfigRequest.Builder request = publication(revision(server))
+                    .setContent(readText(file))
+                    .setMessage(message)
+                    .setForce(isForced);
+            print(server.configs().publish((type == null ? request : request.setType(type)).build()), out);
+        }
+    }
+
+    @Command(
+            description =
+                    "Opens a configuration in $VISUAL or $EDITOR, and publishes it unless somebody else has meanwhile.")
+    static final class Edit extends ConfigCommand {
+        @Option(
+                names = {"-m", "--message"},
+                paramLabel = "TEXT",
+                description = WHY)
+        private String message = "";
+
+        @Override
+        void run(Connection server, PrintWriter out) throws IOException {
+            long revision = revision(server);
+            Configuration before = revision == 0 ? Configuration.getDefaultInstance() : get(server, revision);
+            Path draft = Files.writeString(
+                    Files.createTempFile(
+                            "roster-",
+                            '-' + key().getDataId().replaceAll("[^\\w.]", "_").replaceAll(".*(.{64})", "$1")),
+                    before.getContent());
+            boolean isKept = false;
+            try {
+                edit(draft);
+                isKept = true;
+                String content = readText(draft.toString());
+                if (content.equals(before.getContent())) {
+                    out.println("Nothing has changed.");
+                } else {
+                    print(
+                            server.configs()
+                                    .publish(publication(revision)
+                                            .setContent(content)
+                                            .setEncryptedDataKey(before.getEncryptedDataKey())
+                                            .setMessage(message)
+                                            .setExpectedRevision(revision)
+                                            .build()),
+                            out);
+                }
+                isKept = false;
+            } finally {
+                if (isKept) {
+                    out.println("Your text is in " + draft);
+                } else {
+                    Files.deleteIfExists(draft);
+                }
+            }
+        }
+
+        private static void edit(Path file) throws IOException {
+            Process editor = new ProcessBuilder(
+                            "sh", "-c", "eval \"${VISUAL:-${EDITOR:-vi}}\" '\"$1\"'", "sh", file.toString())
+                    .inheritIO()
+                    .start();
+            if (editor.onExit().join().exitValue() != 0) {
+                throw new CommandException("the editor has failed, so nothing is published");
+            }
+        }
+    }
+
+    @Command(description = "Publishes an earlier version again.")
+    static final class Rollback extends ConfigCommand {
+        @Parameters(index = "1", paramLabel = "REVISION", description = "One that roster config history lists.")
+        private long revision;
+
+        @Option(
+                names = {"-m", "--message"},
+                paramLabel = "TEXT",
+                description = WHY)
+        private String message = "";
+
+        @Override
+        void run(Connection server, PrintWriter out) {
+            print(
+                    server.configs()
+                            .rollback(RollbackConfigRequest.newBuilder()
+                                    .setKey(key())
+                                    .setToRevision(revision)
+                                    .setMessage(message)
+                                    .build()),
+                    out);
+        }
+    }
+
+    @Command(description = "Removes a configuration. Its history stays.")
+    static final class Delete extends ConfigCommand {
+        @Option(
+                names = {"-m", "--message"},
+                paramLabel = "TEXT",
+                description = WHY)
+        private String message = "";
+
+        @Override
+        void run(Connection server, PrintWriter out) {
+            if (revision(server) == 0) {
+                throw notFound();
+            }
+            print(
+                    server.configs()
+                            .delete(DeleteConfigRequest.newBuilder()
+                                    .setKey(key())
+                                    .setMessage(message)
+                                    .build()),
+                    "Deleted.",
+                    out);
+        }
+    }
+
+    @Command(description = "Publishes all configurations of an export of Roster or Nacos, or none.")
+    static final class Import extends ServerCommand {
+        @Parameters(paramLabel = "FILE", description = "The zip file.")
+        private String file = "";
+
+        @Option(
+                names = {"-n", "--namespace"},
+                paramLabel = "NAME",
+                description = "The namespace. Default: public.")
+        private String namespace = "";
+
+        @Option(
+                names = "--existing",
+                paramLabel = "RULE",
+                description = "For those that exist with another content: refuse (default), skip or replace.")
+        private String existing = "refuse";
+
+        @Option(names = "--dry-run", description = "Only show what would happen.")
+        private boolean isDryRun;
+
+        @Option(names = "--force", description = FORCE)
+        private boolean isForced;
+
+        @Override
+        void run(Connection server, PrintWriter out) throws IOException {
+            if (!List.of("refuse", "skip", "replace").contains(existing)) {
+                throw new CommandException("--existing: " + existing + " (expected: refuse, skip or replace)");
+            }
+            ImportConfigsResponse result = server.configs()
+                    .import_(ImportConfigsRequest.newBuilder()
+                            .setNamespace(namespace)
+                            .setArchive(ByteString.copyFrom(ConfigCommand.read(file)))
+                            .setExisting(
+                                    ExistingConfigs.valueOf("EXISTING_CONFIGS_" + existing.toUpperCase(Locale.ROOT)))
+                            .setCheckOnly(isDryRun)
+                            .setForce(isForced)
+                            .build());
+            Table table = new Table("GROUP", "CONFIG", "EFFECT", "PROBLEM");
+            result.getConfigsList()
+                    .forEach(each -> table.row(
+                            each.getKey().getGroup(),
+                            each.getKey().getDataId(),
+                            Table.words(each.getEffect()),
+                            each.getProblem()));
+            result.getLeftOutList().forEach(each -> table.row("", "", "left out", each));
+            print(result, table, out);
+            if (result.getRefused()) {
+                throw new CommandException(
+                        "some exist already, so nothing is published; try --existing skip or --existing replace");
+            }
+        }
+    }
+}

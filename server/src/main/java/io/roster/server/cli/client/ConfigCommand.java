@@ -1,0 +1,119 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.client;
+
+import io.roster.proto.v1.ConfigHistoryRequest;
+import io.roster.proto.v1.ConfigHistoryResponse;
+import io.roster.proto.v1.ConfigKey;
+import io.roster.proto.v1.Configuration;
+import io.roster.proto.v1.GetConfigRequest;
+import io.roster.proto.v1.PublishConfigRequest;
+import io.roster.proto.v1.PublishConfigResponse;
+import io.roster.server.config.ConfigRules;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** A command about one configuration. */
+abstract class ConfigCommand extends ServerCommand {
+
+    static final int MAX_BYTES = 10 << 20;
+
+    @Parameters(index = "0", paramLabel = "CONFIG", description = "The name (data id) of the configuration.")
+    private String name = "";
+
+    @Mixin
+    private final GroupOptions group = new GroupOptions();
+
+    final ConfigKey key() {
+        return group.config(name);
+    }
+
+    /** @param revision 0 for what this caller would get */
+    final Configuration get(Connection server, long revision) {
+        return server.configs()
+                .get(GetConfigRequest.newBuilder()
+                        .setKey(key())
+                        .setRevision(revision)
+                        .build());
+    }
+
+    /** The versions for all clients, the newest first. */
+    final List<Configuration> versions(Connection server) {
+        return history(server).getVersionsList().stream()
+                .filter(each -> each.getGray().isEmpty())
+                .toList();
+    }
+
+    final ConfigHistoryResponse history(Connection server) {
+        return server.configs()
+                .history(ConfigHistoryRequest.newBuilder().setKey(key()).build());
+    }
+
+    /** The revision in force; 0 if there is none. */
+    final long revision(Connection server) {
+        return versions(server).stream()
+                .findFirst()
+                .filter(each -> !each.getRemoved())
+                .map(Configuration::getRevision)
+                .orElse(0L);
+    }
+
+    /** A request for this configuration. A new one has the type that its name ends with. */
+    final PublishConfigRequest.Builder publication(long revision) {
+        PublishConfigRequest.Builder request = PublishConfigRequest.newBuilder().setKey(key());
+        String type = revision == 0 ? ConfigRules.typeOf(name) : null;
+        return type == null ? request : request.setType(type);
+    }
+
+    final CommandException notFound() {
+        return new CommandException("not found: configuration " + name);
+    }
+
+    final void print(PublishConfigResponse published, PrintWriter out) {
+        print(published, "Published as revision " + published.getRevision() + '.', out);
+    }
+
+    /** Programs get a content as it is, terminals without characters that could control them. */
+    static void printContent(String content, PrintWriter out) {
+        if (Terminal.isPresent()) {
+            content.lines().forEach(line -> out.println(Table.printable(line.replace("\t", "    "))));
+        } else {
+            out.print(content);
+        }
+    }
+
+    /** The bytes of a file, or of standard input for {@code -}. */
+    static byte[] read(String file) throws IOException {
+        if (!file.equals("-") && Files.isDirectory(Path.of(file))) {
+            throw new CommandException(file + " is a directory (expected: a file)");
+        }
+        try (InputStream in = file.equals("-") ? System.in : Files.newInputStream(Path.of(file))) {
+            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+            if (bytes.length > MAX_BYTES) {
+                throw new CommandException(file + " is too long (expected: at most 10 MiB)");
+            }
+            return bytes;
+        }
+    }
+
+    static String readText(String file) throws IOException {
+        byte[] bytes = read(file);
+        try {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
+        } catch (CharacterCodingException other) {
+            throw new CommandException(file + " has another encoding (expected: UTF-8)");
+        }
+    }
+}

@@ -1,0 +1,204 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.client;
+
+import com.github.difflib.DiffUtils;
+import com.github.difflib.UnifiedDiffUtils;
+import io.roster.proto.v1.ConfigHistoryResponse;
+import io.roster.proto.v1.Configuration;
+import io.roster.proto.v1.ExportConfigsRequest;
+import io.roster.proto.v1.ExportConfigsResponse;
+import io.roster.proto.v1.ListConfigListenersRequest;
+import io.roster.proto.v1.ListConfigListenersResponse;
+import io.roster.proto.v1.ListConfigsRequest;
+import io.roster.proto.v1.ListConfigsResponse;
+import io.roster.server.files.PrivateFiles;
+import io.roster.server.text.Text;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.nio.channels.Channels;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands {@code config ...} that change nothing. */
+final class ConfigQueries {
+
+    private ConfigQueries() {}
+
+    @Command(description = "Prints the content of a configuration.")
+    static final class Get extends ConfigCommand {
+        @Option(names = "--revision", paramLabel = "NUMBER", description = "An earlier version.")
+        private long revision;
+
+        @Override
+        void run(Connection server, PrintWriter out) {
+            Configuration config = get(server, revision);
+            if (isJson()) {
+                out.println(json(config, true));
+            } else {
+                printContent(config.getContent(), out);
+            }
+        }
+    }
+
+    @Command(description = "Lists the configurations.")
+    static final class ListAll extends ServerCommand {
+        @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Only those whose names begin with this text.")
+        private String prefix = "";
+
+        @Mixin
+        private final GroupFilter filter = new GroupFilter();
+
+        @Override
+        void run(Connection server, PrintWriter out) {
+            Table table = new Table("NAMESPACE", "GROUP", "CONFIG", "TYPE", "REVISION", "CHANGED", "BY");
+            ListConfigsRequest.Builder request = ListConfigsRequest.newBuilder()
+                    .setNamespace(filter.namespace)
+                    .setGroup(filter.group)
+                    .setDataIdPrefix(prefix);
+            do {
+                ListConfigsResponse page = server.configs().list(request.build());
+                if (isJson()) {
+                    out.println(json(page, true));
+                }
+                page.getConfigsList()
+                        .forEach(each -> table.row(
+                                each.getKey().getNamespace(),
+                                each.getKey().getGroup(),
+                                each.getKey().getDataId(),
+                                each.getType(),
+                                each.getRevision(),
+                                Table.time(each.getChangedAtMs()),
+                                author(each)));
+                request.setPageToken(page.getNextPageToken());
+            } while (!request.getPageToken().isEmpty());
+            if (!isJson()) {
+                table.print(out);
+            }
+        }
+    }
+
+    private static String author(Configuration version) {
+        return version.getAuthor().isEmpty() ? version.getAddress() : version.getAuthor();
+    }
+
+    @Command(description = "Lists the versions of a configuration, the newest first.")
+    static final class History extends ConfigCommand {
+        @Override
+        void run(Connection server, PrintWriter out) {
+            ConfigHistoryResponse history = history(server);
+            if (history.getVersionsCount() == 0) {
+                throw notFound();
+            }
+            Table table = new Table("REVISION", "TIME", "BY", "BYTES", "GRAY", "WHY");
+            history.getVersionsList()
+                    .forEach(each -> table.row(
+                            each.getRevision(),
+                            Table.time(each.getChangedAtMs()),
+                            author(each),
+                            each.getRemoved() ? "removed" : Integer.toString(each.getLength()),
+                            each.getGray(),
+                            each.getMessage()));
+            print(history, table, out);
+        }
+    }
+
+    @Command(description = "Compares two versions of a configuration.")
+    static final class Diff extends ConfigCommand {
+        @Parameters(
+                index = "1",
+                arity = "0..1",
+                paramLabel = "FROM",
+                description = "A revision. Default: the one before the last.")
+        private long from;
+
+        @Parameters(index = "2", arity = "0..1", paramLabel = "TO", description = "A revision. Default: the last.")
+        private long to;
+
+        @Override
+        void run(Connection server, PrintWriter out) {
+            List<Long> revisions = versions(server).stream()
+                    .filter(each -> !each.getRemoved())
+                    .map(Configuration::getRevision)
+                    .toList();
+            if (revisions.isEmpty()) {
+                throw notFound();
+            }
+            long older = from == 0 ? revisions.get(Math.min(1, revisions.size() - 1)) : from;
+            long newer = to == 0 ? revisions.get(0) : to;
+            List<String> before = get(server, older).getContent().lines().toList();
+            List<String> after = get(server, newer).getContent().lines().toList();
+            UnifiedDiffUtils.generateUnifiedDiff(
+                            "revision " + older, "revision " + newer, before, DiffUtils.diff(before, after), 3)
+                    .forEach(line -> printContent(line + '\n', out));
+        }
+    }
+
+    @Command(description = "Lists the programs that listen to a configuration, and which revision each has.")
+    static final class Listeners extends ConfigCommand {
+        @Override
+        void run(Connection server, PrintWriter out) {
+            ListConfigListenersResponse all = server.configs()
+                    .listListeners(ListConfigListenersRequest.newBuilder()
+                            .setKey(key())
+                            .build());
+            if (all.getListenersCount() == 0 && revision(server) == 0) {
+                throw notFound();
+            }
+            Table table = new Table("ADDRESS", "APP", "REVISION", "UP TO DATE", "GRAY", "SERVER");
+            all.getListenersList()
+                    .forEach(each -> table.row(
+                            each.getPort() == 0 ? each.getAddress() : Text.address(each.getAddress(), each.getPort()),
+                            each.getApp(),
+                            each.getRevision(),
+                            each.getCurrent() ? "yes" : "no",
+                            each.getGray(),
+                            each.getServer()));
+            print(all, table, out);
+        }
+    }
+
+    @Command(description = "Writes the configurations of a namespace to a zip file, in the format of Nacos.")
+    static final class Export extends ServerCommand {
+        @Parameters(paramLabel = "FILE", description = "An existing file is replaced.")
+        private String file = "";
+
+        @Option(
+                names = {"-n", "--namespace"},
+                paramLabel = "NAME",
+                description = "The namespace. Default: public.")
+        private String namespace = "";
+
+        @Option(
+                names = {"-g", "--group"},
+                paramLabel = "NAME",
+                description = "Only this group. Default: all.")
+        private String group = "";
+
+        @Override
+        void run(Connection server, PrintWriter out) throws IOException {
+            ExportConfigsResponse export = server.configs()
+                    .export(ExportConfigsRequest.newBuilder()
+                            .setNamespace(namespace)
+                            .setGroup(group)
+                            .build());
+            if (export.getConfigs() == 0) {
+                throw new CommandException("there are no configurations to export");
+            }
+            try (OutputStream zip =
+                    Channels.newOutputStream(PrivateFiles.open(Path.of(file), StandardOpenOption.TRUNCATE_EXISTING))) {
+                export.getArchive().writeTo(zip);
+            }
+            print(
+                    export.toBuilder().clearArchive(),
+                    "Wrote " + export.getConfigs() + " configurations to " + file + '.',
+                    out);
+        }
+    }
+}

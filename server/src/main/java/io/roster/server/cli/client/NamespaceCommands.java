@@ -1,0 +1,73 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.client;
+
+import io.roster.proto.v1.DeleteNamespaceRequest;
+import io.roster.proto.v1.ListNamespacesRequest;
+import io.roster.proto.v1.ListNamespacesResponse;
+import io.roster.proto.v1.Namespace;
+import io.roster.proto.v1.SetNamespaceRequest;
+import java.io.PrintWriter;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands {@code namespace ...}. */
+final class NamespaceCommands {
+
+    private NamespaceCommands() {}
+
+    @Command(description = "Lists the namespaces.")
+    static final class ListAll extends ServerCommand {
+        @Override
+        void run(Connection server, PrintWriter out) {
+            ListNamespacesResponse all = server.operator().listNamespaces(ListNamespacesRequest.getDefaultInstance());
+            Table table = new Table("ID", "NAME", "DESCRIPTION");
+            all.getNamespacesList().forEach(each -> table.row(each.getId(), each.getName(), each.getDescription()));
+            print(all, table, out);
+        }
+    }
+
+    @Command(description = "Creates a namespace, or changes its name and description.")
+    static final class Create extends ServerCommand {
+        @Parameters(paramLabel = "NAMESPACE", description = "The id that programs use.")
+        private String id = "";
+
+        @Option(names = "--name", paramLabel = "TEXT", description = "The name that people see. Default: the id.")
+        private String name = "";
+
+        @Option(names = "--description", paramLabel = "TEXT", description = "What it is for.")
+        private String description = "";
+
+        @Override
+        void run(Connection server, PrintWriter out) {
+            print(
+                    server.operator()
+                            .setNamespace(SetNamespaceRequest.newBuilder()
+                                    .setNamespace(Namespace.newBuilder()
+                                            .setId(id)
+                                            .setName(name)
+                                            .setDescription(description))
+                                    .build()),
+                    "Saved.",
+                    out);
+        }
+    }
+
+    @Command(description = "Removes an empty namespace.")
+    static final class Delete extends ServerCommand {
+        @Parameters(paramLabel = "NAMESPACE", description = "Its id.")
+        private String id = "";
+
+        @Override
+        void run(Connection server, PrintWriter out) {
+            print(
+                    server.operator()
+                            .deleteNamespace(DeleteNamespaceRequest.newBuilder()
+                                    .setId(id)
+                                    .build()),
+                    "Deleted.",
+                    out);
+        }
+    }
+}

@@ -1,0 +1,46 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.client;
+
+import io.roster.proto.v1.GetServerRequest;
+import io.roster.proto.v1.ListMembersRequest;
+import io.roster.proto.v1.ListMembersResponse;
+import io.roster.proto.v1.ServerSummary;
+import java.io.PrintWriter;
+import picocli.CommandLine.Command;
+
+/** The command {@code status}. */
+@Command(description = "Shows the state of the server, with the numbers of its whole cluster.")
+final class StatusCommand extends ServerCommand {
+
+    @Override
+    void run(Connection server, PrintWriter out) {
+        ServerSummary all = server.operator()
+                .getServer(GetServerRequest.newBuilder().setAllServers(true).build());
+        ListMembersResponse members = server.operator().listMembers(ListMembersRequest.getDefaultInstance());
+        long unhealthy = all.getListedInstances() - all.getHealthyInstances();
+        Table table = new Table(
+                "Server",
+                server.address().hostPort() + ", Roster " + all.getVersion() + ", running for "
+                        + Table.duration(all.getUptimeMs()));
+        table.row(
+                "Cluster",
+                members.getMembersCount() == 0
+                        ? "none"
+                        : all.getServers() + " of " + members.getMembersCount() + " servers answer");
+        table.row("Durable log", MembersCommand.text(members.getDurableLog()));
+        table.row("Services", all.getServices());
+        table.row(
+                "Instances",
+                all.getHealthyInstances() + " healthy"
+                        + (unhealthy == 0 ? "" : ", " + unhealthy + " unhealthy (roster search --problems)"));
+        table.row("Clients", all.getClients() + " with " + all.getSubscriptions() + " subscriptions");
+        if (all.getHeldRemovals() > 0) {
+            table.row("Held removals", all.getHeldRemovals() + " (roster held)");
+        }
+        if (all.getPlainTextClientsCount() > 0) {
+            table.row("Plain text", String.join(", ", all.getPlainTextClientsList()));
+        }
+        print(all, table, out);
+    }
+}

@@ -1,0 +1,33 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.client;
+
+import java.io.BufferedReader;
+import java.io.Console;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+
+/** The person who types a command. Used by one thread. */
+@SuppressWarnings("SystemConsoleNull") // Only Java 22 to 24 have a console without a terminal.
+public final class Terminal {
+
+    private Terminal() {}
+
+    /** Whether a person reads the output, not a program. */
+    static boolean isPresent() {
+        return System.console() != null;
+    }
+
+    /** Reads a password without echo, else a line of standard input. Empty if there is none. */
+    public static String password(String prompt) throws IOException {
+        Console console = System.console();
+        if (console == null) {
+            return Objects.requireNonNullElse(
+                    new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine(), "");
+        }
+        char[] typed = console.readPassword("%s: ", prompt);
+        return typed == null ? "" : new String(typed);
+    }
+}

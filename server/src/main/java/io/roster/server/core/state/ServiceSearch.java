@@ -1,0 +1,137 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.core.state;
+
+import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.SearchWord;
+import io.roster.server.core.model.ServiceName;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A search through all services. Each shard goes through its own, in slices. Immutable.
+ *
+ * @param scope the services to look at
+ * @param operated those of which the caller may see disabled instances and applications
+ * @param words each must be in the name, or match the same instance
+ * @param hasProblem whether only instances with a problem match
+ * @param after the last service of the page before, or null
+ */
+public record ServiceSearch(
+        Predicate<ServiceName> scope,
+        Predicate<ServiceName> operated,
+        List<SearchWord> words,
+        boolean hasProblem,
+        @Nullable ServiceName after,
+        int size) {
+
+    /** Services and instances that are looked at in one slice: about a millisecond. */
+    private static final int SLICE = 4_000;
+
+    private static final int MAX_INSTANCES = 20;
+
+    /** Some of the services found; {@code total} counts all. */
+    public record Page(List<Found> services, int total, boolean hasMore) {}
+
+    /** A service with the first of its instances that match; none if the name alone does. */
+    public record Found(ServiceName service, List<Match> instances, int matching) {}
+
+    /** An instance; its problem is empty if it has none. */
+    public record Match(InstanceKey key, String app, String problem) {}
+
+    public CompletableFuture<Page> in(Registry registry) {
+        return RegistryShard.<Page>copyAll(registry.shards(), this::search).thenApply(parts -> {
+            List<Found> all = parts.stream()
+                    .flatMap(part -> part.services().stream())
+                    .sorted(Comparator.comparing(Found::service))
+                    .toList();
+            return new Page(
+                    all.subList(0, Math.min(size, all.size())),
+                    parts.stream().mapToInt(Page::total).sum(),
+                    all.size() > size);
+        });
+    }
+
+    /** Finds one service more than the page has, to show whether another page follows. */
+    private void search(RegistryShard shard, Consumer<List<Page>> done) {
+        TreeMap<ServiceName, Found> first = new TreeMap<>();
+        int[] total = {0};
+        shard.loop()
+                .inSlices(
+                        new ArrayList<>(shard.services().all()).iterator(),
+                        SLICE,
+                        0,
+                        service -> {
+                            ServiceName name = service.name();
+                            Found found = service.exists() && scope.test(name) ? find(service) : null;
+                            total[0] += found == null ? 0 : 1;
+                            if (found != null
+                                    && (after == null || name.compareTo(after) > 0)
+                                    && (first.size() <= size || name.compareTo(first.lastKey()) < 0)) {
+                                first.put(name, found);
+                                if (first.size() > size + 1) {
+                                    first.pollLastEntry();
+                                }
+                            }
+                            return 1 + service.claimCount();
+                        },
+                        () -> done.accept(List.of(new Page(List.copyOf(first.values()), total[0], false))));
+    }
+
+    private @Nullable Found find(ServiceState service) {
+        List<SearchWord> open = new ArrayList<>(words);
+        open.removeIf(word -> word.isIn(service.name().name()));
+        if (open.isEmpty() && !hasProblem) {
+            return new Found(service.name(), List.of(), 0);
+        }
+        boolean isOperator = operated.test(service.name());
+        List<Match> matches = new ArrayList<>(0);
+        service.forEachClaim(claim -> {
+            Instance shown =
+                    service.isNewest(claim) ? service.visible(claim.instance().key()) : null;
+            String app = isOperator ? claim.client().info().app() : "";
+            if (service.isNewest(claim)
+                    && (shown != null || isOperator)
+                    && matchesAll(open, shown == null ? claim.instance() : shown, app)) {
+                String problem = problem(claim, shown);
+                if (!hasProblem || !problem.isEmpty()) {
+                    matches.add(new Match(claim.instance().key(), app, problem));
+                }
+            }
+        });
+        return matches.isEmpty()
+                ? null
+                : new Found(
+                        service.name(),
+                        matches.stream()
+                                .sorted(Comparator.comparing(Match::key))
+                                .limit(MAX_INSTANCES)
+                                .toList(),
+                        matches.size());
+    }
+
+    private static boolean matchesAll(List<SearchWord> words, Instance instance, String app) {
+        for (SearchWord word : words) {
+            if (!word.matches(instance, app)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static String problem(Registration claim, @Nullable Instance shown) {
+        if (shown == null) {
+            return "disabled";
+        }
+        return !shown.isHealthy()
+                ? "unhealthy"
+                : claim.isHeld() || claim.client().isClosed() ? "lost" : "";
+    }
+}

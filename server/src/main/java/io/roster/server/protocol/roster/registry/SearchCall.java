@@ -1,0 +1,91 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.roster.registry;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Splitter;
+import io.roster.proto.v1.FoundService;
+import io.roster.proto.v1.SearchRequest;
+import io.roster.proto.v1.SearchResponse;
+import io.roster.server.core.model.SearchWord;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.ServiceSearch;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.roster.call.NativeEncoder;
+import io.roster.server.protocol.roster.call.PageSize;
+import io.roster.server.protocol.roster.call.RosterContext;
+import io.roster.server.protocol.roster.call.ServiceSummaries;
+import io.roster.server.security.AccessControl;
+import io.roster.server.security.Caller;
+import io.roster.server.security.Role;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.function.Predicate;
+
+/** The call {@code Registry.Search}. Thread: any. */
+final class SearchCall {
+
+    private static final int MAX_CHARACTERS = 256;
+    private static final int MAX_WORDS = 8;
+
+    /** Each search holds a reference to every service. */
+    private static final int MAX_RUNNING = 16;
+
+    private final RosterContext context;
+    private final Semaphore running = new Semaphore(MAX_RUNNING);
+
+    SearchCall(RosterContext context) {
+        this.context = context;
+    }
+
+    CompletableFuture<SearchResponse> search(SearchRequest request, Caller caller) {
+        AccessControl access = context.shared().access();
+        Predicate<ServiceName> readable = access.readable(caller);
+        String namespace = request.getNamespace().equals("*") ? "" : request.getNamespace();
+        String group = request.getGroup();
+        ServiceSearch search = new ServiceSearch(
+                name -> (namespace.isEmpty() || name.namespace().equals(namespace))
+                        && (group.isEmpty() || name.group().equals(group))
+                        && readable.test(name),
+                access.permitted(caller, Role.OPERATE),
+                words(request.getText()),
+                request.getProblems(),
+                request.hasAfter() ? context.decoder().service(request.getAfter()) : null,
+                PageSize.of(request.getPageSize()));
+        if (!running.tryAcquire()) {
+            throw RegistryException.exhausted("searches at once", MAX_RUNNING, "try again")
+                    .retryAfter(1_000);
+        }
+        return search.in(context.shared().registry())
+                .whenComplete((page, failure) -> running.release())
+                .thenApply(this::response);
+    }
+
+    private static List<SearchWord> words(String text) {
+        List<String> words = text.length() > MAX_CHARACTERS
+                ? List.of(text)
+                : Splitter.on(CharMatcher.whitespace()).omitEmptyStrings().splitToList(text);
+        if (text.length() > MAX_CHARACTERS || words.size() > MAX_WORDS) {
+            throw RegistryException.invalid(
+                    "text", text, "at most " + MAX_WORDS + " words and " + MAX_CHARACTERS + " characters");
+        }
+        return words.stream().map(SearchWord::new).toList();
+    }
+
+    private SearchResponse response(ServiceSearch.Page page) {
+        SearchResponse.Builder response =
+                SearchResponse.newBuilder().setTotal(page.total()).setMore(page.hasMore());
+        for (ServiceSearch.Found found : page.services()) {
+            FoundService.Builder service = response.addServicesBuilder()
+                    .setSummary(ServiceSummaries.of(context.shared().registry(), found.service()))
+                    .setMatching(found.matching());
+            found.instances()
+                    .forEach(match -> service.addInstancesBuilder()
+                            .setKey(NativeEncoder.key(match.key()))
+                            .setApp(match.app())
+                            .setProblem(match.problem()));
+        }
+        return response.build();
+    }
+}

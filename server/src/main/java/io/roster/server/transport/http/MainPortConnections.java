@@ -1,0 +1,98 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.transport.http;
+
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpDecoderConfig;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.roster.server.transport.ConnectionLimit;
+import io.roster.server.transport.PortConfig;
+import io.roster.server.transport.netty.Connections;
+import io.roster.server.transport.netty.FirstBytes;
+import io.roster.server.transport.netty.Http2Server;
+import io.roster.server.transport.netty.TlsContexts;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sets up each connection of the main port: for HTTP/1.1, or for gRPC and other requests over HTTP/2. Thread: the loop of the
+ * connection.
+ */
+final class MainPortConnections extends ChannelInitializer<Channel> {
+
+    private final PortConfig port;
+    private final @Nullable SslContext tls;
+    private final HttpDecoderConfig decoding;
+    private final HttpConnections connections;
+    private final RequestHandler handler;
+    private final Http2Server http2;
+
+    MainPortConnections(
+            PortConfig port, HttpLimits limits, HttpConnections connections, RequestHandler handler, Http2Server http2)
+            throws IOException {
+        this.port = port;
+        this.tls = port.tls() == null ? null : TlsContexts.forHttp(port.tls());
+        this.decoding = new HttpDecoderConfig()
+                .setMaxInitialLineLength(limits.headerBytes())
+                .setMaxHeaderSize(limits.headerBytes());
+        this.connections = connections;
+        this.handler = handler;
+        this.http2 = http2;
+    }
+
+    @Override
+    protected void initChannel(Channel connection) {
+        ChannelPipeline pipeline = connection.pipeline();
+        ReadSize size = new ReadSize();
+        connection.config().setRecvByteBufAllocator(size);
+        if (tls != null) {
+            pipeline.addLast(TlsContexts.handler(tls, port.plainText(), connection));
+        }
+        // From the start, so that a connection which says nothing is closed like an idle one.
+        HttpServerCodec codec = new HttpServerCodec(decoding);
+        HttpConnection requests = new HttpConnection(connections, handler, connection);
+        FirstBytes first = new FirstBytes((isHttp2, proceed) -> {
+            if (isHttp2) {
+                pipeline.remove(codec).remove(requests);
+                connections.remove(requests);
+                size.useHttp2();
+                handOver(connection, proceed);
+            } else {
+                proceed.run();
+            }
+        });
+        pipeline.addLast(first, codec, requests);
+    }
+
+    private void handOver(Channel connection, Runnable proceed) {
+        connection.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
+        Connections.leave(connection);
+        http2.take(connection, () -> {
+            Http2Requests.addTo(connection, stream -> open(connection, stream));
+            proceed.run();
+        });
+    }
+
+    /** A request over HTTP/2 is served and limited like a connection with one request. Returns false if there are too many. */
+    private boolean open(Channel connection, Channel stream) {
+        InetAddress from = ((InetSocketAddress) connection.remoteAddress()).getAddress();
+        ConnectionLimit limit = port.limits().connections();
+        Connections.whenLeft(stream, () -> {
+            connections.leave();
+            limit.leave(from);
+        });
+        boolean hasRoom = connections.enter();
+        if (!limit.enter(from, () -> false) || !hasRoom) {
+            return false;
+        }
+        http2.onRequest(connection);
+        stream.pipeline().addLast(new HttpConnection(connections, handler, stream));
+        return true;
+    }
+}

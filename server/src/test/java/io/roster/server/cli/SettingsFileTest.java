@@ -1,0 +1,68 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.roster.server.settings.ConfigException;
+import io.roster.server.settings.ServerConfig;
+import io.roster.server.settings.Setting;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+/** The settings file as people save it. */
+class SettingsFileTest {
+
+    @TempDir
+    private Path folder;
+
+    private ServerConfig read(String text, String charset) throws IOException {
+        Path file = Files.writeString(folder.resolve("roster.properties"), text, Charset.forName(charset));
+        return CommandLineConfig.gather(
+                new CommandLine(CommandLineConfig.spec()).parseArgs("--config=" + file), Map.of(), warning -> {});
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "port=1\ndata-dir=a",
+                "\uFEFFport=1\r\ndata-dir=a\r\n",
+                "port=1\rdata-dir=a\r",
+                "  port = 1 \n\n# 注释\ndata-dir: a\t",
+                "port=1 # ours\ndata-dir=\"a\"",
+                "--port=1\n--data-dir “a”",
+                "port\u00A0=\u00A01\ndata-dir=\\\n  a"
+            })
+    void eachFormGivesTheSameSettings(String text) throws IOException {
+        for (String charset : List.of("UTF-8", "UTF-16")) {
+            ServerConfig config = read(text, charset);
+            assertThat(List.of(config.text(Setting.PORT), config.text(Setting.DATA_DIR)))
+                    .containsExactly("1", "a");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "prot=1|unknown key prot (did you mean: port?)",
+                "port=many|port: many (expected: a number",
+                "data-dir=C:\\roster|a single backslash",
+                "data-dir=größe|not UTF-8"
+            })
+    void aMistakeIsNamedWithItsLine(String line, String cause) {
+        assertThatThrownBy(() -> read("# first\n" + line, "ISO-8859-1"))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContainingAll("line 2", cause);
+    }
+}
