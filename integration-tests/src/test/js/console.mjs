@@ -4,6 +4,7 @@
 // Uses the web console as a person does, in a real browser: node console.mjs SCENARIO URL CHROMIUM FOLDER
 // Screenshots are kept in the folder. The exit code is 0 if everything was as expected.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { chromium } from 'playwright-core';
@@ -36,6 +37,11 @@ const open = async (path) => {
 };
 const see = (text) => page.getByText(text).first().waitFor();
 const click = (name) => page.getByRole('button', { name, exact: true }).first().click();
+/** Clicks something dangerous, and answers its question. */
+const confirm = async (label, button) => {
+  await page.getByRole('button', { name: label, exact: true }).click();
+  await page.getByRole('dialog').getByRole('button', { name: button, exact: true }).click();
+};
 const shot = (name) => page.screenshot({ path: `${folder}/${name}.png` });
 
 /** An HTTP call as scripts make it. */
@@ -86,8 +92,31 @@ const scenarios = {
     await checkAccessibility('Chinese');
     await shot('chinese');
     await page.setViewportSize({ width: 380, height: 800 });
+    const button = await page.getByRole('button', { name: '说明原因' }).boundingBox();
+    assert.ok(button.x + button.width <= 380, 'the buttons of an instance are on a narrow page');
     assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= 380), 'a narrow page needs no scrolling to the side');
     await shot('narrow');
+    await click('说明原因');
+    await see('它是健康的');
+    assert.doesNotMatch((await page.getByRole('dialog').innerText()).replace('#true', ''), /[a-z]{2}/);
+  },
+
+  /** Each command that a page prints works as printed. */
+  async commands() {
+    await register("o'rders", '10.0.0.1');
+    await publish('orders.yaml', 'limit: 5');
+    const printed = new Set();
+    for (const path of ['', 'services?search=rde', "service/public/DEFAULT_GROUP/o'rders", 'clients', 'held', 'configs',
+      'config/public/DEFAULT_GROUP/orders.yaml', 'settings', 'audit']) {
+      await open(path);
+      await page.locator('details pre', { hasText: 'curl' }).waitFor({ state: 'attached' });
+      await page.waitForTimeout(300);
+      (await page.locator('details pre').allTextContents()).forEach((line) => printed.add(line));
+    }
+    assert.ok(printed.size > 15, [...printed].join('\n'));
+    for (const line of printed) {
+      assert.doesNotMatch(execFileSync('sh', ['-c', line], { stdio: 'pipe' }).toString(), /^\{"code"/, line);
+    }
   },
 
   /** A person creates a configuration, corrects a mistake, tries a change with some clients, compares and restores. */
@@ -98,7 +127,6 @@ const scenarios = {
     await page.getByRole('dialog').getByLabel('Name', { exact: true }).fill('shop.yaml');
     await page.getByRole('dialog').getByRole('button', { name: 'Continue' }).click();
     await content().fill('limit: 1\n  wrong: 2');
-    await page.getByLabel('Type').selectOption('yaml');
     await click('Publish');
     await see(/line 2, column 8/);
     await content().fill('limit: 1\nprice: 2\n');
@@ -120,7 +148,11 @@ const scenarios = {
     await publish('shop.yaml', 'limit: 4');
     await see('Somebody has published another content meanwhile.');
     await click('Load it');
-    await page.getByLabel('Restore revision 1').click();
+    await page.getByLabel('Compare revision 1').click();
+    await page.getByLabel('With revision').selectOption('2');
+    await page.getByRole('dialog').getByText('+ limit: 3').waitFor();
+    await click('Close');
+    await confirm('Restore revision 1', 'Restore');
     await see('Somebody has published another content meanwhile.');
     assert.equal(await read('shop.yaml'), 'limit: 1\nprice: 2\n');
     await shot('config');
@@ -131,10 +163,11 @@ const scenarios = {
     await content().fill('limit: 9');
     await page.getByLabel('Name of the trial').fill('trial');
     await page.getByLabel('Value', { exact: true }).fill('100');
+    await see('It reaches 0 of 0 programs that listen now.');
     await click('Publish for them');
     await see('100 % of all clients');
     assert.equal(await read('shop.yaml'), 'limit: 9');
-    await page.getByLabel('Publish trial for all').click();
+    await confirm('Publish trial for all', 'Publish for all');
     await page.getByText('Contents for some clients').waitFor({ state: 'detached' });
     assert.equal(await read('shop.yaml'), 'limit: 9');
 
@@ -174,12 +207,13 @@ const scenarios = {
     delays.sort((a, b) => a - b);
     console.log(`a change is on the page after ${Math.round(delays[5])} ms (median), ${Math.round(delays[9])} ms (longest)`);
     const listed = async () => JSON.parse(await http('GET', '/nacos/v1/ns/instance/list?serviceName=orders')).hosts.length;
-    await page.getByLabel('Disable: 10.0.0.1:8080').click();
+    await confirm('Disable: 10.0.0.1:8080', 'Disable');
     await see('disabled');
     assert.equal(await listed(), 10);
     await page.getByLabel('Enable: 10.0.0.1:8080').click();
     await page.getByLabel('Disable: 10.0.0.1:8080').waitFor();
     assert.equal(await listed(), 11);
+    assert.equal(await page.getByText('Remove override').count(), 0);
     await click('Drain');
     await page.getByRole('dialog').getByRole('button', { name: 'Drain' }).click();
     await see(/All subscribers have the new list/);
@@ -198,11 +232,11 @@ const scenarios = {
     await see(/^10 instances at /);
     await shot('changes');
     await page.getByText('The same on the command line').click();
-    await see(/roster call Operator\/Drain/);
+    await see(/roster drain orders 10.0.0.1:8080/);
     await open('namespaces');
     await page.getByLabel('Id').fill('staging');
     await click('Save');
-    await page.getByLabel('Delete staging').click();
+    await confirm('Delete staging', 'Delete');
     await page.getByLabel('Delete staging').waitFor({ state: 'detached' });
   },
 
@@ -226,7 +260,7 @@ const scenarios = {
       await register('payments', `10.0.0.${i}`, { 'preserved.heart.beat.interval': 500, 'preserved.heart.beat.timeout': 1000, 'preserved.ip.delete.timeout': 2000 });
     }
     await open('held');
-    await click('The programs are dead: remove');
+    await confirm('The programs are dead: remove', 'The programs are dead: remove');
     await see('No removal is held back.');
   },
 
@@ -260,13 +294,29 @@ const scenarios = {
     assert.equal(await drafts(), 0, 'the next user of the browser must not find drafts');
     await logIn('operator', 'secret');
     await page.getByRole('link', { name: 'Access' }).waitFor();
-    const operate = (method, request) => page.evaluate(([path, body]) =>
-      fetch(path, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body }).then((answer) => answer.text()),
-    [`/roster.v1.Operator/${method}`, JSON.stringify(request)]);
-    await operate('SetUserRole', { role: { name: 'shop', grants: [{ role: 'ROLE_WRITE', namespace: 'public', configPrefix: 'G/shop' }] } });
-    await operate('SetUser', { name: 'developer', password: 'secret', roles: ['shop', 'ROLE_ADMIN'] });
     await open('access');
-    await see('shop: write in public (Configurations: G/shop*); ROLE_ADMIN: operate in *');
+    const dialog = page.getByRole('dialog');
+    const save = async (name) => {
+      await dialog.getByLabel('Name', { exact: true }).fill(name);
+      await click('Save');
+      await page.getByLabel(`Change ${name}`).first().waitFor();
+      await dialog.waitFor({ state: 'detached' });
+    };
+    await click('New role');
+    await dialog.getByLabel('May').selectOption('ROLE_WRITE');
+    await dialog.getByLabel('Or configurations that begin with').fill('G/shop');
+    await click('Add a permission');
+    await save('shop');
+    await click('New user');
+    await dialog.getByLabel('Password').fill('secret');
+    await dialog.getByLabel('shop', { exact: true }).check();
+    await dialog.getByLabel('ROLE_ADMIN').check();
+    await checkAccessibility('a new user');
+    await save('developer');
+    await shot('access');
+    await see('ROLE_ADMIN: operate in *; shop: write in public (Configurations: G/shop*)');
+    await confirm('Delete developer', 'Delete');
+    await page.getByLabel('Change developer').waitFor({ state: 'detached' });
     await page.getByLabel('Name', { exact: true }).fill('prometheus');
     await page.getByLabel('Namespace').fill('*');
     await click('Create');
@@ -277,7 +327,7 @@ const scenarios = {
       return answer.status;
     };
     assert.equal(await metrics(), 200);
-    await page.getByLabel('Revoke prometheus').click();
+    await confirm('Revoke prometheus', 'Revoke');
     await page.getByLabel('Revoke prometheus').waitFor({ state: 'detached' });
     assert.notEqual(await metrics(), 200);
     await page.getByLabel('Old password').fill('secret');
@@ -309,11 +359,21 @@ const scenarios = {
     const start = performance.now();
     await click('Next page');
     await see('service-00100');
-    await page.getByLabel('Name begins with').fill('service-0199');
+    await page.getByLabel('Search').fill('ice-0199');
     await see('service-01990');
     await page.getByText('service-00100').waitFor({ state: 'detached' });
     console.log(`next page and search took ${Math.round(performance.now() - start)} ms`);
     await shot('many');
+    await page.getByRole('link', { name: 'service-01990' }).click();
+    await see('Subscribers');
+    await page.goBack();
+    await see('Found: 10');
+    await register('orders', '10.0.0.7');
+    await http('PUT', '/nacos/v1/ns/instance', { serviceName: 'orders', ip: '10.0.0.7', port: 8080, enabled: false });
+    await open('');
+    await page.getByRole('link', { name: 'unhealthy instances' }).click();
+    await see('10.0.0.7:8080');
+    await see(/^Found: 1$/);
   },
 };
 

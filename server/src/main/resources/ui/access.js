@@ -4,7 +4,7 @@
 // Pages about who may do what, and who has done what.
 import { html, useState } from './preact.js';
 import { call, useCall } from './api.js';
-import { access, Action, Failure, Form, mayEverywhere, Table } from './parts.js';
+import { access, Action, Dialog, Failure, Form, mayEverywhere, Table } from './parts.js';
 import { clock, t } from './text.js';
 
 const grantText = ({ role, namespace, servicePrefix, configPrefix }) => t('{0} in {1}', t(role.replace('ROLE_', '').toLowerCase()), namespace)
@@ -36,49 +36,96 @@ function Password() {
     <//>${isChanged && html`<p class="good" role="status">${t('The password is changed. Log in with it.')}</p>`}</section>`;
 }
 
+const GrantFields = () => html`
+  <label>${t('May')}<select name="role"><option value="ROLE_READ">${t('read')}</option><option value="ROLE_WRITE">${t('write')}</option><option value="ROLE_OPERATE">${t('operate')}</option></select></label>
+  <label>${t('Namespace')}<input name="namespace" defaultValue="public" required /></label>
+  <label>${t('Services that begin with')}<input name="servicePrefix" placeholder=${t('all')} /></label>
+  <label>${t('Or configurations that begin with')}<input name="configPrefix" placeholder="DEFAULT_GROUP/shop" /></label>`;
+
+/** The grants of a user or role, which can be added and removed before it is saved. */
+function Grants({ grants, onChange }) {
+  return html`<ul class="plain">${grants.map((grant) => html`<li>${grantText(grant)}
+      ${' '}<button type="button" aria-label=${t('Remove {0}', grantText(grant))} onClick=${() => onChange(grants.filter((each) => each !== grant))}>${t('Remove')}</button></li>`)}</ul>
+    <${Form} submit=${(grant) => onChange([...grants, grant])} button=${t('Add a permission')}><${GrantFields} /><//>`;
+}
+
+/** Creates or changes a user or, without `roles` to choose from, a role. */
+function Edit({ title, given = {}, roles, onClose }) {
+  const [grants, setGrants] = useState(given.grants ?? []);
+  const save = async ({ name, password, ...chosen }) => {
+    await (roles
+      ? call('Operator/SetUser', { name, password: password || undefined, grants, roles: Object.values(chosen) })
+      : call('Operator/SetUserRole', { role: { name, grants } }));
+    onClose();
+  };
+  return html`<${Dialog} title=${title} onClose=${onClose}><${Grants} grants=${grants} onChange=${setGrants} />
+    <${Form} submit=${save} button=${t('Save')}>
+      <label>${t('Name')}<input name="name" defaultValue=${given.name} readonly=${Boolean(given.name)} required /></label>
+      ${roles && html`<label>${t('Password')}<input name="password" type="password" autocomplete="new-password" required=${!given.name} placeholder=${given.name && t('unchanged')} /></label>
+        ${roles.map(({ name }) => html`<label class="inline"><input type="checkbox" name=${`role ${name}`} value=${name} defaultChecked=${given.roles?.includes(name)} />${name}</label>`)}`}
+    <//><//>`;
+}
+
 function Principals() {
   const { data, error, reload } = useCall('Operator/ListPrincipals');
-  const { data: roles, error: rolesError } = useCall('Operator/ListUserRoles');
+  const { data: listed, error: rolesError, reload: reloadRoles } = useCall('Operator/ListUserRoles');
   const [token, setToken] = useState('');
-  const create = async ({ name, role, namespace, servicePrefix }) => {
-    const created = await call('Operator/CreateToken', { name, grants: [{ role, namespace, servicePrefix }] });
-    setToken(created.token);
+  const [edited, edit] = useState(null);
+  const refresh = () => {
+    edit(null);
     reload();
+    reloadRoles();
   };
-  const remove = (name) => async () => {
-    await call('Operator/DeleteToken', { name });
-    reload();
+  const create = async ({ name, ...grant }) => {
+    setToken((await call('Operator/CreateToken', { name, grants: [grant] })).token);
+    refresh();
   };
+  const remove = (method, name) => () => call(method, { name }).then(refresh);
+  const roles = [ADMIN, ...(listed?.roles ?? [])];
+  const change = (row, method, question, choices) => html`
+    <button type="button" aria-label=${t('Change {0}', row.name)} onClick=${() => edit({ title: t('Change {0}', row.name), given: row, roles: choices })}>${t('Change')}</button>
+    ${' '}<${Action} label=${t('Delete {0}', row.name)} question=${question} run=${remove(method, row.name)}>${t('Delete')}<//>`;
+  const refused = t('Programs that use it are refused at once.');
+  const actions = (row) => (row.kind === 'KIND_TOKEN'
+    ? html`<${Action} label=${t('Revoke {0}', row.name)} question=${refused} run=${remove('Operator/DeleteToken', row.name)}>${t('Revoke')}<//>`
+    : row.inUsersFile ? html`<span class="soft">${t('in the users file')}</span>` : change(row, 'Operator/DeleteUser', refused, roles));
   const kinds = { KIND_USER: t('user'), KIND_TOKEN: t('token'), KIND_CERTIFICATE: t('certificate') };
-  const rows = (data?.principals ?? []).map((each) => ({ ...each, key: each.name }));
-  return html`<section class="card"><h2>${t('Users, tokens and certificates')}</h2><${Failure} error=${error ?? rolesError} />
-    ${data && roles && html`<${Table} caption=${t('Users, tokens and certificates')} rows=${rows} empty=${t('The server requires no authentication.')} columns=${[
+  const keyed = (all) => all.map((each) => ({ ...each, key: each.name }));
+  if (!data || !listed) return html`<${Failure} error=${error ?? rolesError} />`;
+  return html`<section class="card"><div class="head"><h2>${t('Users, tokens and certificates')}</h2>
+      <button type="button" onClick=${() => edit({ title: t('New user'), roles })}>${t('New user')}</button></div>
+    <${Table} caption=${t('Users, tokens and certificates')} rows=${keyed(data.principals ?? [])} empty="" columns=${[
       [t('Name'), (row) => row.name],
       [t('Kind'), (row) => kinds[row.kind]],
-      [t('May'), (row) => mayText(row, [ADMIN, ...(roles.roles ?? [])])],
-      ['', (row) => row.kind === 'KIND_TOKEN' && html`<${Action} label=${t('Revoke {0}', row.name)} run=${remove(row.name)}>${t('Revoke')}<//>`, 'actions'],
-    ]} />`}
-    ${rows.length > 0 && html`<h2>${t('New token for a program')}</h2><${Form} submit=${create} button=${t('Create')}>
-      <label>${t('Name')}<input name="name" required /></label>
-      <label>${t('Role')}<select name="role"><option value="ROLE_READ">${t('read')}</option><option value="ROLE_WRITE">${t('write')}</option><option value="ROLE_OPERATE">${t('operate')}</option></select></label>
-      <label>${t('Namespace')}<input name="namespace" defaultValue="public" required /></label>
-      <label>${t('Services that begin with')}<input name="servicePrefix" placeholder=${t('all')} /></label>
-    <//>`}
-    ${token && html`<p role="status">${t('Copy the token now, it is shown only once:')} <code>${token}</code></p>`}</section>`;
+      [t('May'), (row) => mayText(row, roles)],
+      ['', actions, 'actions'],
+    ]} /></section>
+    <section class="card"><div class="head"><h2>${t('Roles')}</h2>
+      <button type="button" onClick=${() => edit({ title: t('New role') })}>${t('New role')}</button></div>
+    <${Table} caption=${t('Roles')} rows=${keyed(roles)} empty="" columns=${[
+      [t('Name'), (row) => row.name],
+      [t('May'), (row) => mayText(row, roles)],
+      ['', (row) => row.name !== ADMIN.name && change(row, 'Operator/DeleteUserRole', t('Its users lose these permissions at once.')), 'actions'],
+    ]} /></section>
+    <section class="card"><h2>${t('New token for a program')}</h2>
+      <${Form} submit=${create} button=${t('Create')}><label>${t('Name')}<input name="name" required /></label><${GrantFields} /><//>
+      ${token && html`<p role="status">${t('Copy the token now, it is shown only once:')} <code>${token}</code></p>`}</section>
+    ${edited && html`<${Edit} ...${edited} onClose=${refresh} />`}`;
 }
 
 export function Access() {
   return html`<div class="head"><h1>${t('Access')}</h1></div>
-    ${access.user && html`<${Password} />`}
-    ${mayEverywhere('operate') && html`<${Principals} />`}
-    ${!access.user && html`<p class="soft">${t('The server requires no authentication: everybody who can reach it may do everything.')}</p>`}`;
+    ${access.user
+      ? html`<${Password} />${mayEverywhere('operate') && html`<${Principals} />`}`
+      : html`<section class="card"><p>${t('The server requires no authentication: everybody who can reach it may do everything.')}</p>
+        <p>${t('To turn it on, start it with --users FILE. The page Security of the manual shows such a file.')}</p></section>`}`;
 }
 
 export function Audit() {
   const { data, error } = useCall('Operator/ListAuditEvents', {}, 'tick');
   const rows = (data?.events ?? []).map((each, index) => ({ ...each, key: `${each.atMs} ${index}` }));
   return html`<div class="head"><h1>${t('Audit')}</h1></div>
-    <p class="soft">${t('Recent changes by operators and refused calls on this server, at most 500 of each.')}</p>
+    <p class="soft">${t('Recent changes by operators and refused calls on this server, at most 500 of each.')} ${t('Those before its last start are in its log.')}</p>
     <section class="card"><${Failure} error=${error} />${data && html`<${Table} caption=${t('Audit')} rows=${rows} empty=${t('Nothing has happened since the start of the server.')} columns=${[
       [t('Time'), (row) => clock(row.atMs)],
       [t('Who'), (row) => row.caller],

@@ -6,7 +6,7 @@ import { useEffect, useState } from './preact.js';
 
 const listeners = new Set();
 
-/** Calls a function for each event: 'change', 'tick', 'calls', 'connected', 'disconnected', 'unauthenticated'. */
+/** Calls a function for each event: 'change', 'tick', 'calls', 'slow', 'answered', 'connected', 'disconnected', 'unauthenticated'. */
 export function onEvent(listener) {
   listeners.add(listener);
   return () => listeners.delete(listener);
@@ -30,15 +30,30 @@ export class CallError extends Error {
   }
 }
 
+/** How many calls have waited for more than a second. */
+let slowCalls = 0;
+
 /** Calls a method such as Operator/GetServer. Throws a CallError if the server refuses. */
 export async function call(method, request = {}) {
   const body = JSON.stringify(request);
-  // Calls of the Auth service contain passwords; long contents are of no use on a command line.
-  if (!method.startsWith('Auth/') && body.length < 4096) {
+  // Passwords are not shown; long contents are of no use on a command line.
+  if (!method.startsWith('Auth/') && !request.password && body.length < 4096) {
     if (!calls.has(method)) setTimeout(() => publish('calls'));
     calls.set(method, request);
   }
-  return send(`/roster.v1.${method}`, { 'Content-Type': 'application/json' }, body);
+  let isSlow = false;
+  const timer = setTimeout(() => {
+    isSlow = true;
+    slowCalls += 1;
+    publish('slow');
+  }, 1000);
+  try {
+    return await send(`/roster.v1.${method}`, { 'Content-Type': 'application/json' }, body);
+  } finally {
+    clearTimeout(timer);
+    if (isSlow) slowCalls -= 1;
+    if (isSlow && !slowCalls) publish('answered');
+  }
 }
 
 async function send(path, headers, body) {
@@ -124,8 +139,8 @@ document.addEventListener('visibilitychange', () => {
 });
 
 /**
- * The answer to a call as { data, error, reload }. It is read again after each change or, with 'tick', every second. A null
- * request makes no call.
+ * The answer to a call as { data, error, reload }. It is read again after each change or, with 'tick', every second; not with
+ * 'never'. A null request makes no call.
  */
 export function useCall(method, request = {}, when = 'change') {
   const [state, setState] = useState({});
@@ -154,7 +169,7 @@ export function useCall(method, request = {}, when = 'change') {
     };
     load();
     const stop = onEvent((event) => {
-      if (event === 'change' || event === 'connected' || event === when) load();
+      if (when !== 'never' && (event === 'change' || event === 'connected' || event === when)) load();
     });
     return () => {
       isOpen = false;

@@ -4,7 +4,7 @@
 // The frame of the console: login, navigation and the page that the address names.
 import { html, render, useEffect, useState } from './preact.js';
 import { forgetCalls, listen, logIn, logOut, onEvent, session, stopListening } from './api.js';
-import { access, Commands, Failure, Form, mayEverywhere } from './parts.js';
+import { access, Commands, Failure, Form, mayEverywhere, Progress } from './parts.js';
 import { language, languages, setLanguage, t } from './text.js';
 import { Overview } from './overview.js';
 import { Services } from './services.js';
@@ -39,7 +39,7 @@ const details = {
 };
 
 function useRoute() {
-  const read = () => location.hash.replace(/^#\/?/, '').split('/').map(decodeURIComponent);
+  const read = () => location.hash.replace(/^#\/?|\?.*/g, '').split('/').map(decodeURIComponent);
   const [route, setRoute] = useState(read);
   useEffect(() => {
     const onChange = () => {
@@ -143,6 +143,7 @@ function App() {
       <nav aria-label=${t('Pages')}>${visible.map(([path, page]) => html`<a href=${`#/${path}`} aria-current=${path === current ? 'page' : null}>${page[0]}</a>`)}</nav>
       <${Tools} onLogout=${leave} />
     </header>
+    <${Progress} />
     <main id="content" tabindex="-1">
       ${!isConnected && html`<div class="notice" role="status">${t('The connection to the server is broken. The page shows what it knew last and connects again by itself.')}</div>`}
       <${Page} key=${route.join('/')} path=${rest} service=${service} />

@@ -1,35 +1,32 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-import { html, useState } from './preact.js';
+import { html } from './preact.js';
 import { useCall } from './api.js';
-import { address, Failure, ServiceLink, Table } from './parts.js';
+import { address, Failure, Pages, ServiceLink, Table, useFilter } from './parts.js';
 import { clock, count, duration, t } from './text.js';
 
 const PAGE = 100;
 
 export function Clients() {
-  const [tokens, setTokens] = useState(['']);
-  const { data, error } = useCall('Operator/ListClients', { pageSize: PAGE, pageToken: tokens[tokens.length - 1] }, 'tick');
-  const rows = (data?.clients ?? []).map((client) => ({ ...client, key: client.clientId }));
+  const filter = useFilter();
+  const { data, error } = useCall('Operator/ListClients', { pageSize: PAGE, pageToken: filter.after, allServers: true }, 'tick');
+  const rows = (data?.clients ?? []).map((client) => ({ ...client, key: `${client.clientId} ${client.server}` }));
   return html`<div class="head"><h1>${t('Clients')}</h1></div><section class="card"><${Failure} error=${error} />
     ${data && html`<${Table} caption=${t('Clients')} rows=${rows} empty=${t('There is no client.')} columns=${[
       [t('Client'), (row) => html`<a class="mono" href=${`#/client/${encodeURIComponent(row.clientId)}`}>${row.clientId}</a>`],
       [t('Application'), (row) => row.app],
       [t('Protocol'), (row) => row.protocol],
       [t('Library'), (row) => row.sdk],
+      [t('Server'), (row) => row.server ?? t('this server')],
       [t('Instances'), (row) => count(row.registrations), 'number'],
       [t('Subscriptions'), (row) => count(row.subscriptions), 'number'],
       [t('Last message'), (row) => (row.disconnectedForMs ? html`<span class="bad">${t('connection lost {0} ago', duration(row.disconnectedForMs))}</span>` : t('{0} ago', duration(row.idleMs)))],
     ]} />`}
-    <div class="row">
-      <button type="button" disabled=${tokens.length === 1} onClick=${() => setTokens(tokens.slice(0, -1))}>${t('Previous page')}</button>
-      <span class="soft">${t('Page {0}', tokens.length)}</span>
-      <button type="button" disabled=${!data?.nextPageToken} onClick=${() => setTokens([...tokens, data.nextPageToken])}>${t('Next page')}</button>
-    </div></section>`;
+    <${Pages} ...${filter.pages(data?.nextPageToken)} /></section>`;
 }
 
 export function Client({ path }) {
-  const { data, error } = useCall('Operator/GetClient', { clientId: path[0] }, 'tick');
+  const { data, error } = useCall('Operator/GetClient', { clientId: path[0], allServers: true }, 'tick');
   const client = data?.client ?? {};
   const registrations = (data?.registrations ?? []).map((each) => ({ ...each, key: `${each.service.name} ${address(each.instance)}` }));
   const subscriptions = (data?.subscriptions ?? []).map((each, index) => ({ ...each, key: index }));
@@ -39,6 +36,7 @@ export function Client({ path }) {
         <dt>${t('Application')}</dt><dd>${client.app || '-'}</dd>
         <dt>${t('Library')}</dt><dd>${client.sdk || '-'}</dd>
         <dt>${t('Protocol')}</dt><dd>${client.protocol}</dd>
+        <dt>${t('Server')}</dt><dd>${client.server ?? t('this server')}</dd>
         <dt>${t('Connected since')}</dt><dd>${clock(client.connectedAtMs)}</dd>
         ${Object.entries(client.labels ?? {}).map(([key, value]) => html`<dt>${key}</dt><dd>${value}</dd>`)}
       </dl></section>

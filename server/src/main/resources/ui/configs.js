@@ -4,7 +4,7 @@
 // Pages about configurations.
 import { html, useEffect, useState } from './preact.js';
 import { call, useCall } from './api.js';
-import { Action, Dialog, Failure, Form, Table } from './parts.js';
+import { Action, address, Dialog, Failure, Form, NamespaceField, Pages, Table, useFilter } from './parts.js';
 import { clock, count, number, t } from './text.js';
 
 const PAGE = 100;
@@ -26,7 +26,7 @@ function NewConfig({ onClose }) {
     <${Form} submit=${submit} button=${t('Continue')}>
       <label>${t('Name')}<input name="dataId" placeholder="orders.yaml" required /></label>
       <label>${t('Group')}<input name="group" defaultValue="DEFAULT_GROUP" required /></label>
-      <label>${t('Namespace')}<input name="namespace" defaultValue="public" required /></label>
+      <${NamespaceField} />
     <//><//>`;
 }
 
@@ -61,7 +61,7 @@ function Import({ onClose }) {
     <p class="soft">${t('The file is an export of this console or of Nacos. All its configurations are published together, or none.')}</p>
     <${Form} submit=${submit} button=${t('Preview')}>
       <label>${t('File')}<input name="file" type="file" accept=".zip" required /></label>
-      <label>${t('Namespace')}<input name="namespace" defaultValue="public" required /></label>
+      <${NamespaceField} />
       <label>${t('Those that exist already')}<select name="existing">
         <option value="EXISTING_CONFIGS_REFUSE">${t('refuse the import')}</option>
         <option value="EXISTING_CONFIGS_SKIP">${t('skip them')}</option>
@@ -91,19 +91,14 @@ function save(base64, name) {
 }
 
 export function Configs() {
-  const [filter, setFilter] = useState({ namespace: '', group: '', dataIdPrefix: '' });
-  // The tokens of the pages before this one.
-  const [tokens, setTokens] = useState(['']);
+  const filter = useFilter();
+  const selection = { namespace: filter.get('namespace'), group: filter.get('group'), dataIdPrefix: filter.get('name') };
   const [dialog, setDialog] = useState(null);
-  const { data, error } = useCall('Config/List', { ...filter, pageSize: PAGE, pageToken: tokens[tokens.length - 1] }, 'tick');
-  const change = (name) => (event) => {
-    setFilter({ ...filter, [name]: event.target.value });
-    setTokens(['']);
-  };
+  const { data, error } = useCall('Config/List', { ...selection, pageSize: PAGE, pageToken: filter.after }, 'tick');
   const download = async () => {
-    const { archive } = await call('Config/Export', filter);
+    const { archive } = await call('Config/Export', selection);
     if (!archive) throw new Error(t('There is no such configuration.'));
-    save(archive, `roster-configs-${filter.namespace || 'public'}.zip`);
+    save(archive, `roster-configs-${selection.namespace || 'public'}.zip`);
   };
   const rows = (data?.configs ?? []).map((each) => ({ ...each, id: each.key, key: pathOf(each.key) }));
   return html`<div class="head"><h1>${t('Configurations')}</h1>
@@ -112,9 +107,9 @@ export function Configs() {
         <${Action} run=${download}>${t('Export')}<//></div></div>
     <section class="card">
       <div class="row">
-        <label>${t('Name begins with')}<input type="search" value=${filter.dataIdPrefix} onInput=${change('dataIdPrefix')} /></label>
-        <label>${t('Namespace')}<input value=${filter.namespace} placeholder=${t('all')} onInput=${change('namespace')} /></label>
-        <label>${t('Group')}<input value=${filter.group} placeholder=${t('all')} onInput=${change('group')} /></label>
+        <label>${t('Name begins with')}<input type="search" value=${selection.dataIdPrefix} onInput=${filter.set('name')} /></label>
+        <${NamespaceField} value=${selection.namespace} onChange=${filter.set('namespace')} />
+        <label>${t('Group')}<input value=${selection.group} placeholder=${t('all')} onInput=${filter.set('group')} /></label>
       </div>
       <${Failure} error=${error} />
       ${data && html`<${Table} caption=${t('Configurations')} rows=${rows} empty=${t('There is no such configuration.')} columns=${[
@@ -125,11 +120,7 @@ export function Configs() {
         [t('Changed'), (row) => clock(row.changedAtMs)],
         [t('Who'), (row) => row.author || row.address],
       ]} />`}
-      <div class="row">
-        <button type="button" disabled=${tokens.length === 1} onClick=${() => setTokens(tokens.slice(0, -1))}>${t('Previous page')}</button>
-        <span class="soft">${t('Page {0}', tokens.length)}</span>
-        <button type="button" disabled=${!data?.nextPageToken} onClick=${() => setTokens([...tokens, data.nextPageToken])}>${t('Next page')}</button>
-      </div>
+      <${Pages} ...${filter.pages(data?.nextPageToken)} />
     </section>
     ${dialog && html`<${dialog.Content} onClose=${() => setDialog(null)} />`}`;
 }
@@ -204,6 +195,7 @@ function Editor({ id, current }) {
     setNote(html`<p class="good" role="status">${t('The syntax is right.')}</p>`);
   };
   const publish = (force) => async () => {
+    setNote(null);
     setError(null);
     try {
       const published = await call('Config/Publish', { ...request, message, expectedRevision: base.revision, force });
@@ -234,20 +226,31 @@ function Editor({ id, current }) {
 const ruleText = ({ addresses, tag, label, percent } = {}) => (addresses ? t('addresses {0}', addresses)
   : tag ? t('tag {0}', tag) : label ? t('label {0}', label) : t('{0} % of all clients', percent ?? 0));
 
-/** Publishes the content in the editor for some clients only. */
+const listenerAddress = (row) => (row.port ? address({ ip: row.address, port: row.port }) : row.address);
+
+/** Publishes the content in the editor for some clients only, and shows before whom it will reach. */
 function Gray({ published }) {
-  const submit = async ({ gray, kind, value }) => {
-    const rule = { [kind]: kind === 'percent' ? Number(value) : value };
-    await call('Config/Publish', { ...published, gray, rule });
-  };
+  const [kind, setKind] = useState('percent');
+  const [value, setValue] = useState('');
+  const isComplete = kind === 'percent' ? /^\d{1,3}$/.test(value) && value <= 100 : kind === 'label' ? /.=./.test(value) : value !== '';
+  const rule = isComplete ? { [kind]: kind === 'percent' ? Number(value) : value } : undefined;
+  const { data, error } = useCall('Config/ListListeners', value || kind !== 'percent' ? { key: published.key, rule } : null, 'tick');
+  const listeners = data?.listeners ?? [];
+  const reached = listeners.filter((each) => each.reached);
+  const offered = { label: listeners.filter((each) => each.app).map((each) => `app=${each.app}`), addresses: listeners.map((each) => each.address) };
+  const submit = ({ gray }) => call('Config/Publish', { ...published, gray, rule });
+  const limits = { percent: { type: 'number', min: 0, max: 100 }, label: { pattern: '.+=.+' } };
   return html`<details><summary>${t('Publish it for some clients only')}</summary>
     <${Form} submit=${submit} button=${t('Publish for them')}>
       <label>${t('Name of the trial')}<input name="gray" placeholder="trial" required /></label>
-      <label>${t('Clients')}<select name="kind"><option value="percent">${t('a share in percent')}</option>
+      <label>${t('Clients')}<select value=${kind} onChange=${(event) => setKind(event.target.value)}><option value="percent">${t('a share in percent')}</option>
         <option value="addresses">${t('addresses, separated by commas')}</option><option value="tag">${t('a tag')}</option>
         <option value="label">${t('a label=value')}</option></select></label>
-      <label>${t('Value')}<input name="value" placeholder="10" required /></label>
-    <//></details>`;
+      <label>${t('Value')}<input key=${kind} list="offered" required value=${value} ...${limits[kind]} onInput=${(event) => setValue(event.target.value)} /></label>
+      <datalist id="offered">${[...new Set(offered[kind])].map((each) => html`<option value=${each}></option>`)}</datalist>
+    <//>
+    ${rule && (error ? html`<${Failure} error=${error} />` : data && html`<p class=${reached.length ? '' : 'bad'} role="status">${t('It reaches {0} of {1} programs that listen now.', count(reached.length), count(listeners.length))}
+      ${' '}<span class="mono">${reached.slice(0, 20).map((each) => `${listenerAddress(each)} ${each.app ?? ''}`).join(', ')}</span></p>`)}</details>`;
 }
 
 function Grays({ id, grays, current }) {
@@ -262,20 +265,21 @@ function Grays({ id, grays, current }) {
       [t('Name'), (row) => row.gray],
       [t('Clients'), (row) => ruleText(row.rule)],
       [t('Revision'), (row) => count(row.revision), 'number'],
-      ['', (row) => html`<${Action} label=${t('Publish {0} for all', row.gray)} run=${promote(row.gray)}>${t('Publish for all')}<//>
-        ${' '}<${Action} label=${t('End {0}', row.gray)} run=${() => call('Config/Delete', { key: id, gray: row.gray })}>${t('End')}<//>`, 'actions'],
+      ['', (row) => html`<${Action} label=${t('Publish {0} for all', row.gray)} question=${t('All programs get this content at once.')} run=${promote(row.gray)}>${t('Publish for all')}<//>
+        ${' '}<${Action} label=${t('End {0}', row.gray)} question=${t('These programs get the content for all again.')} run=${() => call('Config/Delete', { key: id, gray: row.gray })}>${t('End')}<//>`, 'actions'],
     ]} /></section>`;
 }
 
-function Earlier({ id, version, current, onClose }) {
-  const [contents, setContents] = useState(null);
-  const [error, setError] = useState(null);
-  useEffect(() => {
-    const get = (revision) => (revision ? call('Config/Get', { key: id, revision }).then((found) => found.content ?? '') : '');
-    Promise.all([get(version.revision), get(current?.revision)]).then(setContents, setError);
-  }, []);
-  return html`<${Dialog} title=${t('Revision {0} and the present content', count(version.revision))} onClose=${onClose}>
-    <${Failure} error=${error} />${contents && html`<${Difference} before=${contents[0]} after=${contents[1]} />`}<//>`;
+/** Compares a version with another one: at first with the one in force. */
+function Earlier({ id, version, versions, current, onClose }) {
+  const [other, setOther] = useState((current ?? version).revision);
+  const before = useCall('Config/Get', { key: id, revision: version.revision }, 'never');
+  const after = useCall('Config/Get', { key: id, revision: other }, 'never');
+  return html`<${Dialog} title=${t('Compare revision {0}', count(version.revision))} onClose=${onClose}>
+    <label>${t('With revision')}<select value=${other} onChange=${(event) => setOther(event.target.value)}>
+      ${versions.filter((each) => !each.removed).map((each) => html`<option value=${each.revision}>${count(each.revision)}, ${clock(each.changedAtMs)}</option>`)}</select></label>
+    <${Failure} error=${before.error ?? after.error} />
+    ${before.data && after.data && html`<${Difference} before=${before.data.content ?? ''} after=${after.data.content ?? ''} />`}<//>`;
 }
 
 function History({ id, versions, current }) {
@@ -291,9 +295,9 @@ function History({ id, versions, current }) {
       [t('Why'), (row) => row.message],
       [t('State'), what],
       ['', (row) => !row.removed && html`<button type="button" aria-label=${t('Compare revision {0}', count(row.revision))} onClick=${() => setCompared(row)}>${t('Compare')}</button>
-        ${row.revision !== current?.revision && html` <${Action} label=${t('Restore revision {0}', count(row.revision))} run=${restore(row)}>${t('Restore')}<//>`}`, 'actions'],
+        ${row.revision !== current?.revision && html` <${Action} label=${t('Restore revision {0}', count(row.revision))} question=${t('All programs get this content at once.')} run=${restore(row)}>${t('Restore')}<//>`}`, 'actions'],
     ]} />
-    ${compared && html`<${Earlier} id=${id} version=${compared} current=${current} onClose=${() => setCompared(null)} />`}</section>`;
+    ${compared && html`<${Earlier} id=${id} version=${compared} versions=${versions} current=${current} onClose=${() => setCompared(null)} />`}</section>`;
 }
 
 function Listeners({ id }) {
@@ -302,7 +306,7 @@ function Listeners({ id }) {
   return html`<section class="card"><h2>${t('Programs that listen')}</h2><${Failure} error=${error} />
     ${rows.length > 0 && html`<p class=${data.behind ? 'bad' : 'soft'}>${t('{0} of {1} have the content that they should have.', count(rows.length - number(data.behind)), count(rows.length))}</p>`}
     ${data && html`<${Table} caption=${t('Programs that listen')} rows=${rows} empty=${t('No program listens now.')} columns=${[
-      [t('Address'), (row) => html`<span class="mono">${row.address}</span>`],
+      [t('Address'), (row) => html`<span class="mono">${listenerAddress(row)}</span>`],
       [t('Application'), (row) => row.app],
       [t('Has revision'), (row) => (row.revision ? count(row.revision) : ''), 'number'],
       [t('State'), (row) => html`<span class=${row.current ? 'good' : 'bad'}>${row.current ? t('up to date') : t('behind')}</span> ${row.gray}`],
@@ -313,7 +317,6 @@ function Listeners({ id }) {
 export function Config({ path }) {
   const id = { namespace: path[0], group: path[1], dataId: path[2] };
   const { data, error } = useCall('Config/History', { key: id }, 'tick');
-  const [isDeleting, setDeleting] = useState(false);
   const newest = (data?.versions ?? []).find((each) => !each.gray);
   const current = newest?.removed ? undefined : newest;
   const remove = async () => {
@@ -321,13 +324,11 @@ export function Config({ path }) {
     location.hash = '#/configs';
   };
   return html`<div class="head"><h1>${id.dataId}</h1><span class="soft">${t('Group {0}, namespace {1}', id.group, id.namespace)}</span>
-      ${current && html`<button type="button" onClick=${() => setDeleting(true)}>${t('Delete')}</button>`}</div>
+      ${current && html`<${Action} label=${t('Delete {0}', id.dataId)} run=${remove}
+        question=${t('Programs that listen to it learn that it does not exist any more. The history stays for a while.')}>${t('Delete')}<//>`}</div>
     <${Failure} error=${error} />
     ${data && html`<${Editor} id=${id} current=${current} />
       <${Grays} id=${id} grays=${data.grays ?? []} current=${current} />
       <${Listeners} id=${id} />
-      <${History} id=${id} versions=${data.versions ?? []} current=${current} />`}
-    ${isDeleting && html`<${Dialog} title=${t('Delete {0}', id.dataId)} onClose=${() => setDeleting(false)}>
-      <p>${t('Programs that listen to it learn that it does not exist any more. The history stays for a while.')}</p>
-      <${Action} main run=${remove}>${t('Delete')}<//><//>`}`;
+      <${History} id=${id} versions=${data.versions ?? []} current=${current} />`}`;
 }

@@ -18,7 +18,7 @@ function useRates(data, names) {
     const at = Date.now() / 1000;
     const before = last.current;
     last.current = { at, data };
-    if (!before || at - before.at < 0.5 || data.epoch !== before.data.epoch) return;
+    if (!before || at - before.at < 0.5 || data.epoch !== before.data.epoch || data.servers !== before.data.servers) return;
     setPoints((old) => names.map((name, index) => {
       const rate = (number(data[name]) - number(before.data[name])) / (at - before.at);
       return [...old[index], [at, Math.max(0, rate)]].slice(-MAX_POINTS);
@@ -32,7 +32,8 @@ function Notices({ server }) {
   const grace = number(server.startupGraceMs);
   return html`
     ${grace > 0 && html`<div class="notice" role="status"><span>${t('Startup grace: missing instances stay listed. It ends in {0} if no more clients connect.', duration(grace))}</span>
-      <${Action} run=${() => call('Operator/EndStartupGrace')}>${t('End startup grace')}<//></div>`}
+      <${Action} question=${t('Instances whose programs have not returned yet are removed.')} run=${() => call('Operator/EndStartupGrace')}>${t('End startup grace')}<//></div>`}
+    ${server.plainTextClients && html`<div class="notice" role="status">${t('These hosts still use plain text: {0}', server.plainTextClients.join(', '))}</div>`}
     ${held > 0 && html`<div class="notice" role="status"><span>${t('Self-preservation holds back the removal of {0} instances.', count(held))}</span>
       <a href="#/held">${t('Decide')}</a></div>`}`;
 }
@@ -44,14 +45,14 @@ function DurableNotice() {
 }
 
 export function Overview() {
-  const { data: server, error } = useCall('Operator/GetServer', {}, 'tick');
+  const { data: server, error } = useCall('Operator/GetServer', { allServers: true }, 'tick');
   const [changes, heartbeats] = useRates(server, ['publishedLists', 'heartbeats']);
   if (!server) return html`<h1>${t('Overview')}</h1><${Failure} error=${error} />`;
   const tiles = [
-    [t('services'), server.services],
+    [t('services'), server.services, '#/services'],
     [t('healthy instances'), server.healthyInstances],
-    [t('unhealthy instances'), number(server.listedInstances) - number(server.healthyInstances)],
-    [t('clients'), server.clients],
+    [t('unhealthy instances'), number(server.listedInstances) - number(server.healthyInstances), '#/services?problems=yes'],
+    [t('clients'), server.clients, '#/clients'],
     [t('subscriptions'), server.subscriptions],
     [t('connections'), server.connections],
     [t('refused commands'), server.rejectedCommands],
@@ -63,7 +64,7 @@ export function Overview() {
     <${Failure} error=${error} />
     <${Notices} server=${server} />
     <${DurableNotice} />
-    <div class="tiles">${tiles.map(([title, value]) => html`<div class="tile"><strong>${count(value)}</strong><span>${title}</span></div>`)}</div>
+    <div class="tiles">${tiles.map(([title, value, href]) => html`<${href ? 'a' : 'div'} class="tile" href=${href}><strong>${count(value)}</strong><span>${title}</span><//>`)}</div>
     <div class="plots">
       <${Plot} title=${t('Changed lists per second')} points=${changes} />
       <${Plot} title=${t('Heartbeats per second')} points=${heartbeats} />

@@ -3,8 +3,8 @@
 
 // What several pages use.
 import { html, useEffect, useLayoutEffect, useRef, useState } from './preact.js';
-import { calls, onEvent } from './api.js';
-import { t } from './text.js';
+import { calls, onEvent, useCall } from './api.js';
+import { fromServer, t } from './text.js';
 
 /** The roles of the user: what the pages offer. The server checks every call anyway. */
 export const access = { grants: [], user: '' };
@@ -28,23 +28,70 @@ export function ServiceLink({ service }) {
 
 export const address = ({ ip, port }) => `${ip.includes(':') ? `[${ip}]` : ip}:${port ?? 0}`;
 
-/** A table whose columns are [title, cell of a row, class]. */
+/** A table whose columns are [title, cell of a row, class]. On a narrow screen each row is a card. */
 export function Table({ caption, columns, rows, empty }) {
   if (!rows.length) return html`<p class="soft">${empty}</p>`;
   return html`<div class="scroll" tabindex="0" role="region" aria-label=${caption}><table>
     <thead><tr>${columns.map(([title, , kind]) => html`<th scope="col" class=${kind}>${title || html`<span class="skip">${t('Actions')}</span>`}</th>`)}</tr></thead>
-    <tbody>${rows.map((row) => html`<tr key=${row.key}>${columns.map(([, cell, kind]) => html`<td class=${kind}>${cell(row)}</td>`)}</tr>`)}</tbody>
+    <tbody>${rows.map((row) => html`<tr key=${row.key}>${columns.map(([title, cell, kind]) => html`<td class=${kind} data-title=${title}>${cell(row)}</td>`)}</tr>`)}</tbody>
   </table></div>`;
 }
 
-export function Failure({ error }) {
-  return error ? html`<div class="notice error" role="alert">${error.message}</div>` : null;
+/** The buttons that go through the pages of a list. Without a function, a button is disabled. */
+export function Pages({ number, previous, next }) {
+  return html`<div class="row">
+    <button type="button" disabled=${!previous} onClick=${previous}>${t('Previous page')}</button>
+    <span class="soft">${t('Page {0}', number)}</span>
+    <button type="button" disabled=${!next} onClick=${next}>${t('Next page')}</button></div>`;
 }
 
-/** A button whose action may fail; the error is shown beside it. */
-export function Action({ run, main, disabled, label, children }) {
+/** The filter of a list and where its pages begin. They are in the address, so that Back and a link bring them back. */
+export function useFilter() {
+  const read = () => new URLSearchParams(location.hash.split('?')[1]);
+  const [, show] = useState(0);
+  const query = read();
+  const change = (edit) => {
+    const next = read();
+    edit(next);
+    history.replaceState(null, '', location.hash.split('?')[0] + (`${next}` ? `?${next}` : ''));
+    show((before) => before + 1);
+  };
+  const starts = query.getAll('after');
+  const goTo = (all) => () => change((next) => {
+    next.delete('after');
+    all.forEach((each) => next.append('after', each));
+  });
+  return {
+    get: (name) => query.get(name) ?? '',
+    set: (name) => ({ target }) => change((next) => {
+      const value = target.type === 'checkbox' ? target.checked && 'yes' : target.value;
+      next.delete('after');
+      if (value) next.set(name, value);
+      else next.delete(name);
+    }),
+    after: starts[starts.length - 1] ?? '',
+    pages: (following) => ({ number: starts.length + 1, previous: starts.length ? goTo(starts.slice(0, -1)) : null, next: following ? goTo([...starts, following]) : null }),
+  };
+}
+
+/** Chooses one of the namespaces that exist. Users who may not list them type it. */
+export function NamespaceField({ value, onChange }) {
+  const { data } = useCall('Operator/ListNamespaces', mayEverywhere('operate') ? {} : null);
+  const [chosen, choose] = useState('public');
+  const field = { name: 'namespace', value: value ?? chosen, onInput: onChange ?? ((event) => choose(event.target.value)) };
+  return html`<label>${t('Namespace')}${data
+    ? html`<select ...${field}>${onChange && html`<option value="">${t('all')}</option>`}${data.namespaces.map((each) => html`<option value=${each.id}>${each.id}</option>`)}</select>`
+    : html`<input ...${field} placeholder=${onChange && t('all')} required=${!onChange} />`}</label>`;
+}
+
+export function Failure({ error }) {
+  return error ? html`<div class="notice error" role="alert">${fromServer(error.message)}</div>` : null;
+}
+
+/** A button whose action may fail; the error is shown beside it. With a question, it asks that first. */
+export function Action({ run, question, main, disabled, label, children }) {
   const [state, setState] = useState({});
-  const click = async () => {
+  const act = async () => {
     setState({ isRunning: true });
     try {
       await run();
@@ -53,8 +100,11 @@ export function Action({ run, main, disabled, label, children }) {
       setState({ error });
     }
   };
-  return html`<button type="button" class=${main ? 'main' : ''} aria-label=${label} disabled=${disabled || state.isRunning} onClick=${click}>${children}</button>
-    ${state.error && html` <span class="bad" role="alert">${state.error.message}</span>`}`;
+  return html`<button type="button" class=${main ? 'main' : ''} aria-label=${label} disabled=${disabled || state.isRunning}
+      onClick=${question ? () => setState({ isAsking: true }) : act}>${children}</button>
+    ${state.isAsking && html`<${Dialog} title=${label ?? children} onClose=${() => setState({})}>
+      <p>${question}</p><button type="button" class="main" onClick=${act}>${children}</button><//>`}
+    ${state.error && html` <span class="bad" role="alert">${fromServer(state.error.message)}</span>`}`;
 }
 
 /** A dialog over the page. Escape and the button close it. */
@@ -85,19 +135,60 @@ export function Form({ submit, button, children }) {
   return html`<form onSubmit=${onSubmit}>${children}<button class="main">${button}</button><${Failure} error=${error} /></form>`;
 }
 
+/** Appears while the server takes longer than a second to answer. */
+export function Progress() {
+  const [isSlow, setSlow] = useState(false);
+  useEffect(() => onEvent((event) => ['slow', 'answered'].includes(event) && setSlow(event === 'slow')), []);
+  return isSlow && html`<progress aria-label=${t('Waiting for the server')}></progress>`;
+}
+
+/** A word that a shell takes as it is. */
+const quote = (text) => (/^[\w.:/@=,-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
+
+const inGroup = ({ namespace, group }) => [...(namespace ? ['-n', namespace] : []), ...(group ? ['-g', group] : [])];
+const ofService = (command) => ({ service, instance }) => !service.name.startsWith('-') && [command, service.name,
+  ...(instance ? [address(instance), '--cluster', instance.cluster] : []), ...inGroup(service)];
+const ofConfig = (command) => ({ key, rule }) => !rule && !key.dataId.startsWith('-') && ['config', command, key.dataId, ...inGroup(key)];
+
+/** The words of the command for a call. Other calls need `roster call`. */
+const commands = {
+  'Operator/GetServer': ({ allServers }) => allServers && ['status'],
+  'Operator/ListMembers': () => ['members'],
+  'Operator/ListClients': () => ['clients'],
+  'Operator/ListHeldRemovals': () => ['held'],
+  'Operator/ListNamespaces': () => ['namespace', 'list'],
+  'Operator/ListPrincipals': () => ['user', 'list'],
+  'Operator/ListClaims': ofService('instances'),
+  'Operator/GetPropagation': ofService('subscribers'),
+  'Operator/ListChanges': ofService('changes'),
+  'Operator/Drain': ofService('drain'),
+  'Registry/Search': ({ text, problems, ...rest }) => !/(^| )-/.test(text) && ['search', ...text.split(' ').filter(Boolean), ...(problems ? ['--problems'] : []), ...inGroup(rest)],
+  'Config/List': ({ dataIdPrefix, ...rest }) => !dataIdPrefix && ['config', 'list', ...inGroup(rest)],
+  'Config/History': ofConfig('history'),
+  'Config/ListListeners': ofConfig('listeners'),
+};
+
 /** The calls of this page as commands. */
 export function Commands() {
   const [, show] = useState(0);
   useEffect(() => onEvent((event) => event === 'calls' && show((before) => before + 1)), []);
-  const quote = (request) => `'${JSON.stringify(request).replaceAll("'", "'\\''")}'`;
+  const isPlain = location.protocol === 'http:';
+  const hostPort = `${location.hostname}:${location.port || (isPlain ? 80 : 443)}`;
+  const options = ['--server', `${location.protocol}//${hostPort}`, ...(access.user ? ['--user', access.user] : [])];
+  const line = (words) => words.map(quote).join(' ');
+  const command = (method, request) => commands[method]?.(request) || ['call', method, JSON.stringify(request)];
   return html`<details class="card"><summary>${t('The same on the command line')}</summary>
-    ${[...calls].map(([method, request]) => html`<pre key=${method}>roster call ${method} ${quote(request)}</pre>`)}
-    <p class="soft">${t('With grpcurl:')}</p>
-    ${[...calls].slice(0, 1).map(([method, request]) => html`<pre>grpcurl -plaintext -d ${quote(request)} ${location.hostname}:9848 roster.v1.${method}</pre>`)}
+    ${[...calls].map(([method, request]) => html`<pre key=${method}>${line(['roster', ...command(method, request), ...options])}</pre>`)}
+    <p class="soft">${t('With curl:')}</p>
+    ${[...calls].slice(0, 1).map(([method, request]) => html`<pre>${line(['curl', ...(access.user ? ['-u', access.user] : []),
+      '-H', 'Content-Type: application/json', '-d', JSON.stringify(request), `${location.origin}/roster.v1.${method}`])}</pre>`)}
   </details>`;
 }
 
 const color = (name) => getComputedStyle(document.documentElement).getPropertyValue(name).trim();
+
+/** At least a minute, in seconds. A plot with one point has a range of years around it. */
+const timeRange = (first, last) => (last - first > 3600 ? [Date.now() / 1000 - 60, Date.now() / 1000] : [Math.min(first, last - 60), last]);
 
 /** A plot of one value over time; points are [seconds, value]. */
 export function Plot({ title, points }) {
@@ -112,7 +203,7 @@ export function Plot({ title, points }) {
       ...size(),
       cursor: { show: false },
       legend: { show: false },
-      scales: { x: { range: (chart, first, last) => [Math.min(first, last - 60), last] }, y: { range: (chart, low, high) => [0, Math.max(1, high * 1.1)] } },
+      scales: { x: { range: (chart, first, last) => timeRange(first ?? Date.now() / 1000, last ?? Date.now() / 1000) }, y: { range: (chart, low, high) => [0, Math.max(1, high * 1.1)] } },
       axes: [axis, { ...axis, size: 60 }],
       series: [{}, { stroke: color('--accent'), width: 2, points: { show: false } }],
     }, data, element.current);

@@ -21,8 +21,8 @@ export function HeldRemovals() {
       [t('Service'), (row) => html`<${ServiceLink} service=${row.service} />`],
       [t('Held back'), (row) => count(row.held), 'number'],
       [t('Alive'), (row) => count(row.alive), 'number'],
-      [t('Expected'), (row) => count(row.expected), 'number'],
-      ['', (row) => html`<${Action} run=${decide(row.service, 'DECISION_REMOVE')}>${t('The programs are dead: remove')}<//>
+      [t('Instances recently'), (row) => count(row.expected), 'number'],
+      ['', (row) => html`<${Action} question=${t('Consumers lose {0} instances at once.', count(row.held))} run=${decide(row.service, 'DECISION_REMOVE')}>${t('The programs are dead: remove')}<//>
         ${' '}<${Action} disabled=${row.kept} run=${decide(row.service, 'DECISION_KEEP')}>${row.kept ? t('kept') : t('The network is broken: keep')}<//>`, 'actions'],
     ]} />`}</section>`;
 }
@@ -39,7 +39,7 @@ export function Namespaces() {
       [t('Id'), (row) => row.id],
       [t('Name'), (row) => row.name],
       [t('Description'), (row) => row.description],
-      ['', (row) => row.id !== 'public' && html`<${Action} label=${t('Delete {0}', row.id)} run=${change('Operator/DeleteNamespace', { id: row.id })}>${t('Delete')}<//>`, 'actions'],
+      ['', (row) => row.id !== 'public' && html`<${Action} label=${t('Delete {0}', row.id)} question=${t('This cannot be undone.')} run=${change('Operator/DeleteNamespace', { id: row.id })}>${t('Delete')}<//>`, 'actions'],
     ]} />`}
     <${Form} submit=${(namespace) => change('Operator/SetNamespace', { namespace })()} button=${t('Save')}>
       <label>${t('Id')}<input name="id" required maxlength="64" /></label>
@@ -78,13 +78,13 @@ export function Cluster() {
       [t('Delay of changes'), (row) => duration(row.lagMs), 'number'],
       [t('Repairs'), (row) => count(row.repairs), 'number'],
       [t('Different settings'), (row) => (row.differentSettings ?? []).join(', ')],
-      ['', (row) => row.state === 'STATE_LOST' && html`<${Action} run=${change('Operator/ForgetMember', row.name)}>${t('Remove its instances')}<//>`, 'actions'],
+      ['', (row) => row.state === 'STATE_LOST' && html`<${Action} question=${t('Programs that are still moving to other servers leave the lists until they have arrived. Do this only if they are dead, too.')} run=${change('Operator/ForgetMember', row.name)}>${t('Remove its instances')}<//>`, 'actions'],
     ]} />`}
-    ${rows.length > 0 && html`<${Form} submit=${({ member }) => change('Operator/AddMember', member)()} button=${t('Add a server')}>
+    ${data?.changeable && html`<${Form} submit=${({ member }) => change('Operator/AddMember', member)()} button=${t('Add a server')}>
       <label>${t('Address of its cluster port')}<input name="member" placeholder="host:7848" required /></label><//>`}</section>
     ${data && html`<section class="card"><h2>${t('Durable log')}</h2><dl>
-      <dt>${t('Leader')}</dt><dd>${log.leader || t('no leader')}</dd>
-      <dt>${t('Last entry')}</dt><dd>${t('{0} on the disks of a majority, {1} in the lists of this server', count(log.committed), count(log.applied))}</dd>
+      <dt>${t('Leader')}</dt><dd>${log.leader ? (rows.length ? log.leader : t('this server')) : log.term || log.problem ? t('no leader') : t('starts with the first change')}</dd>
+      <dt>${t('Last entry')}</dt><dd>${rows.length ? t('{0} on the disks of a majority, {1} in the lists of this server', count(log.committed), count(log.applied)) : count(log.committed)}</dd>
       ${log.problem && html`<dt>${t('Problem')}</dt><dd class="bad">${log.problem}</dd>`}
     </dl></section>`}`;
 }

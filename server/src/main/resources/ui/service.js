@@ -3,7 +3,7 @@
 import { html, useState } from './preact.js';
 import { call, useCall } from './api.js';
 import { Action, address, Dialog, Failure, Form, may, Table } from './parts.js';
-import { clock, count, duration, number, t } from './text.js';
+import { clock, count, duration, fromServer, number, t } from './text.js';
 
 const keyOf = ({ ip, port, cluster }) => ({ ip, port, cluster });
 
@@ -25,7 +25,7 @@ function Explanation({ service, instance, onClose }) {
   return html`<${Dialog} title=${t('Why do consumers get {0}, or not?', address(instance))} onClose=${onClose}>
     <${Failure} error=${error} />
     ${data && html`<p>${data.listed ? t('Consumers that ask only for healthy instances get it.') : t('Consumers that ask only for healthy instances do not get it.')}</p>
-      <ul class="plain">${(data.facts ?? []).map((fact) => html`<li class=${fact.reason ? 'bad' : ''}>${fact.text}</li>`)}</ul>`}
+      <ul class="plain">${(data.facts ?? []).map((fact) => html`<li class=${fact.reason ? 'bad' : ''}>${fromServer(fact.text)}</li>`)}</ul>`}
   <//>`;
 }
 
@@ -46,7 +46,7 @@ function Drain({ service, instance, onClose }) {
   return html`<${Dialog} title=${t('Drain {0}', address(instance))} onClose=${onClose}>
     <p>${t('Disables the instance and waits until every subscriber has the new list. Then its program can be stopped without failed requests.')}</p>
     ${propagation?.complete
-      ? html`<p class="good" role="status">${t('All subscribers have the new list. Let running requests finish, then stop the program.')}</p>`
+      ? html`<p class="good" role="status">${t('All subscribers have the new list. Let running requests finish, then stop the program.')} ${t('Enable brings it back.')}</p>`
       : html`<${Action} main run=${run}>${propagation ? t('Wait again') : t('Drain')}<//>`}
     ${propagation && !propagation.complete && html`<p class="bad" role="status">${t('Not complete yet. Subscribers behind: {0}.', propagation.behind ?? 0)} ${propagation.problem}</p>`}
   <//>`;
@@ -81,9 +81,13 @@ function Instances({ service }) {
   const rows = (data?.claims ?? []).map((claim) => ({
     ...claim, ...inForce(claim), key: `${address(claim.instance)}@${claim.instance.cluster} ${claim.clientId}`,
   }));
-  const set = (row, enabled) => () => call('Operator/SetOverride', { service, instance: keyOf(row.instance), enabled });
+  // Enabling gives the decision back to the program, unless that has disabled the instance or more is overridden.
+  const isOnlyDisabled = ({ instance, override }) => (instance.enabled ?? true) && override?.weight === undefined && !override?.metadata;
+  const set = (row, enabled) => () => (enabled && isOnlyDisabled(row)
+    ? call('Operator/RemoveOverride', { service, instance: keyOf(row.instance) })
+    : call('Operator/SetOverride', { service, instance: keyOf(row.instance), enabled }));
   const actions = (row) => row.newest && html`
-    <${Action} label=${t('{0}: {1}', row.enabled ? t('Disable') : t('Enable'), address(row.instance))} run=${set(row, !row.enabled)}>${row.enabled ? t('Disable') : t('Enable')}<//>
+    <${Action} label=${t('{0}: {1}', row.enabled ? t('Disable') : t('Enable'), address(row.instance))} question=${row.enabled && t('Consumers stop calling it at once.')} run=${set(row, !row.enabled)}>${row.enabled ? t('Disable') : t('Enable')}<//>
     ${' '}<button type="button" onClick=${() => setDialog({ Content: Drain, instance: keyOf(row.instance) })}>${t('Drain')}</button>
     ${' '}<button type="button" onClick=${() => setDialog({ Content: Override, claim: row })}>${t('Change')}</button>
     ${row.isOverridden && html` <${Action} run=${() => call('Operator/RemoveOverride', { service, instance: keyOf(row.instance) })}>${t('Remove override')}<//>`}
@@ -146,13 +150,14 @@ const reasons = {
 
 function Changes({ service }) {
   const { data, error } = useCall('Operator/ListChanges', { service });
-  const what = ({ before, after }) => (!before ? html`<span class="good">${t('added')}</span>` : after ? t('changed') : html`<span class="bad">${t('removed')}</span>`);
+  const left = (reason) => (['REASON_OVERRIDDEN', 'REASON_REGISTERED'].includes(reason) ? t('disabled') : t('removed'));
+  const what = ({ before, after, reason }) => (!before ? html`<span class="good">${t('added')}</span>` : after ? t('changed') : html`<span class="bad">${left(reason)}</span>`);
   const rows = (data?.changes ?? []).map((each) => ({ ...each, key: `${each.revision} ${address(each.instance)} ${each.instance.cluster}` }));
   return html`<section class="card"><h2>${t('Recent changes')}</h2><${Failure} error=${error} />
     ${data && html`<${Table} caption=${t('Recent changes')} rows=${rows} empty=${t('The list has not changed since {0}.', clock(data.knownSinceMs))} columns=${[
       [t('Time'), (row) => clock(row.atMs)],
       [t('Instance'), (row) => html`<span class="mono">${address(row.instance)}</span>`],
-      [t('Change'), what],
+      [t('What happened'), what],
       [t('Reason'), (row) => reasons[row.reason]],
       [t('Client'), (row) => html`<span class="mono">${row.clientId}</span> ${row.app}`],
     ]} />`}<${EarlierList} service=${service} /></section>`;

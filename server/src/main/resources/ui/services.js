@@ -1,46 +1,52 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-import { html, useState } from './preact.js';
+import { html } from './preact.js';
 import { useCall } from './api.js';
-import { Failure, mayEverywhere, ServiceLink, Table } from './parts.js';
+import { address, Failure, NamespaceField, Pages, ServiceLink, Table, useFilter } from './parts.js';
 import { count, number, t } from './text.js';
 
 const PAGE = 100;
 
+const problems = { unhealthy: t('unhealthy'), disabled: t('disabled'), lost: t('lost') };
+
+const Found = ({ instances = [], matching }) => html`${instances.map((each) => html`<div><span class="mono">${address(each.key)}</span> ${each.app} <span class="bad">${problems[each.problem]}</span></div>`)}
+  ${number(matching) > instances.length && html`<span class="soft">${t('and {0} more', count(matching - instances.length))}</span>`}`;
+
+/** A service as one text, and back. */
+const textOf = ({ namespace, group, name }) => [namespace, group, name].map(encodeURIComponent).join('/');
+const serviceOf = (text) => {
+  const [namespace, group, name] = text.split('/').map(decodeURIComponent);
+  return { namespace, group, name };
+};
+
 export function Services() {
-  const [filter, setFilter] = useState({ namespace: '*', group: '', namePrefix: '' });
-  // The tokens of the pages before this one.
-  const [tokens, setTokens] = useState(['']);
-  const { data: namespaces } = useCall('Operator/ListNamespaces', mayEverywhere('operate') ? {} : null);
-  const { data, error } = useCall('Registry/ListServices', { ...filter, pageSize: PAGE, pageToken: tokens[tokens.length - 1] });
-  const change = (name) => (event) => {
-    setFilter({ ...filter, [name]: event.target.value });
-    setTokens(['']);
-  };
-  const rows = (data?.services ?? []).map((each) => ({ ...each, key: `${each.service.namespace}/${each.service.group}/${each.service.name}` }));
-  return html`<div class="head"><h1>${t('Services')}</h1></div>
+  const filter = useFilter();
+  const { data, error } = useCall('Registry/Search', {
+    text: filter.get('search'),
+    problems: filter.get('problems') !== '',
+    namespace: filter.get('namespace'),
+    group: filter.get('group'),
+    pageSize: PAGE,
+    after: filter.after ? serviceOf(filter.after) : undefined,
+  });
+  const rows = (data?.services ?? []).map((found) => ({ ...found.summary, found, key: textOf(found.summary.service) }));
+  return html`<div class="head"><h1>${t('Services')}</h1>${data && html`<span class="soft" role="status">${t('Found: {0}', count(data.total))}</span>`}</div>
     <section class="card">
       <div class="row">
-        <label>${t('Name begins with')}<input type="search" value=${filter.namePrefix} onInput=${change('namePrefix')} /></label>
-        <label>${t('Namespace')}${namespaces
-          ? html`<select value=${filter.namespace} onChange=${change('namespace')}><option value="*">${t('all')}</option>
-              ${namespaces.namespaces.map((each) => html`<option value=${each.id}>${each.id}</option>`)}</select>`
-          : html`<input value=${filter.namespace} onInput=${change('namespace')} />`}</label>
-        <label>${t('Group')}<input value=${filter.group} placeholder=${t('all')} onInput=${change('group')} /></label>
+        <label class="wide">${t('Search')}<input type="search" value=${filter.get('search')} maxlength="256" placeholder=${t('name, IP, port, application or key=value')} onInput=${filter.set('search')} /></label>
+        <${NamespaceField} value=${filter.get('namespace')} onChange=${filter.set('namespace')} />
+        <label>${t('Group')}<input value=${filter.get('group')} placeholder=${t('all')} onInput=${filter.set('group')} /></label>
+        <label class="inline"><input type="checkbox" checked=${filter.get('problems') !== ''} onChange=${filter.set('problems')} />${t('Only with problems')}</label>
       </div>
       <${Failure} error=${error} />
       ${data && html`<${Table} caption=${t('Services')} rows=${rows} empty=${t('There is no such service.')} columns=${[
-        [t('Service'), (row) => html`<${ServiceLink} service=${row.service} />`],
+        [t('Service'), (row) => html`<${ServiceLink} service=${row.service} /><${Found} ...${row.found} />`],
         [t('Group'), (row) => row.service.group],
         [t('Namespace'), (row) => row.service.namespace],
         [t('Instances'), (row) => count(row.instances), 'number'],
         [t('Healthy'), (row) => html`<span class=${number(row.healthyInstances) < number(row.instances) ? 'bad' : ''}>${count(row.healthyInstances)}</span>`, 'number'],
         [t('State'), (row) => [row.selfPreservation && t('self-preservation'), row.protected && t('protection threshold reached')].filter(Boolean).join(', ')],
       ]} />`}
-      <div class="row">
-        <button type="button" disabled=${tokens.length === 1} onClick=${() => setTokens(tokens.slice(0, -1))}>${t('Previous page')}</button>
-        <span class="soft">${t('Page {0}', tokens.length)}</span>
-        <button type="button" disabled=${!data?.nextPageToken} onClick=${() => setTokens([...tokens, data.nextPageToken])}>${t('Next page')}</button>
-      </div>
+      <${Pages} ...${filter.pages(data?.more && rows[rows.length - 1].key)} />
     </section>`;
 }

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Texts in the language of the user, and numbers and times for people.
-import { chinese } from './chinese.js';
+import { chinese, phrases } from './chinese.js';
 
 export const languages = { en: 'English', zh: '中文' };
 
@@ -20,6 +20,9 @@ export function t(text, ...values) {
   const translated = language === 'zh' ? chinese[text] ?? text : text;
   return translated.replace(/\{(\d)\}/g, (whole, index) => values[index] ?? whole);
 }
+
+/** A sentence of the server in the user's language, as far as its phrases are known. */
+export const fromServer = (text) => (language === 'zh' ? phrases.reduce((sofar, [english, other]) => sofar.replace(english, other), text) : text);
 
 /** A number that the server sends as text or leaves out if it is 0. */
 export const number = (value) => Number(value ?? 0);

@@ -46,15 +46,17 @@ class ConsoleIT {
      */
     private static void run(String scenario, int port, Consumer<String> onLine)
             throws IOException, InterruptedException {
-        Process browser = new ProcessBuilder(
+        ProcessBuilder node = new ProcessBuilder(
                         "node",
                         "src/test/js/console.mjs",
                         scenario,
                         "http://127.0.0.1:" + port,
                         DebianProgram.find("chromium"),
                         PICTURES)
-                .redirectErrorStream(true)
-                .start();
+                .redirectErrorStream(true);
+        node.environment()
+                .merge("PATH", String.valueOf(ServerProgram.JAR.getParent()), (usual, own) -> own + ':' + usual);
+        Process browser = node.start();
         List<String> lines = new ArrayList<>();
         try (BufferedReader output = browser.inputReader(StandardCharsets.UTF_8)) {
             for (String line = output.readLine(); line != null; line = output.readLine()) {
@@ -69,7 +71,7 @@ class ConsoleIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"pages", "configs", "live", "hostile", "held"})
+    @ValueSource(strings = {"pages", "commands", "configs", "live", "hostile", "held"})
     void aPersonUsesTheConsole(String scenario) throws Exception {
         try (RosterProcess server = RosterProcess.start("--startup-grace", "0")) {
             run(scenario, server.port());
