@@ -160,6 +160,11 @@ final class Walkthrough implements AutoCloseable {
         } else if (command.startsWith("curl ")) {
             needServer();
             eventually(() -> shell(command));
+        } else if (command.startsWith("server/target/roster watch ")) {
+            needServer();
+            Path watched = folder.resolve("watched");
+            programs.add(start("exec " + command, watched));
+            eventually(() -> assertThat(watched).content().contains("revision"));
         } else if (command.startsWith("server/target/roster ")) {
             needServer();
             eventually(() -> assertThat(shell(command)).isNotBlank());
