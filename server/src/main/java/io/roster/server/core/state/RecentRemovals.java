@@ -28,7 +28,7 @@ final class RecentRemovals {
     /** Instances that were alive at the start or came later, decreasing over the window; never below {@link #alive}. */
     private double expected;
 
-    /** The largest value that {@link #expected} had. */
+    /** The largest value that {@link #expected} had, or has had since removals are held back. */
     private double peak;
 
     /** The instances before the losses, without those that were deregistered. */
@@ -82,6 +82,10 @@ final class RecentRemovals {
     }
 
     void hold(Registration claim) {
+        if (held.isEmpty()) {
+            // Earlier losses must not shorten the window of this one.
+            peak = expected;
+        }
         if (held.add(claim)) {
             counters.heldRemovals.addAndGet(1);
         }
