@@ -17,6 +17,8 @@ final class ReadSize extends DefaultMaxMessagesRecvByteBufAllocator {
     /** HTTP/2 has a flow control of its own. */
     void useHttp2() {
         most = 64 << 10;
+        // As on the gRPC port.
+        maxMessagesPerRead(16);
     }
 
     @Override
