@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The form of the documents: line lengths, links, and the classes that they name. {@link DocumentationIT} runs their blocks. */
 class DocumentationTest {
@@ -91,6 +92,14 @@ class DocumentationTest {
                 .allSatisfy(answer -> assertThat(matches(CLASS_NAME, answer))
                         .hasSizeBetween(1, 7)
                         .isSubsetOf(known));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"auth", "config", "operator", "registry"})
+    void codeForGoCanBeMadeFromEachProtoFile(String name) {
+        assertThat(Document.ROOT.resolve("proto/src/main/proto/roster/v1/" + name + ".proto"))
+                .content()
+                .contains("option go_package");
     }
 
     @Test

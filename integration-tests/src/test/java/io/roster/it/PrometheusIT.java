@@ -101,6 +101,12 @@ class PrometheusIT {
         return queries;
     }
 
+    /** Other programs have the metrics of processes and JVMs, too. */
+    @Test
+    void theDashboardShowsNoOtherJobs() throws IOException {
+        assertThat(dashboardQueries()).isNotEmpty().allMatch(query -> query.contains("roster"));
+    }
+
     @Test
     void eachQueryOfTheDashboardAndTheAlertsHasAResult() throws Exception {
         try (RosterProcess server = RosterProcess.start();

@@ -9,6 +9,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -312,6 +313,9 @@ class ClusterTest {
                                     .setProtocolVersion(1)
                                     .setClientKind(ClientKind.CLIENT_KIND_CONNECTION))
                             .build());
+            // A later welcome would have both servers already.
+            assertThat(Uninterruptibles.takeUninterruptibly(received).hasWelcome())
+                    .isTrue();
         });
         try {
             ServerMessage message = received.take();
