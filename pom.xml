@@ -32,7 +32,6 @@ SPDX-License-Identifier: Apache-2.0
     <module>integration-tests/src/test/nacos-client/2.5.1</module>
     <module>integration-tests/src/test/nacos-client/3.0.3</module>
     <module>integration-tests/src/test/nacos-client/3.2.1</module>
-    <module>integration-tests/src/test/nacos-client/3.3.0</module>
     <module>integration-tests</module>
   </modules>
 

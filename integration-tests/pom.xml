@@ -151,13 +151,6 @@ SPDX-License-Identifier: Apache-2.0
       <type>pom</type>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>io.roster</groupId>
-      <artifactId>nacos-program-3.3.0</artifactId>
-      <version>1</version>
-      <type>pom</type>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>

@@ -57,7 +57,7 @@ final class ConfigClients implements AutoCloseable {
     }
 
     /**
-     * Starts clients of all kinds.
+     * Starts clients of all kinds but that for Rust, which can hang in a burst of changes. {@link OtherClientsIT} has it.
      *
      * @param ports the main ports of all servers
      */
@@ -67,7 +67,6 @@ final class ConfigClients implements AutoCloseable {
         for (NacosVersion version : NacosVersion.representatives()) {
             all.addNacos(version, all.servers);
         }
-        all.addNode(RUST);
         all.addNode("npm");
         all.addMaintainer(all.servers);
         all.addSdk(RosterClient.builder()

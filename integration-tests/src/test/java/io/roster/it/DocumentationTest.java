@@ -33,6 +33,8 @@ class DocumentationTest {
 
     /** Names of files, headers and programs that look like those of threads. */
     private static final Set<String> NO_THREADS = Set.of(
+            "roster-caller",
+            "roster-commands",
             "roster-data",
             "roster-health-check",
             "roster-health-peer",

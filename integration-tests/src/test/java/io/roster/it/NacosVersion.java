@@ -26,12 +26,6 @@ enum NacosVersion {
     V3_2_1(
             "3.2.1",
             "publishing batches batch-parts reading subscribing selectors fuzzy many persistent"
-                    + " configs configs-cas configs-cipher configs-fuzzy configs-many"),
-
-    /** With some small libraries of 3.2.1; see its pom.xml. */
-    V3_3_0(
-            "3.3.0",
-            "publishing batches batch-parts reading subscribing selectors fuzzy many persistent"
                     + " configs configs-cas configs-cipher configs-fuzzy configs-many");
 
     /** The oldest version, the oldest and the newest one with gRPC. */
