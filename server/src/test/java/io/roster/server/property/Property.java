@@ -35,7 +35,15 @@ public final class Property {
 
     /** Like {@link #check}, but {@code -Droster.tries} has no effect. */
     public static void checkExactly(int tries, Statement statement) {
-        long first = hasNewSeeds() ? new SecureRandom().nextLong() : Long.parseLong(FIRST_SEED);
+        check(hasNewSeeds() ? new SecureRandom().nextLong() : Long.parseLong(FIRST_SEED), tries, statement);
+    }
+
+    /** Tries a statement with a seed that has once found a fault. */
+    public static void checkSeed(long seed, Statement statement) {
+        check(seed, 1, statement);
+    }
+
+    private static void check(long first, int tries, Statement statement) {
         AcceptedShares shares = new AcceptedShares();
         for (int number = 0; number < tries; number++) {
             Generator values = new Generator(first + number, shares);

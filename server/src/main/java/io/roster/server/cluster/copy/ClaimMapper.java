@@ -57,13 +57,25 @@ public final class ClaimMapper {
             RemoteClaim claim = claim(stored, message, examples, clients);
             List<RemoteClaim> former = claims.put(claim.instance().key(), List.of(claim));
             if (former != null) {
-                List<RemoteClaim> all = new ArrayList<>(former);
-                all.add(claim);
-                claims.put(claim.instance().key(), all);
+                claims.put(claim.instance().key(), with(former, claim));
             }
         }
         message.getRemovedList().forEach(key -> claims.put(StoredMapper.key(key), List.of()));
         return claims;
+    }
+
+    /** A client has one registration of an instance, its latest. A copy of several runs of a member can have one of each run. */
+    private static List<RemoteClaim> with(List<RemoteClaim> others, RemoteClaim added) {
+        List<RemoteClaim> all = new ArrayList<>(others);
+        for (int i = 0; i < all.size(); i++) {
+            RemoteClaim other = all.get(i);
+            if (other.client().id().equals(added.client().id())) {
+                all.set(i, added.isAfter(other) ? added : other);
+                return all;
+            }
+        }
+        all.add(added);
+        return all;
     }
 
     private static RemoteClaim claim(

@@ -198,7 +198,7 @@ final class RemoteClaims {
         if (isDeregistered) {
             sendTombstones(service, instance.key());
         }
-        if (isDeregistered || (!remote.client().isLeased() && hasNewer(service, remote))) {
+        if (isDeregistered || (!remote.client().isLeased() && hasNewer(service, remote, former))) {
             claims.stamps().see(remote.stamp());
             // The other server will learn from the newer one that its client has moved.
             if (former != null) {
@@ -260,10 +260,15 @@ final class RemoteClaims {
         return true;
     }
 
-    /** Whether the same client has registered the instance later, with this server or with a connected one. */
-    private static boolean hasNewer(ServiceState service, RemoteClaim remote) {
+    /**
+     * Whether the same client has registered the instance later, with this server or with a connected one.
+     *
+     * @param former what this server has had of the sender; a second-hand copy may have it from an earlier run, with another clock
+     */
+    private static boolean hasNewer(ServiceState service, RemoteClaim remote, @Nullable Registration former) {
         for (Registration claim : service.claims(remote.instance().key())) {
-            if (claim.isAfter(remote)
+            if (claim != former
+                    && claim.isAfter(remote)
                     && !claim.isOrphan()
                     && claim.client().id().equals(remote.client().id())) {
                 return true;

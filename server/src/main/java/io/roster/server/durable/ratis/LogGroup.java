@@ -314,13 +314,18 @@ final class LogGroup {
             }
         } else if (!isMember() || updates++ % UPDATES_PER_JOIN == 0) {
             // A server that was removed and has come back may not know that the group has gone on without it.
-            LogCall call = LogCall.newBuilder()
-                    .setJoin(LogJoin.newBuilder().setId(self.toString()).setMember(peers.self()))
-                    .build();
-            peers.others().forEach(member -> {
-                var unused = peers.call(member, call, CALL_TIMEOUT_MS);
-            });
+            askToJoin();
         }
+    }
+
+    /** Asks the leader to add this server. */
+    void askToJoin() {
+        LogCall call = LogCall.newBuilder()
+                .setJoin(LogJoin.newBuilder().setId(self.toString()).setMember(peers.self()))
+                .build();
+        peers.others().forEach(member -> {
+            var unused = peers.call(member, call, CALL_TIMEOUT_MS);
+        });
     }
 
     private boolean isInCluster(RaftPeer peer) {

@@ -43,8 +43,9 @@ final class LogSettings {
      * Creates the settings for a directory.
      *
      * @param hasPeers whether other servers have a copy of the log
+     * @param isNew whether this server has just created the log
      */
-    static RaftProperties properties(Path directory, boolean hasPeers) {
+    static RaftProperties properties(Path directory, boolean hasPeers, boolean isNew) {
         RaftProperties properties = new RaftProperties();
         RaftConfigKeys.Rpc.setType(properties, new GroupRpc.Type());
         RaftServerConfigKeys.setStorageDir(properties, List.of(directory.toFile()));
@@ -71,10 +72,12 @@ final class LogSettings {
             RaftServerConfigKeys.Rpc.setTimeoutMax(properties, ms(MAX_ELECTION_MS));
             RaftServerConfigKeys.RetryCache.setExpiryTime(properties, ms(REPEATED_WRITES_MS));
         } else {
+            RaftServerConfigKeys.RetryCache.setExpiryTime(properties, ms(1_000));
+        }
+        if (isNew || !hasPeers) {
             // The only member needs no time to find another leader.
             RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, ms(1));
             RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, ms(2));
-            RaftServerConfigKeys.RetryCache.setExpiryTime(properties, ms(1_000));
         }
         return properties;
     }

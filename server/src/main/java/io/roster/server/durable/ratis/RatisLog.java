@@ -153,8 +153,8 @@ public final class RatisLog implements CommandLog {
                     .setServerId(self)
                     .setGroup(RaftGroup.valueOf(GROUP, first))
                     .setStateMachine(machine)
-                    .setProperties(LogSettings.properties(directory, peers.canGrow()))
-                    .setParameters(GroupRpc.parameters(identity))
+                    .setProperties(LogSettings.properties(directory, peers.canGrow(), isNew))
+.setParameters(GroupRpc.parameters(identity))
                     .setOption(RaftStorage.StartupOption.RECOVER)
                     .build();
             server.start();
@@ -230,6 +230,8 @@ public final class RatisLog implements CommandLog {
         while (!group.isCaughtUp()) {
             if (group.hasLog()) {
                 use.join();
+            } else {
+                group.askToJoin();
             }
             boolean isLate = System.nanoTime() - deadline > 0;
             if (isLate || !group.isShared()) {

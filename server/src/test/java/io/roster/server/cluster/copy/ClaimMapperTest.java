@@ -12,6 +12,7 @@ import io.roster.proto.cluster.v1.ReplicatedClaim;
 import io.roster.proto.cluster.v1.ReplicatedClient;
 import io.roster.proto.cluster.v1.ServiceClaims;
 import io.roster.proto.storage.v1.StoredKey;
+import io.roster.server.core.model.InstanceKey;
 import io.roster.server.fixture.Mutations;
 import io.roster.server.property.Property;
 import io.roster.server.storage.StoredMapper;
@@ -49,6 +50,18 @@ class ClaimMapperTest {
         ServiceClaims.Builder id = VALID.toBuilder();
         id.getClientsBuilder(0).setId("10.0.0.1:80#true");
         assertRefused(id, "id of a client: 10.0.0.1:80#true (expected: one that can have a session)");
+    }
+
+    @Test
+    void ofTwoRegistrationsOfOneClientTheLaterOneCounts() {
+        ServiceClaims twice = VALID.toBuilder()
+                .addClaims(VALID.getClaims(0).toBuilder().setStamp(7))
+                .addClaims(VALID.getClaims(0).toBuilder().setStamp(5))
+                .build();
+
+        assertThat(ClaimMapper.claims(twice).get(new InstanceKey("10.0.0.1", 80, InstanceKey.DEFAULT_CLUSTER)))
+                .extracting(claim -> claim.client().id() + " " + claim.stamp())
+                .containsExactly("p/1 7", "10.0.0.1:80#true 0");
     }
 
     private static void assertRefused(ServiceClaims.Builder message, String problem) {

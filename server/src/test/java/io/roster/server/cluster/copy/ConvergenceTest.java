@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.fixture.InstanceText;
 import io.roster.server.fixture.StreamClient;
+import io.roster.server.property.Generator;
 import io.roster.server.property.Property;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -43,26 +45,41 @@ class ConvergenceTest {
     /** The number of the newest registration of each service and address. */
     private int changes;
 
+    private int connections;
+
+    /** The name of a new client of a member. As in a real cluster, no two clients have the same id. */
+    private IntFunction<String> names = member -> "p" + ++connections;
+
     @Test
     void allMembersListWhatLivingClientsHaveRegistered() {
-        Property.check(30, values -> {
-            clients.clear();
-            changes = 0;
-            Random random = new Random(values.nextLong());
-            TestCluster cluster = new TestCluster(2 + random.nextInt(3), random);
-            for (int i = 0; i < ACTIONS; i++) {
-                act(cluster, random);
-                if (random.nextInt(3) == 0) {
-                    cluster.settle();
-                }
-                if (random.nextInt(5) == 0) {
-                    cluster.pass(random.nextInt(3_000));
-                }
+        Property.check(30, this::converges);
+    }
+
+    /** A member starts while it is cut off from another one, of which a third member has two runs with the same client. */
+    @Test
+    void aMemberCorrectsASecondHandCopyOfItsEarlierRun() {
+        names = member -> "p" + member;
+        Property.checkSeed(-4207252716995906414L, this::converges);
+    }
+
+    private void converges(Generator values) {
+        clients.clear();
+        changes = 0;
+        connections = 0;
+        Random random = new Random(values.nextLong());
+        TestCluster cluster = new TestCluster(2 + random.nextInt(3), random);
+        for (int i = 0; i < ACTIONS; i++) {
+            act(cluster, random);
+            if (random.nextInt(3) == 0) {
+                cluster.settle();
             }
-            heal(cluster);
-            cluster.pass(2 * TestCluster.PARTITION_GRACE_MS + 5_000);
-            check(cluster);
-        });
+            if (random.nextInt(5) == 0) {
+                cluster.pass(random.nextInt(3_000));
+            }
+        }
+        heal(cluster);
+        cluster.pass(2 * TestCluster.PARTITION_GRACE_MS + 5_000);
+        check(cluster);
     }
 
     private void act(TestCluster cluster, Random random) {
@@ -76,7 +93,7 @@ class ConvergenceTest {
         } else if (!cluster.isRunning(member)) {
             cluster.start(member);
         } else if (clients.isEmpty() || action < 5) {
-            clients.add(new LivingClient(member, cluster.node(member).provider("p" + member)));
+            clients.add(new LivingClient(member, cluster.node(member).provider(names.apply(member))));
         } else {
             change(clients.get(random.nextInt(clients.size())), random);
         }

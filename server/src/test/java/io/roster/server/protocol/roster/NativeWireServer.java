@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.roster;
 
+import io.grpc.ServerStreamTracer;
+import io.grpc.Metadata;
+
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -70,6 +73,9 @@ final class NativeWireServer implements AutoCloseable {
     private final GrpcCleanup cleanup = new GrpcCleanup();
     private final ManagedChannel channel;
 
+        /** The thread that has sent the server's latest message. The client may get it on another one. */
+    private volatile String lastSender = "";
+
     NativeWireServer() {
         this(1);
     }
@@ -111,7 +117,19 @@ final class NativeWireServer implements AutoCloseable {
         services = new NativeServices(node.context(access, streams), streams, MAX_GRACE_MS, MAX_MESSAGE_BYTES);
         InProcessServerBuilder builder =
                 InProcessServerBuilder.forName(name).directExecutor().maxInboundMessageSize(64 << 20);
-        services.definitions().forEach(service -> builder.addService(AuthInterceptors.before(service, access)));
+                services.definitions().forEach(service -> builder.addService(AuthInterceptors.before(service, access)));
+        builder.addStreamTracerFactory(new ServerStreamTracer.Factory() {
+            @Override
+            public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+                return new ServerStreamTracer() {
+                    @Override
+                    public void outboundMessage(int number) {
+                        lastSender = Thread.currentThread().getName();
+                    }
+                };
+            }
+        });
+
         try {
             cleanup.register(builder.build().start());
         } catch (IOException failure) {
@@ -203,22 +221,9 @@ final class NativeWireServer implements AutoCloseable {
 
     /** Makes a unary call and returns the thread that has answered it. */
     <Q, R> String answeringThread(MethodDescriptor<Q, R> method, Q request) {
-        CompletableFuture<String> thread = new CompletableFuture<>();
-        ClientCalls.asyncUnaryCall(channel.newCall(method, CallOptions.DEFAULT), request, new StreamObserver<R>() {
-            @Override
-            public void onNext(R answer) {
-                thread.complete(Thread.currentThread().getName());
-            }
-
-            @Override
-            public void onError(Throwable failure) {
-                thread.completeExceptionally(failure);
-            }
-
-            @Override
-            public void onCompleted() {}
-        });
-        return thread.orTimeout(20, TimeUnit.SECONDS).join();
+        var unused = ClientCalls.blockingUnaryCall(
+                channel, method, CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS), request);
+        return lastSender;
     }
 
     /** Makes a unary call that the server may answer later. */
