@@ -2,19 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.roster;
 
-import io.grpc.ServerStreamTracer;
-import io.grpc.Metadata;
-
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.ServerStreamTracer;
 import io.grpc.StatusRuntimeException;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
 import io.roster.proto.v1.ClientKind;
 import io.roster.proto.v1.GoAway;
 import io.roster.proto.v1.RegistryGrpc;
@@ -36,7 +34,6 @@ import io.roster.server.transport.grpc.ConnectRateLimiter;
 import io.roster.server.transport.grpc.StreamLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -73,7 +70,7 @@ final class NativeWireServer implements AutoCloseable {
     private final GrpcCleanup cleanup = new GrpcCleanup();
     private final ManagedChannel channel;
 
-        /** The thread that has sent the server's latest message. The client may get it on another one. */
+    /** The thread that has sent the server's latest message. The client may get it on another one. */
     private volatile String lastSender = "";
 
     NativeWireServer() {
@@ -117,7 +114,7 @@ final class NativeWireServer implements AutoCloseable {
         services = new NativeServices(node.context(access, streams), streams, MAX_GRACE_MS, MAX_MESSAGE_BYTES);
         InProcessServerBuilder builder =
                 InProcessServerBuilder.forName(name).directExecutor().maxInboundMessageSize(64 << 20);
-                services.definitions().forEach(service -> builder.addService(AuthInterceptors.before(service, access)));
+        services.definitions().forEach(service -> builder.addService(AuthInterceptors.before(service, access)));
         builder.addStreamTracerFactory(new ServerStreamTracer.Factory() {
             @Override
             public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
