@@ -154,7 +154,7 @@ public final class RatisLog implements CommandLog {
                     .setGroup(RaftGroup.valueOf(GROUP, first))
                     .setStateMachine(machine)
                     .setProperties(LogSettings.properties(directory, peers.canGrow(), isNew))
-.setParameters(GroupRpc.parameters(identity))
+                    .setParameters(GroupRpc.parameters(identity))
                     .setOption(RaftStorage.StartupOption.RECOVER)
                     .build();
             server.start();
