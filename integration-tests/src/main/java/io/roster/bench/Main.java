@@ -70,7 +70,7 @@ public final class Main implements Callable<Integer> {
             names = "--vs",
             paramLabel = "OTHER",
             description = "Compare with another server, in alternating rounds. ceiling: a server that only returns"
-                    + " recorded responses. plain: the same server without --server-arg, --tls-ca and --token. The path of a"
+                    + " recorded responses. plain: the same server without --server-arg, --main-port, --tls-ca and --token. The path of a"
                     + " server jar: that server, with the same options.")
     private @Nullable String other;
 

@@ -66,6 +66,11 @@ final class Servers {
     private List<String> serverArguments = new ArrayList<>();
 
     @Option(
+            names = "--main-port",
+            description = "gRPC clients of the measured server use its main port. Not with --nodes.")
+    private boolean isOnMainPort;
+
+    @Option(
             names = "--jvm-arg",
             paramLabel = "ARGUMENT",
             description = "Option for the JVM of every server, such as -Xmx1g. Repeatable.")
@@ -141,7 +146,7 @@ final class Servers {
 
     /** Starts servers of this build. */
     Launcher launcher(WireProtocol wire) {
-        return () -> launchServer(wire, jar(), profilerArguments(), serverArguments);
+        return () -> launchServer(isOnMainPort ? 0 : wire.portOffset(), jar(), profilerArguments(), serverArguments);
     }
 
     /** Starts a cluster whose first server is measured. Subscribers connect to the second one. */
@@ -153,13 +158,14 @@ final class Servers {
         String members = clusterPorts.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
         List<ServerProcess> processes = new ArrayList<>();
         for (int port : clusterPorts) {
-            processes.add(launchServer(wire, jar, processes.isEmpty() ? profiler : List.of(), member(members, port)));
+            processes.add(launchServer(
+                    wire.portOffset(), jar, processes.isEmpty() ? profiler : List.of(), member(members, port)));
         }
         started.addAll(processes);
         ServerProcess first = processes.get(0);
         Launcher replaceLast = () -> {
             processes.get(nodes - 1).close();
-            return launchServer(wire, jar, List.of(), member(members, clusterPorts.get(nodes - 1)));
+            return launchServer(wire.portOffset(), jar, List.of(), member(members, clusterPorts.get(nodes - 1)));
         };
         return new MeasuredServer(
                 name, wire, first.address(), processes.get(1).address(), loops, first.pid(), replaceLast);
@@ -172,16 +178,20 @@ final class Servers {
         return arguments;
     }
 
-    /** Starts the same server without {@code --server-arg}. */
+    /** Starts the same server without {@code --server-arg} and {@code --main-port}. */
     MeasuredServer plain(WireProtocol wire, ClientLoops loops) {
-        return started("plain", wire, loops, () -> launchServer(wire, jar(), List.of(), List.of()));
+        return started("plain", wire, loops, () -> launchServer(wire.portOffset(), jar(), List.of(), List.of()));
     }
 
     /** Starts the server of another jar with the same options, or as many of them as this build has. */
     MeasuredServer otherJar(Path jar, WireProtocol wire, ClientLoops loops) {
         return areCluster()
                 ? cluster("other jar", jar, List.of(), wire, loops)
-                : started("other jar", wire, loops, () -> launchServer(wire, jar, List.of(), serverArguments));
+                : started(
+                        "other jar",
+                        wire,
+                        loops,
+                        () -> launchServer(wire.portOffset(), jar, List.of(), serverArguments));
     }
 
     /**
@@ -224,7 +234,7 @@ final class Servers {
     }
 
     private ServerProcess launchServer(
-            WireProtocol wire, Path jar, List<String> moreJvmArguments, List<String> arguments) {
+            int portOffset, Path jar, List<String> moreJvmArguments, List<String> arguments) {
         int port = FreePort.withNeighbour(WireProtocol.GRPC_OFFSET);
         List<String> command = new ArrayList<>(jvmArguments);
         command.addAll(moreJvmArguments);
@@ -236,7 +246,7 @@ final class Servers {
         command.addAll(arguments);
         Map<String, String> settings = new HashMap<>(SETTINGS);
         settings.put("ROSTER_DATA_DIR", ServerData.of(port).toString());
-        return ServerProcess.launch(command, settings, port + wire.portOffset(), jar);
+        return ServerProcess.launch(command, settings, port + portOffset, jar);
     }
 
     private List<String> profilerArguments() {
