@@ -26,7 +26,7 @@ final class LogPreparation {
     /** How long the servers of a new cluster wait for each other, and a server with data for a leader. */
     static final long JOIN_TIMEOUT_MS = 5_000;
 
-    static final long JOIN_RETRY_MS = 100;
+    static final long JOIN_RETRY_MS = 50;
 
     /** How long the first server may take to create the log while all others answer: a busy machine loads Ratis slowly. */
     private static final long CREATE_TIMEOUT_MS = 30_000;
