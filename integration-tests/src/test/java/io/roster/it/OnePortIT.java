@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.it;
 
+import java.nio.file.Files;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -45,6 +47,20 @@ class OnePortIT {
                     .contains(own.ip(), "127.0.0.9")
                     .endsWith("200 HTTP/1.1");
             assertThat(server.output()).noneMatch(line -> line.contains("WARN"));
+        }
+    }
+
+    @Test
+    void theSdkTriesAllAddressesOfAName() throws Exception {
+        Path hosts = Files.writeString(
+                folder.resolve("hosts"), "127.0.0.2 registry.test\n127.0.0.3 registry.test\n127.0.0.4 registry.test\n");
+        try (RosterProcess server = RosterProcess.start("--bind=127.0.0.3");
+                ExternalProgram program = ExternalProgram.onClassPath(
+                        List.of("-Djdk.net.hosts.file=" + hosts),
+                        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
+                        SdkProgram.class.getName(),
+                        "registry.test:" + server.port(), "orders", "127.0.0.1", "1", "0")) {
+            await().atMost(Timeouts.PROCESS).until(() -> program.hasPrinted("registered"));
         }
     }
 
