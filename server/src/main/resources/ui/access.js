@@ -5,7 +5,7 @@
 import { html, useState } from './preact.js';
 import { call, useCall } from './api.js';
 import { access, Action, Dialog, Failure, Form, mayEverywhere, Table } from './parts.js';
-import { clock, t } from './text.js';
+import { clock, fromServer, t } from './text.js';
 
 const grantText = ({ role, namespace, servicePrefix, configPrefix }) => t('{0} in {1}', t(role.replace('ROLE_', '').toLowerCase()), namespace)
   + (servicePrefix ? ` (${servicePrefix}*)` : '')
@@ -128,10 +128,10 @@ export function Audit() {
     <p class="soft">${t('Recent changes by operators and refused calls on this server, at most 500 of each.')} ${t('Those before its last start are in its log.')}</p>
     <section class="card"><${Failure} error=${error} />${data && html`<${Table} caption=${t('Audit')} rows=${rows} empty=${t('Nothing has happened since the start of the server.')} columns=${[
       [t('Time'), (row) => clock(row.atMs)],
-      [t('Who'), (row) => row.caller],
+      [t('Who'), (row) => fromServer(row.caller)],
       [t('From'), (row) => html`<span class="mono">${row.address}</span>`],
-      [t('Action'), (row) => row.action],
-      [t('About'), (row) => row.target],
-      [t('Outcome'), (row) => html`<span class=${row.refused ? 'bad' : ''}>${row.outcome}</span>`],
+      [t('Action'), (row) => fromServer(row.action)],
+      [t('About'), (row) => fromServer(row.target)],
+      [t('Outcome'), (row) => html`<span class=${row.refused ? 'bad' : ''}>${fromServer(row.outcome)}</span>`],
     ]} />`}</section>`;
 }
