@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable.ratis;
 
-import java.util.concurrent.ConcurrentSkipListMap;
-
 import io.roster.proto.cluster.v1.LogAnswer;
 import io.roster.proto.cluster.v1.LogCall;
 import io.roster.proto.cluster.v1.LogJoin;
@@ -62,8 +60,8 @@ final class LogGroup {
     /** What the leader had committed when it was first asked; -1 before. Used by the thread that opens the log. */
     private long committedAtStart = -1;
 
-    /** The ids of the servers that have asked for a copy, by their names. */
-    private final Map<String, RaftPeerId> joining = new ConcurrentSkipListMap<>();
+    /** The servers that have asked for a copy. */
+    private final Set<String> joining = ConcurrentHashMap.newKeySet();
 
     /** Until then, nothing is written before all members have joined. */
     private volatile long awaitsAllUntil = System.nanoTime();
@@ -189,6 +187,14 @@ final class LogGroup {
         return Copies.isPreferred(member, others);
     }
 
+    /**
+     * Whether a server must wait until all others ask, too. If the second server lost its copy before the third one had one, the
+     * first could have no majority any more.
+     */
+    private boolean mustWait(String member) {
+        joining.add(member);
+        return isNew() && !joining.containsAll(peers.others());
+    }
 
     /** Whether the group is not being changed. */
     private boolean isSettled() {
@@ -326,7 +332,7 @@ final class LogGroup {
         return peer.getId().equals(self) || peers.others().contains(peer.getAddress());
     }
 
-    /** Adds a server if this one leads the group. A former copy of the same server is removed. */
+    /** Adds a server if this one leads the group; Ratis refuses to add a majority at once. A former copy of the same server is removed. */
     void add(LogJoin request) {
         if (!info().isLeaderReady() || !peers.others().contains(request.getMember())) {
             return;
@@ -336,22 +342,11 @@ final class LogGroup {
         if (present != null && present.getAddress().equals(request.getMember())) {
             return;
         }
-        joining.put(request.getMember(), id);
-        if (!isNew()) {
-            replace(with(present(), request.getMember(), id));
-        } else if (joining.keySet().containsAll(peers.others())) {
-            // Not earlier: if the second server lost its copy before the third one had one, the first would have no majority.
-            Copies next = present();
-            for (String member : peers.others()) {
-                next = with(next, member, joining.getOrDefault(member, id));
-            }
-            replace(next);
+        if (!mustWait(request.getMember())) {
+            replace(present()
+                    .only(peer -> !peer.getId().equals(id) && !peer.getAddress().equals(request.getMember()))
+                    .with(peer(id, request.getMember()), !isNew() || isPreferred(request.getMember()), peers.size()));
         }
-    }
-
-    private Copies with(Copies others, String member, RaftPeerId id) {
-        return others.only(peer -> !peer.getId().equals(id) && !peer.getAddress().equals(member))
-                .with(peer(id, member), !isNew() || isPreferred(member), peers.size());
     }
 
     static RaftPeer peer(RaftPeerId id, String member) {
