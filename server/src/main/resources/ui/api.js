@@ -123,8 +123,10 @@ function connect() {
   opened.addEventListener('tick', () => publish('tick'));
   opened.addEventListener('error', () => {
     if (source !== opened) return;
+    // The server also ends the stream when users change. Then it still answers, and the next stream works.
+    if (isBroken) publish('disconnected');
+    else fetch('/health/live').catch(() => isBroken && publish('disconnected'));
     isBroken = true;
-    publish('disconnected');
     // The browser connects again by itself, but not after an answer that is no stream of events.
     if (opened.readyState !== EventSource.CLOSED) return;
     session().catch(() => {});

@@ -83,10 +83,6 @@ function Tools({ onLogout }) {
   </div>`;
 }
 
-/** The server ends the stream of events when users change. Within this time the browser has opened another one. */
-const RECONNECT_MS = 3500;
-let brokenTimer = null;
-
 function App() {
   const route = useRoute();
   const [state, setState] = useState('starting');
@@ -108,12 +104,8 @@ function App() {
     const timer = setInterval(() => session().catch(() => {}), 300_000);
     const stop = onEvent((event) => {
       if (event === 'unauthenticated') setState('login');
-      if (event === 'connected') {
-        clearTimeout(brokenTimer);
-        brokenTimer = null;
-        setConnected(true);
-      }
-      if (event === 'disconnected') brokenTimer ??= setTimeout(() => setConnected(false), RECONNECT_MS);
+      if (event === 'connected') setConnected(true);
+      if (event === 'disconnected') setConnected(false);
     });
     return () => {
       clearInterval(timer);
