@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.it;
 
-import java.nio.file.Files;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -12,6 +10,7 @@ import io.roster.client.Instance;
 import io.roster.client.RosterClient;
 import io.roster.client.RosterException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,7 +58,11 @@ class OnePortIT {
                         List.of("-Djdk.net.hosts.file=" + hosts),
                         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
                         SdkProgram.class.getName(),
-                        "registry.test:" + server.port(), "orders", "127.0.0.1", "1", "0")) {
+                        "registry.test:" + server.port(),
+                        "orders",
+                        "127.0.0.1",
+                        "1",
+                        "0")) {
             await().atMost(Timeouts.PROCESS).until(() -> program.hasPrinted("registered"));
         }
     }

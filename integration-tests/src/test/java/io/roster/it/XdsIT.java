@@ -42,7 +42,8 @@ class XdsIT {
                     "xds_servers",
                     List.of(Map.of(
                             "server_uri",
-                            "127.0.0.1:" + registry.port(), "channel_creds",
+                            "127.0.0.1:" + registry.port(),
+                            "channel_creds",
                             List.of(Map.of("type", "insecure")),
                             "server_features",
                             List.of("xds_v3")))));

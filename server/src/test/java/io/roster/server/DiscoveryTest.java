@@ -255,7 +255,8 @@ class DiscoveryTest {
         provider.onNext(ClientMessage.newBuilder()
                 .setHello(Hello.newBuilder().setClientKind(ClientKind.CLIENT_KIND_CONNECTION))
                 .build());
-        replies.next();
+        assertThat(replies.next().hasWelcome()).isTrue();
+        assertThat(replies.next().getReply().getRequestId()).isZero();
         provider.onNext(ClientMessage.newBuilder()
                 .setRequestId(1)
                 .setRegister(Register.newBuilder()

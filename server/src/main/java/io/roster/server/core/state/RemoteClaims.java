@@ -260,21 +260,11 @@ final class RemoteClaims {
         return true;
     }
 
-    /**
-     * Whether the same client has registered the instance later, with this server or with a connected one.
-     *
-     * @param former what this server has had of the sender; a second-hand copy may have it from an earlier run, with another clock
-     */
+    /** Whether the client has registered the instance later, here or elsewhere. What the sender had before may be of an earlier run. */
     private static boolean hasNewer(ServiceState service, RemoteClaim remote, @Nullable Registration former) {
-        for (Registration claim : service.claims(remote.instance().key())) {
-            if (claim != former
-                    && claim.isAfter(remote)
-                    && !claim.isOrphan()
-                    && claim.client().id().equals(remote.client().id())) {
-                return true;
-            }
-        }
-        return false;
+        return service.claims(remote.instance().key()).stream()
+                .filter(claim -> claim != former && claim.isAfter(remote) && !claim.isOrphan())
+                .anyMatch(claim -> claim.client().id().equals(remote.client().id()));
     }
 
     /** A client of this server has registered an instance: see {@link #removeReplaced(Registration)}. */
