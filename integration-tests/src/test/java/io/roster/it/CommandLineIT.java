@@ -64,8 +64,17 @@ class CommandLineIT {
         Path file = Files.writeString(folder.resolve("data"), "");
         try (RosterProcess program =
                 RosterProcess.run(Map.of("ROSTER_LOG_LEVEL", "OFF"), "--port=0", "--data-dir=" + file)) {
-            refused(program, file + " is a file (expected: a directory)");
+            cannotStart(program, file + " is a file (expected: a directory)");
         }
+    }
+
+    @Test
+    void theDataOfAnotherProductIsRefusedAndStaysAsItIs() throws Exception {
+        Path nacos = Files.createDirectory(folder.resolve("derby-data"));
+        try (RosterProcess program = RosterProcess.run(Map.of(), "--port=0", "--data-dir=" + folder)) {
+            cannotStart(program, "has the data of Nacos", "expected: an empty directory");
+        }
+        assertThat(folder.toFile().listFiles()).containsExactly(nacos.toFile());
     }
 
     @Test
@@ -73,7 +82,7 @@ class CommandLineIT {
         try (RosterProcess first = RosterProcess.start();
                 RosterProcess second = RosterProcess.run(
                         Map.of("ROSTER_LOG_LEVEL", "OFF"), "--port", Integer.toString(first.port()))) {
-            refused(second, "port " + first.grpcPort(), "in use", "expected: a free port", "--port");
+            cannotStart(second, "port " + first.grpcPort(), "in use", "expected: a free port", "--port");
         }
     }
 
@@ -133,6 +142,11 @@ class CommandLineIT {
 
     private static void refused(RosterProcess program, String... said) throws InterruptedException {
         assertThat(program.exitCode()).isEqualTo(2);
+        assertThat(program.output()).singleElement().asString().contains(said);
+    }
+
+    private static void cannotStart(RosterProcess program, String... said) throws InterruptedException {
+        assertThat(program.exitCode()).isEqualTo(1);
         assertThat(program.output()).singleElement().asString().contains(said);
     }
 }

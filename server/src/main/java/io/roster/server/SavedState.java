@@ -11,6 +11,7 @@ import io.roster.server.loop.EventLoop;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.snapshot.SnapshotStore;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
@@ -74,7 +75,12 @@ final class SavedState implements AutoCloseable {
                         "data-dir: "
                                 + (Files.isRegularFile(config.dataDirectory())
                                         ? config.dataDirectory() + " is a file (expected: a directory)"
-                                        : PrivateFiles.problem(unusable)),
+                                        : PrivateFiles.problem(unusable)
+                                                + (unusable instanceof FileSystemException
+                                                        ? " (expected: a directory that user "
+                                                                + System.getProperty("user.name")
+                                                                + " can write; in a container, mount a volume there)"
+                                                        : "")),
                         unusable);
             }
             log.warn(

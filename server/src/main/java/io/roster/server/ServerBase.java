@@ -37,6 +37,7 @@ record ServerBase(
     private static final Logger log = LoggerFactory.getLogger(ServerBase.class);
 
     static ServerBase open(ServerConfig config, Resources resources) throws IOException {
+        DataDirectory.check(config.dataDirectory());
         FileWatcher files = resources.add(new FileWatcher());
         TlsFiles tlsFiles = config.tls();
         ServerTls tls = tlsFiles == null ? null : ServerTls.open(tlsFiles, files);

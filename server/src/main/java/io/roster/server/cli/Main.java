@@ -14,6 +14,7 @@ import io.roster.server.cli.jvm.StartupHeap;
 import io.roster.server.cli.logging.Logging;
 import io.roster.server.loop.Threads;
 import io.roster.server.operator.ServerVersion;
+import io.roster.server.security.UnusableFileException;
 import io.roster.server.settings.ConfigException;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;
@@ -32,6 +33,7 @@ import picocli.CommandLine;
 /** The main program: runs a command, or a server until the process is stopped. */
 public final class Main {
 
+    private static final int EXIT_FAILED = 1;
     private static final int EXIT_INVALID = 2;
 
     /** The exit code of a process that SIGTERM has ended: 128 and the number of the signal. */
@@ -42,7 +44,7 @@ public final class Main {
 
     private Main() {}
 
-    /** Runs the server or a command. The exit code is 2 if the arguments are invalid or the server cannot start. */
+    /** Runs the server or a command. The exit code is 2 if the settings are invalid, and 1 if the server cannot use its port or data. */
     public static void main(String[] args) throws InterruptedException {
         List<String> arguments = ClientCommands.commandFirst(List.of(args));
         try {
@@ -60,9 +62,9 @@ public final class Main {
                 System.exit(new Commands(System.out, System.err).run(arguments));
             }
         } catch (CommandLine.ParameterException wrong) {
-            fail(Commands.problem(wrong));
+            fail(EXIT_INVALID, Commands.problem(wrong));
         } catch (ConfigException unusable) {
-            fail(String.valueOf(unusable.getMessage()));
+            fail(EXIT_INVALID, String.valueOf(unusable.getMessage()));
         }
     }
 
@@ -82,7 +84,9 @@ public final class Main {
         try {
             server = RosterServer.builder().config(config).start();
         } catch (IOException failure) {
-            fail(String.valueOf(failure.getMessage()));
+            fail(
+                    failure instanceof UnusableFileException ? EXIT_INVALID : EXIT_FAILED,
+                    String.valueOf(failure.getMessage()));
             return;
         }
         StartupHeap.release();
@@ -127,8 +131,8 @@ public final class Main {
                 / 1_000.0;
     }
 
-    private static void fail(String problem) {
+    private static void fail(int exitCode, String problem) {
         System.err.println("roster: " + problem);
-        System.exit(EXIT_INVALID);
+        System.exit(exitCode);
     }
 }
