@@ -10,7 +10,7 @@ SPDX-License-Identifier: Apache-2.0
 
   <groupId>io.roster</groupId>
   <artifactId>roster-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.1.0</version>
   <packaging>pom</packaging>
   <name>Roster</name>
   <description>A gRPC service registry that pushes what changed.</description>
@@ -27,6 +27,7 @@ SPDX-License-Identifier: Apache-2.0
     <module>proto/server</module>
     <module>server</module>
     <module>client-sdk</module>
+    <module>client-sdk/bom</module>
     <module>integration-tests/src/test/nacos-client/1.4.8</module>
     <module>integration-tests/src/test/nacos-client/2.1.2</module>
     <module>integration-tests/src/test/nacos-client/2.5.1</module>
@@ -106,6 +107,10 @@ SPDX-License-Identifier: Apache-2.0
     <roster.soak.minutes></roster.soak.minutes>
     <!-- Whether each test of Nacos clients uses all their versions, or only some. -->
     <roster.all.clients>false</roster.all.clients>
+    <!-- When the sources and the javadoc of libraries are packed. Tests do not need them. -->
+    <docs.phase>install</docs.phase>
+    <!-- Libraries for other projects set this to false. -->
+    <docs.skip>true</docs.skip>
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
   </properties>
@@ -357,6 +362,7 @@ SPDX-License-Identifier: Apache-2.0
               <manifest>
                 <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
               </manifest>
+              <manifestFile>${project.build.directory}/commit.mf</manifestFile>
             </archive>
           </configuration>
         </plugin>
@@ -473,6 +479,90 @@ SPDX-License-Identifier: Apache-2.0
         </executions>
       </plugin>
 
+      <!-- Writes the commit into target, if the sources are a Git work tree of their own. -->
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>read-commit</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <exec executable="git" failifexecutionfails="false" outputproperty="git.output" errorproperty="git.error"
+                      resultproperty="git.result">
+                  <arg value="--git-dir=${maven.multiModuleProjectDirectory}/.git"/>
+                  <arg value="--work-tree=${maven.multiModuleProjectDirectory}"/>
+                  <arg line="describe --always --abbrev=12 --exclude=* --dirty"/>
+                </exec>
+                <condition property="roster.commit" value="${git.output}" else="without-git">
+                  <equals arg1="${git.result}" arg2="0"/>
+                </condition>
+                <echo file="${project.build.directory}/commit" message="${roster.commit}"/>
+                <echo file="${project.build.directory}/commit.mf" message="Roster-Commit: ${roster.commit}&#10;"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
+      <plugin>
+        <artifactId>maven-source-plugin</artifactId>
+        <version>3.4.0</version>
+        <executions>
+          <execution>
+            <id>sources</id>
+            <phase>${docs.phase}</phase>
+            <goals>
+              <goal>jar-no-fork</goal>
+            </goals>
+            <configuration>
+              <skipSource>${docs.skip}</skipSource>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <version>3.12.0</version>
+        <executions>
+          <execution>
+            <id>javadoc</id>
+            <phase>${docs.phase}</phase>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <skip>${docs.skip}</skip>
+              <!-- The compiler has checked the comments. -->
+              <doclint>none</doclint>
+              <quiet>true</quiet>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <excludePackageNames>*.internal.*</excludePackageNames>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- The default execution would run before the two above. -->
+      <plugin>
+        <artifactId>maven-install-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-install</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>install-with-docs</id>
+            <phase>install</phase>
+            <goals>
+              <goal>install</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+
       <!-- Checks the format with -Pfull; `mvn spotless:apply` corrects it. -->
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
@@ -511,7 +601,18 @@ SPDX-License-Identifier: Apache-2.0
     <profile>
       <!-- Everything: Error Prone, NullAway, the format, the benchmark harness, and the tests that take minutes. -->
       <id>full</id>
+      <modules>
+        <module>client-sdk/shaded</module>
+        <module>client-sdk/spring-boot-starter</module>
+        <module>client-sdk/junit</module>
+        <module>server/release</module>
+        <module>integration-tests/src/test/starter-program/3</module>
+        <module>integration-tests/src/test/starter-program/4</module>
+        <module>integration-tests/src/test/sdk-program/oldest-grpc</module>
+        <module>integration-tests/src/test/sdk-program/shaded</module>
+      </modules>
       <properties>
+        <docs.phase>package</docs.phase>
         <test.excluded>none</test.excluded>
         <roster.seed>random</roster.seed>
         <roster.tries>3</roster.tries>
@@ -549,6 +650,21 @@ SPDX-License-Identifier: Apache-2.0
           </plugins>
         </pluginManagement>
       </build>
+    </profile>
+    <profile>
+      <!-- All packages, in target/release: mvn -Prelease package -->
+      <id>release</id>
+      <modules>
+        <module>client-sdk/shaded</module>
+        <module>client-sdk/spring-boot-starter</module>
+        <module>client-sdk/junit</module>
+        <module>server/release</module>
+      </modules>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <docs.phase>package</docs.phase>
+        <cyclonedx.skip>false</cyclonedx.skip>
+      </properties>
     </profile>
     <profile>
       <!-- The benchmark harness: mvn package -Pbench -Dmaven.test.skip -->

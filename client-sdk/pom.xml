@@ -11,16 +11,25 @@ SPDX-License-Identifier: Apache-2.0
   <parent>
     <groupId>io.roster</groupId>
     <artifactId>roster-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.1.0</version>
   </parent>
 
   <artifactId>roster-client</artifactId>
   <name>Roster: the client SDK</name>
 
+  <properties>
+    <docs.skip>false</docs.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.roster</groupId>
       <artifactId>roster-proto</artifactId>
+    </dependency>
+    <!-- Named here, so that it wins over the older version that gRPC asks for. -->
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>

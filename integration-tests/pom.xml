@@ -11,13 +11,14 @@ SPDX-License-Identifier: Apache-2.0
   <parent>
     <groupId>io.roster</groupId>
     <artifactId>roster-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.1.0</version>
   </parent>
 
   <artifactId>roster-integration-tests</artifactId>
   <name>Roster: integration tests and benchmarks</name>
 
   <properties>
+    <roster.packages>false</roster.packages>
     <!-- This module is not published. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -338,6 +339,7 @@ SPDX-License-Identifier: Apache-2.0
             <roster.programs>${project.build.directory}</roster.programs>
             <roster.server.jar>${project.basedir}/../server/target/roster-server.jar</roster.server.jar>
             <roster.bench.jar>${project.build.directory}/roster-bench.jar</roster.bench.jar>
+            <roster.packages>${roster.packages}</roster.packages>
             <roster.buf>${project.basedir}/node_modules/.bin/buf</roster.buf>
             <roster.soak.minutes>${roster.soak.minutes}</roster.soak.minutes>
             <roster.all.clients>${roster.all.clients}</roster.all.clients>
@@ -356,6 +358,80 @@ SPDX-License-Identifier: Apache-2.0
   </build>
 
   <profiles>
+    <!-- The tests of the packages. These modules stand here so that Maven builds them first. -->
+    <profile>
+      <id>full</id>
+      <properties>
+        <roster.packages>true</roster.packages>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.roster</groupId>
+          <artifactId>roster-release</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.roster</groupId>
+          <artifactId>starter-program-3</artifactId>
+          <version>1</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.roster</groupId>
+          <artifactId>starter-program-4</artifactId>
+          <version>1</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.roster</groupId>
+          <artifactId>sdk-program-oldest-grpc</artifactId>
+          <version>1</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.roster</groupId>
+          <artifactId>sdk-program-shaded</artifactId>
+          <version>1</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
     <!-- Fetches the other registries of `roster-bench peers`, each with its jars in target/peers/<name>. -->
     <profile>
       <id>peers</id>

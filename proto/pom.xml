@@ -11,11 +11,15 @@ SPDX-License-Identifier: Apache-2.0
   <parent>
     <groupId>io.roster</groupId>
     <artifactId>roster-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.1.0</version>
   </parent>
 
   <artifactId>roster-proto</artifactId>
   <name>Roster: the protocols of its clients</name>
+
+  <properties>
+    <docs.skip>false</docs.skip>
+  </properties>
 
   <dependencies>
     <dependency>
@@ -39,6 +43,16 @@ SPDX-License-Identifier: Apache-2.0
         <artifactId>protobuf-maven-plugin</artifactId>
       </plugin>
 
+      <!-- The comments are in the .proto files and the sources. -->
+      <plugin>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>javadoc</id>
+            <phase>none</phase>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Nothing here is written by hand: no lints, no checkers. -->
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>

@@ -11,7 +11,7 @@ SPDX-License-Identifier: Apache-2.0
   <parent>
     <groupId>io.roster</groupId>
     <artifactId>roster-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.1.0</version>
   </parent>
 
   <artifactId>roster-server</artifactId>
@@ -337,6 +337,19 @@ SPDX-License-Identifier: Apache-2.0
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
+            <id>write-commit</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <copy file="${project.build.directory}/commit" todir="${project.build.outputDirectory}/io/roster/server/operator"
+                      overwrite="true"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <id>archive-classes</id>
             <phase>package</phase>
             <goals>
@@ -344,8 +357,6 @@ SPDX-License-Identifier: Apache-2.0
             </goals>
             <configuration>
               <target>
-                <!-- An earlier build may have used another format. -->
-                <delete dir="${project.build.directory}/class-archive-data"/>
                 <!-- The command line of a running server. -->
                 <copy file="src/main/scripts/roster" tofile="${project.build.directory}/roster"/>
                 <chmod file="${project.build.directory}/roster" perm="755"/>
@@ -356,8 +367,7 @@ SPDX-License-Identifier: Apache-2.0
                   <arg value="-cp"/>
                   <arg value="${project.build.directory}/roster-server.jar"/>
                   <arg value="io.roster.server.cli.CdsTraining"/>
-                  <arg line="--port 0"/>
-                  <arg value="--data-dir=${project.build.directory}/class-archive-data"/>
+                  <arg value="${project.build.directory}"/>
                 </exec>
               </target>
             </configuration>
@@ -387,42 +397,4 @@ SPDX-License-Identifier: Apache-2.0
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- Writes the commit of the build for ServerVersion, if the sources are a Git work tree of their own. -->
-    <profile>
-      <id>git</id>
-      <activation>
-        <file>
-          <exists>${basedir}/../.git</exists>
-        </file>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>write-commit</id>
-                <phase>prepare-package</phase>
-                <goals>
-                  <goal>run</goal>
-                </goals>
-                <configuration>
-                  <target>
-                    <exec executable="git" failifexecutionfails="false" errorproperty="git.error"
-                          output="${project.build.outputDirectory}/io/roster/server/operator/commit">
-                      <arg value="--git-dir=${basedir}/../.git"/>
-                      <arg value="--work-tree=${basedir}/.."/>
-                      <arg line="describe --always --abbrev=12 --exclude=* --dirty"/>
-                    </exec>
-                  </target>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -62,6 +62,11 @@ public record Instance(
         return builder(ip, port).build();
     }
 
+    /** The address at which others reach this program; see {@link ServiceRegistry#registerInstance(String, int)}. */
+    public static String ownAddress() {
+        return OwnAddress.find();
+    }
+
     /** Starts to build an instance; the defaults are those of {@link #of}. */
     public static Builder builder(String ip, int port) {
         return new Builder(ip, port);

@@ -128,8 +128,15 @@ class DocumentationTest {
 
     /** The names of all Java files, and of all calls and messages of the gRPC API. */
     private static Set<String> codeNames() throws IOException {
-        Set<String> names = new HashSet<>();
-        for (String module : List.of("proto", "server", "client-sdk", "integration-tests")) {
+        // The starter implements this interface of Spring Cloud.
+        Set<String> names = new HashSet<>(Set.of("DiscoveryClient"));
+        for (String module : List.of(
+                "proto",
+                "server",
+                "client-sdk",
+                "client-sdk/junit",
+                "client-sdk/spring-boot-starter",
+                "integration-tests")) {
             try (Stream<Path> files = Files.walk(Document.ROOT.resolve(module).resolve("src"))) {
                 for (Path file : files.toList()) {
                     String name = file.getFileName().toString();

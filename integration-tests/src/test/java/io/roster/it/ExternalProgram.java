@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * A third-party program in a process of its own, with its own libraries and home directory. Closing it kills the
@@ -114,11 +115,16 @@ public final class ExternalProgram implements AutoCloseable {
 
     /** Whether the program has printed this line. Fails if it has ended without printing it. */
     boolean hasPrinted(String line) {
-        if (output.contains(line)) {
+        return hasPrinted(line::equals);
+    }
+
+    /** The same for any line that fulfils a condition. */
+    boolean hasPrinted(Predicate<String> line) {
+        if (output.stream().anyMatch(line)) {
             return true;
         }
         if (!process.isAlive() && !reader.isAlive()) {
-            throw new AssertionError("ended without \"" + line + "\": " + this);
+            throw new AssertionError("ended without the awaited line: " + this);
         }
         return false;
     }
@@ -172,6 +178,10 @@ public final class ExternalProgram implements AutoCloseable {
             reader.join(Timeouts.EVENT.toMillis());
         }
         return ended;
+    }
+
+    int exitCode() {
+        return process.exitValue();
     }
 
     /** Sends SIGTERM. */

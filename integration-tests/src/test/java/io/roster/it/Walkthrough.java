@@ -96,7 +96,9 @@ final class Walkthrough implements AutoCloseable {
             }
             case "java" -> save(last("public class (\\w+)", block.text()) + ".java", block.text());
             case "json" -> save(last("`(\\S+\\.json)`", block.before()), withCredentials(block.text()));
-            case "text" -> assertThat(block.text()).isNotBlank();
+            // The tests of the packages install and use them.
+            case "text", "shell", "xml", "kotlin", "properties" ->
+                assertThat(block.text()).isNotBlank();
             default ->
                 throw new AssertionError("a block of " + block.language() + " (expected: sh, java, json, or text for"
                         + " drawings and output): " + block.text());
@@ -191,7 +193,7 @@ final class Walkthrough implements AutoCloseable {
 
     /** A build within the build would replace the jars of running tests; this checks that modules and profiles exist. */
     private static void checkBuild(String command) throws IOException {
-        assertThat(command).matches("./mvnw .*(package|verify|test|spotless:apply).*");
+        assertThat(command).matches("./mvnw .*(package|install|verify|test|spotless:apply).*");
         for (MatchResult modules :
                 Pattern.compile(" -pl (\\S+)").matcher(command).results().toList()) {
             assertThat(modules.group(1).split(",", -1))

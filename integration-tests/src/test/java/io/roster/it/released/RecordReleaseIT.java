@@ -88,7 +88,7 @@ class RecordReleaseIT {
             out.setLevel(9);
             for (String module : List.of("client-sdk/target/roster-client-", "proto/target/roster-proto-")) {
                 try (JarFile jar =
-                        new JarFile(BUILD.resolve(module + "0.1.0-SNAPSHOT.jar").toFile())) {
+                        new JarFile(BUILD.resolve(module + "0.1.0.jar").toFile())) {
                     for (JarEntry entry : jar.stream().toList()) {
                         if (entry.getName().matches("(io/roster/(client|proto/v1)|META-INF/services)/.*[^/]")
                                 && !entry.getName().matches(ofOperators)) {

@@ -3,6 +3,8 @@
 package io.roster.server.cli;
 
 import ch.qos.logback.classic.Level;
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.roster.server.RosterServer;
 import io.roster.server.cli.jvm.NettyProperties;
 import io.roster.server.cli.logging.Logging;
@@ -24,7 +26,7 @@ import picocli.CommandLine;
 /**
  * Starts a server on free ports, registers instances and stops the server, so that the JVM can record the loaded classes in
  * an archive ({@code -XX:ArchiveClassesAtExit}). With this archive ({@code -XX:SharedArchiveFile}) a start takes half the
- * time, and so does the first registration. The build runs this program with the options of the server.
+ * time, and so does the first registration. The build and the script {@code roster} run this program.
  */
 final class CdsTraining {
 
@@ -33,8 +35,12 @@ final class CdsTraining {
 
     private CdsTraining() {}
 
+    /** The argument is the directory for the archive of the commands. */
     public static void main(String[] args) throws Exception {
-        CommandLine.ParseResult options = new CommandLine(CommandLineConfig.spec()).parseArgs(args);
+        Path directory = Path.of(args[0]);
+        Path data = Files.createTempDirectory(directory, "data");
+        CommandLine.ParseResult options =
+                new CommandLine(CommandLineConfig.spec()).parseArgs("--port=0", "--data-dir=" + data);
         Logging.start(Level.INFO);
         NettyProperties.set();
         try (RosterServer server = RosterServer.builder()
@@ -48,9 +54,10 @@ final class CdsTraining {
             String persistent = instances + "?serviceName=persistent&ip=127.0.0.1&port=1&ephemeral=false";
             request("POST", persistent);
             request("DELETE", persistent);
-            trainCommands(address);
+            trainCommands(address, directory);
         } finally {
             Logging.stop();
+            MoreFiles.deleteRecursively(data, RecursiveDeleteOption.ALLOW_INSECURE);
         }
     }
 
@@ -75,15 +82,15 @@ final class CdsTraining {
         }
     }
 
-    /** Makes the archive for commands beside the jar. It needs two steps: an archive made at the exit lacks the classes of picocli. */
-    private static void trainCommands(String address) throws IOException, InterruptedException {
+    /** Makes the archive for commands. It needs two steps: an archive made at the exit lacks the classes of picocli. */
+    private static void trainCommands(String address, Path directory) throws IOException, InterruptedException {
         Path jar = Path.of(System.getProperty("java.class.path"));
-        Path classes = jar.resolveSibling("roster-commands.classes");
+        Path classes = directory.resolve("roster-commands.classes");
         runJava("-XX:DumpLoadedClassList=" + classes, "-cp", jar.toString(), CommandTraining.class.getName(), address);
         runJava(
                 "-Xshare:dump",
                 "-XX:SharedClassListFile=" + classes,
-                "-XX:SharedArchiveFile=" + jar.resolveSibling("roster-commands.jsa"),
+                "-XX:SharedArchiveFile=" + directory.resolve("roster-commands.jsa"),
                 "-cp",
                 jar.toString());
         Files.delete(classes);

@@ -36,12 +36,13 @@ public final class ClassArchive {
         }
         Path archive = jar.resolveSibling(name.substring(0, name.length() - JAR.length()) + ".jsa");
         try {
-            if (!Files.isRegularFile(archive)) {
-                log.info(
-                        "a start takes half the time with the class archive {}, which does not exist (the build makes it)",
-                        archive);
-            } else if (jvm.getVMOption(OPTION).getValue().isEmpty()) {
+            if (!jvm.getVMOption(OPTION).getValue().isEmpty()) {
+                return;
+            }
+            if (Files.isRegularFile(archive)) {
                 log.info("a start takes half the time with the JVM option -XX:{}={}", OPTION, archive);
+            } else {
+                log.info("a start takes half the time with the script roster, which makes a class archive");
             }
         } catch (IllegalArgumentException unsupported) {
             log.debug("this JVM uses no class archive: {}", unsupported.getMessage());

@@ -58,12 +58,23 @@ public final class Logging {
         start(level, new FileOutputStream(FileDescriptor.err));
     }
 
+    /** For a server within another program, whose java.util.logging stays as it is. */
+    public static void startEmbedded() {
+        configure(Level.WARN, System.err);
+    }
+
     /**
      * Replaces the configuration of all loggers.
      *
      * @param output where the lines are written, in UTF-8
      */
     public static void start(Level level, OutputStream output) {
+        configure(level, output);
+        SLF4JBridgeHandler.removeHandlersForRootLogger();
+        SLF4JBridgeHandler.install();
+    }
+
+    private static void configure(Level level, OutputStream output) {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         context.reset();
         FloodFilter floods = new FloodFilter(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
@@ -80,8 +91,6 @@ public final class Logging {
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.setLevel(level);
         root.addAppender(queue);
-        SLF4JBridgeHandler.removeHandlersForRootLogger();
-        SLF4JBridgeHandler.install();
     }
 
     /** Writes the queued lines and stops the log. */

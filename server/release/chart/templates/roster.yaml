@@ -1,14 +1,22 @@
 # SPDX-FileCopyrightText: The Roster authors
 # SPDX-License-Identifier: Apache-2.0
-
-# Three servers as one registry. See server/docs/clusters.md for the secrets that this file needs.
+{{- $name := .Release.Name }}
+{{- $scheme := ternary "HTTP" "HTTPS" .Values.insecure }}
+{{- $replicas := int .Values.replicas }}
+{{- if or (lt $replicas 1) (gt $replicas 9) }}
+{{- fail (printf "replicas: %d (expected: 1 to 9)" $replicas) }}
+{{- end }}
+{{- $members := list }}
+{{- range until $replicas }}
+{{- $members = append $members (printf "%s-%d.%s-members:7848" $name . $name) }}
+{{- end }}
 apiVersion: v1
 kind: Service
 metadata:
-  name: roster
+  name: {{ $name }}
 spec:
   selector:
-    app: roster
+    app: {{ $name }}
   ports:
     - name: http
       port: 8848
@@ -19,12 +27,12 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: roster-members
+  name: {{ $name }}-members
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
   selector:
-    app: roster
+    app: {{ $name }}
   ports:
     - name: cluster
       port: 7848
@@ -32,33 +40,38 @@ spec:
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: roster
+  name: {{ $name }}
 spec:
   maxUnavailable: 1
   selector:
     matchLabels:
-      app: roster
+      app: {{ $name }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: roster
+  name: {{ $name }}
 spec:
-  serviceName: roster-members
-  replicas: 3
+  serviceName: {{ $name }}-members
+  replicas: {{ $replicas }}
   # All servers start together: the first durable change needs all of them.
   podManagementPolicy: Parallel
   selector:
     matchLabels:
-      app: roster
+      app: {{ $name }}
   template:
     metadata:
       labels:
-        app: roster
+        app: {{ $name }}
     spec:
       # Kubernetes would set ROSTER_PORT to a URL, which the server would read as a setting.
       enableServiceLinks: false
       terminationGracePeriodSeconds: 30
+      automountServiceAccountToken: false
+      securityContext: {{ toJson .Values.podSecurityContext }}
+      imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
+      nodeSelector: {{ toJson .Values.nodeSelector }}
+      tolerations: {{ toJson .Values.tolerations }}
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -67,12 +80,16 @@ spec:
                 topologyKey: kubernetes.io/hostname
                 labelSelector:
                   matchLabels:
-                    app: roster
+                    app: {{ $name }}
       containers:
         - name: roster
-          image: roster:latest
-          # Otherwise an image with this tag would be pulled even if the node has it.
-          imagePullPolicy: IfNotPresent
+          image: {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          securityContext:
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
           env:
             - name: POD
               valueFrom:
@@ -85,13 +102,20 @@ spec:
           args:
             - --bind=0.0.0.0
             - --data-dir=/data
-            - --cluster-members=roster-0.roster-members:7848,roster-1.roster-members:7848,roster-2.roster-members:7848
+            - --cluster-members={{ join "," $members }}
             # Clients in other namespaces do not find the short names.
-            - --cluster-advertise=$(POD).roster-members.$(NAMESPACE).svc
+            - --cluster-advertise=$(POD).{{ $name }}-members.$(NAMESPACE).svc
+            {{- if .Values.insecure }}
+            - --insecure
+            {{- else }}
             - --users=/etc/roster/users/users.json
             - --tls-cert=/etc/roster/tls/tls.crt
             - --tls-key=/etc/roster/tls/tls.key
             - --cluster-ca=/etc/roster/tls/ca.crt
+            {{- end }}
+            {{- range $key, $value := .Values.settings }}
+            - {{ printf "--%s=%v" $key $value | quote }}
+            {{- end }}
           ports:
             - containerPort: 8848
             - containerPort: 9848
@@ -100,23 +124,19 @@ spec:
             httpGet:
               path: /health/ready
               port: 8848
-              scheme: HTTPS
+              scheme: {{ $scheme }}
             periodSeconds: 2
           livenessProbe:
             httpGet:
               path: /health/live
               port: 8848
-              scheme: HTTPS
+              scheme: {{ $scheme }}
             initialDelaySeconds: 90
-          resources:
-            requests:
-              cpu: 500m
-              memory: 1Gi
-            limits:
-              memory: 1Gi
+          resources: {{ toJson .Values.resources }}
           volumeMounts:
             - name: data
               mountPath: /data
+            {{- if not .Values.insecure }}
             - name: users
               mountPath: /etc/roster/users
             - name: tls
@@ -124,15 +144,19 @@ spec:
       volumes:
         - name: users
           secret:
-            secretName: roster-users
+            secretName: {{ .Values.usersSecret }}
         - name: tls
           secret:
-            secretName: roster-tls
+            secretName: {{ .Values.tlsSecret }}
+      {{- end }}
   volumeClaimTemplates:
     - metadata:
         name: data
       spec:
         accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ . }}
+        {{- end }}
         resources:
           requests:
-            storage: 2Gi
+            storage: {{ .Values.storage.size }}

@@ -1,0 +1,142 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.junit;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/**
+ * Runs a real, empty server in the process of a test, on free ports of 127.0.0.1. In a static field it serves all tests of the class, in
+ * another field one test. Thread: any.
+ *
+ * <pre><code>
+ * &#64;RegisterExtension
+ * static final RosterExtension roster = new RosterExtension();
+ *
+ * RosterClient client = RosterClient.connect(roster.address());
+ * </code></pre>
+ */
+public final class RosterExtension
+        implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
+
+    /** Below the ports that systems give to outgoing connections. Nacos clients need a second one, 1,000 above. */
+    private static final int FIRST_PORT = 20_000;
+
+    private static final int LAST_PORT = 31_000;
+    private static final int ATTEMPTS = 20;
+
+    /** A test sees each change at once, also the loss of most instances. */
+    private final Map<String, String> settings = new HashMap<>(
+            Map.of("durable", "true", "startup-grace", "0", "shutdown-grace", "100", "self-preservation-share", "1"));
+
+    /** Guarded by this, like the other fields. */
+    private @Nullable Server server;
+
+    /** The class or the test with which the server ends. */
+    private @Nullable String owner;
+
+    private record Server(AutoCloseable running, int port, Path data) {}
+
+    /** Changes a setting of the server, such as {@code users}, before it starts. */
+    public synchronized RosterExtension with(String key, Object value) {
+        if (server != null) {
+            throw new IllegalStateException(key + " is set too late: the server runs already");
+        }
+        settings.put(key, value.toString());
+        return this;
+    }
+
+    /** The address for clients of Roster and of Nacos, such as {@code 127.0.0.1:24512}. */
+    public String address() {
+        return "127.0.0.1:" + port();
+    }
+
+    /** The main port. The server starts now if it does not run yet. */
+    public synchronized int port() {
+        if (server == null) {
+            server = start();
+        }
+        return server.port();
+    }
+
+    @Override
+    public synchronized void beforeAll(ExtensionContext context) {
+        if (owner == null) {
+            owner = context.getUniqueId();
+        }
+        port();
+    }
+
+    @Override
+    public void beforeEach(ExtensionContext context) {
+        beforeAll(context);
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) throws Exception {
+        afterAll(context);
+    }
+
+    @Override
+    public synchronized void afterAll(ExtensionContext context) throws Exception {
+        Server ended = server;
+        if (ended != null && context.getUniqueId().equals(owner)) {
+            server = null;
+            owner = null;
+            ended.running().close();
+            delete(ended.data());
+        }
+    }
+
+    private Server start() {
+        try {
+            Path data = Files.createTempDirectory("roster-data");
+            try {
+                return start(data);
+            } catch (RuntimeException failure) {
+                delete(data);
+                throw failure;
+            }
+        } catch (IOException unwritable) {
+            throw new UncheckedIOException(unwritable);
+        }
+    }
+
+    private Server start(Path data) {
+        Map<String, String> all = new HashMap<>(settings);
+        all.putIfAbsent("data-dir", data.toString());
+        for (int attempt = 1; ; attempt++) {
+            String free = Integer.toString(ThreadLocalRandom.current().nextInt(FIRST_PORT, LAST_PORT));
+            String port = settings.getOrDefault("port", free);
+            all.put("port", port);
+            try {
+                return new Server(ServerJar.start(all), Integer.parseInt(port), data);
+            } catch (UncheckedIOException failure) {
+                if (attempt == ATTEMPTS || !String.valueOf(failure.getMessage()).startsWith("cannot listen on")) {
+                    throw failure;
+                }
+            }
+        }
+    }
+
+    private static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+}

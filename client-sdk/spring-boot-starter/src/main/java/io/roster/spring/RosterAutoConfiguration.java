@@ -1,0 +1,126 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.spring;
+
+import io.roster.client.RosterClient;
+import io.roster.client.ServerStatus;
+import java.util.Map;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+
+/** The beans of Roster. Those for Spring Cloud and for the actuator exist if the application has these libraries. */
+@AutoConfiguration(
+        beforeName = "org.springframework.cloud.client.discovery.simple.SimpleDiscoveryClientAutoConfiguration")
+@Conditional(RosterAutoConfiguration.HasServer.class)
+public final class RosterAutoConfiguration {
+
+    RosterAutoConfiguration() {}
+
+    /** Also finds a list in YAML, which is no single property. */
+    static final class HasServer implements Condition {
+
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata unused) {
+            return !RosterProperties.of(Binder.get(context.getEnvironment()))
+                    .server()
+                    .isEmpty();
+        }
+    }
+
+    @Bean
+    RosterProperties rosterProperties(Environment environment) {
+        return RosterProperties.of(Binder.get(environment));
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    RosterClient rosterClient(RosterProperties properties, Environment environment) {
+        return properties.connect(RosterProperties.application(Binder.get(environment)));
+    }
+
+    @Bean
+    OwnInstance rosterOwnInstance(RosterClient client, RosterProperties properties, Environment environment) {
+        return new OwnInstance(client, properties, environment);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.cloud.client.discovery.DiscoveryClient")
+    static class Discovery {
+
+        @Bean
+        RosterDiscoveryClient rosterDiscoveryClient(RosterClient client, RosterProperties properties) {
+            return new RosterDiscoveryClient(client, properties);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients")
+    @LoadBalancerClients(defaultConfiguration = PushedInstances.Default.class)
+    static class LoadBalancing {}
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.cloud.context.refresh.ContextRefresher")
+    static class Refresh {
+
+        @Bean
+        ConfigWatcher rosterConfigWatcher(
+                RosterClient client, ConfigurableEnvironment environment, ObjectProvider<ContextRefresher> refresher) {
+            return new ConfigWatcher(client, environment, () -> refresher.ifAvailable(ContextRefresher::refresh));
+        }
+    }
+
+    /** Never DOWN: the application goes on with the lists that it has, and nobody should restart it for a fault of the registry. */
+    private static String health(ServerStatus status) {
+        return status.state() == ServerStatus.State.CONNECTED ? "UP" : "UNKNOWN";
+    }
+
+    private static Map<String, String> details(ServerStatus status) {
+        String server = String.valueOf(status.address());
+        return status.state() == ServerStatus.State.CONNECTED
+                ? Map.of("server", server)
+                : Map.of("server", server, "error", String.valueOf(status.lastError()));
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
+    static class HealthOfBoot3 {
+
+        @Bean
+        org.springframework.boot.actuate.health.HealthIndicator rosterHealthIndicator(RosterClient client) {
+            return () -> {
+                ServerStatus status = client.serverStatus();
+                return org.springframework.boot.actuate.health.Health.status(health(status))
+                        .withDetails(details(status))
+                        .build();
+            };
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
+    static class HealthOfBoot4 {
+
+        @Bean
+        org.springframework.boot.health.contributor.HealthIndicator rosterHealthIndicator(RosterClient client) {
+            return () -> {
+                ServerStatus status = client.serverStatus();
+                return org.springframework.boot.health.contributor.Health.status(health(status))
+                        .withDetails(details(status))
+                        .build();
+            };
+        }
+    }
+}

@@ -1,0 +1,87 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The SDK beside the libraries of an application, as Maven resolves them. All other tests run it with the newest gRPC. */
+@Tag("long")
+@EnabledIfSystemProperty(named = Packages.BUILT, matches = "true")
+class SdkLibrariesIT {
+
+    private static final Path PROGRAMS = Document.ROOT.resolve("integration-tests/src/test/sdk-program");
+
+    @TempDir
+    private Path folder;
+
+    /** Starts the first program of a page with the jars of a module. */
+    private ExternalProgram start(String page, String module, RosterProcess server) throws IOException {
+        Path path = Document.ROOT.resolve(page);
+        String source = new Document(path, Files.readAllLines(path))
+                .blocks().stream()
+                        .filter(block -> block.language().equals("java"))
+                        .findFirst()
+                        .orElseThrow()
+                        .text();
+        Path file = Files.writeString(
+                folder.resolve("Program.java"), source.replaceAll("[89]848", Integer.toString(server.port())));
+        return ExternalProgram.onClassPath(List.of(), jars(module) + "/*", file.toString());
+    }
+
+    private static Path jars(String module) {
+        return PROGRAMS.resolve(module + "/target/dependency");
+    }
+
+    @Test
+    void channelsOfTheOldestGrpcFindServices() throws Exception {
+        assertThat(jars("oldest-grpc").resolve("grpc-core-1.68.1.jar")).exists();
+        try (RosterProcess server = RosterProcess.start("--startup-grace=0");
+                ExternalProgram program = start("server/docs/grpc.md", "oldest-grpc", server)) {
+            await().atMost(Timeouts.PROCESS).until(() -> program.hasPrinted(line -> line.contains("\"directory\"")));
+        }
+    }
+
+    @Test
+    void theShadedSdkWorksBesideProtobuf3() throws Exception {
+        assertThat(jars("shaded")).isDirectoryContaining("glob:**/protobuf-java-3.*.jar");
+        try (RosterProcess server = RosterProcess.start("--startup-grace=0");
+                ExternalProgram program = start("README.md", "shaded", server)) {
+            await().atMost(Timeouts.PROCESS)
+                    .until(() -> program.hasPrinted(line -> line.startsWith("orders: [Instance")));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"client", "client-shaded", "spring-boot-starter", "junit"})
+    void aLibraryHasOnlyClassesOfItsOwnAndComesWithSourcesAndJavadoc(String name) throws IOException {
+        String files = Packages.FOLDER
+                + "/maven/io/roster/roster-%1$s/%2$s/roster-%1$s-%2$s".formatted(name, Packages.VERSION);
+
+        assertThat(entries(files + ".jar"))
+                .filteredOn(entry -> entry.endsWith(".class"))
+                .isNotEmpty()
+                .allMatch(entry -> entry.startsWith("io/roster/"));
+        assertThat(entries(files + "-sources.jar")).anyMatch(entry -> entry.endsWith(".java"));
+        assertThat(entries(files + "-javadoc.jar")).contains("index.html");
+    }
+
+    private static List<String> entries(String file) throws IOException {
+        try (JarFile jar = new JarFile(file)) {
+            return jar.stream().map(JarEntry::getName).toList();
+        }
+    }
+}

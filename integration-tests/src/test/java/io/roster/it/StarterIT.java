@@ -1,0 +1,165 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.roster.client.ConfigName;
+import io.roster.client.RosterClient;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Real applications with Roster's starter, of Spring Boot 3 and 4. */
+@Tag("long")
+@EnabledIfSystemProperty(named = Packages.BUILT, matches = "true")
+class StarterIT {
+
+    private static ExternalProgram application(int boot, int registry, String name, int port, String... more) {
+        Path built = Document.ROOT.resolve("integration-tests/src/test/starter-program/" + boot + "/target");
+        List<String> arguments = new ArrayList<>(List.of(more));
+        arguments.addAll(List.of(
+                "--roster.server=127.0.0.1:" + registry,
+                "--spring.application.name=" + name,
+                "--server.address=127.0.0.1",
+                "--server.port=" + port,
+                "--management.endpoint.health.show-details=always"));
+        return ExternalProgram.onClassPath(
+                List.of(),
+                built.resolve("classes") + File.pathSeparator + built.resolve("dependency/*"),
+                "io.roster.it.starter.StarterProgram",
+                arguments.toArray(String[]::new));
+    }
+
+    private static void awaitStart(ExternalProgram... applications) {
+        await().atMost(Timeouts.PROCESS)
+                .until(() -> Stream.of(applications).allMatch(each -> each.hasPrinted("STARTED")));
+    }
+
+    private static void awaitAnswer(int port, String path, String part) {
+        await().atMost(Timeouts.EVENT)
+                .untilAsserted(() -> assertThat(Packages.get(port, path)).contains(part));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4})
+    void noCallFailsWhileInstancesComeAndGo(int boot) throws Exception {
+        int shopPort = RosterProcess.freePorts();
+        int oldPort = RosterProcess.freePorts();
+        int newPort = RosterProcess.freePorts();
+        String patient = "--roster.timeout=1m";
+        try (RosterProcess server = RosterProcess.start("--startup-grace=0");
+                ExternalProgram shop = application(boot, server.port(), "shop", shopPort, patient);
+                ExternalProgram old = application(
+                        boot, server.port(), "orders", oldPort, patient, "--roster.instance.stop-delay=5s")) {
+            awaitStart(shop, old);
+            assertThat(Packages.get(shopPort, "/services")).isEqualTo("[\"orders=1\",\"shop=1\"]");
+            // Each call that fails ends the test.
+            assertThat(Packages.get(shopPort, "/orders")).isEqualTo("" + oldPort);
+
+            try (ExternalProgram added =
+                    application(boot, server.port(), "orders", newPort, patient, "--roster.instance.weight=3")) {
+                callUntil(() -> Packages.get(shopPort, "/orders").equals("" + newPort));
+                List<String> answers = new ArrayList<>();
+                callUntil(() -> answers.add(Packages.get(shopPort, "/orders")) && answers.size() == 133);
+                assertThat(Collections.frequency(answers, "" + newPort))
+                        .as("%s", added)
+                        .isEqualTo(100);
+
+                old.stop();
+                callUntil(() -> !Packages.get(shopPort, "/orders").isEmpty() && old.awaitEnd(Duration.ZERO));
+
+                answers.clear();
+                callUntil(() -> answers.add(Packages.get(shopPort, "/orders")) && answers.size() == 20);
+                assertThat(answers).containsOnly("" + newPort);
+            }
+        }
+    }
+
+    private static void callUntil(Callable<Boolean> call) {
+        await().atMost(Timeouts.PROCESS).pollInterval(Duration.ofMillis(2)).until(call);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4})
+    void configurationsAreImportedAndRefreshed(int boot) throws Exception {
+        int port = RosterProcess.freePorts();
+        try (RosterProcess server = RosterProcess.start();
+                RosterClient operator = server.client().build()) {
+            operator.configs().publish("app.yaml", "greeting: hello");
+            try (ExternalProgram shop = application(
+                    boot,
+                    server.port(),
+                    "shop",
+                    port,
+                    "--roster.timeout=1m",
+                    "--spring.config.import=roster:app.yaml,optional:roster:east/app.properties")) {
+                awaitStart(shop);
+                assertThat(Packages.get(port, "/greeting")).isEqualTo("hello nobody");
+
+                operator.configs().publish("app.yaml", "greeting: 你好");
+                awaitAnswer(port, "/greeting", "你好 nobody");
+                operator.configs().publish(ConfigName.of("east", "app.properties"), "name=世界");
+                awaitAnswer(port, "/greeting", "你好 世界");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4})
+    void anApplicationStartsBeforeTheRegistryAndCatchesUp(int boot) throws Exception {
+        int port = RosterProcess.freePorts();
+        int registry = RosterProcess.freePorts();
+        try (ExternalProgram orders = application(
+                boot,
+                registry,
+                "orders",
+                port,
+                "--roster.timeout=2s",
+                "--spring.config.import=optional:roster:app.yaml")) {
+            awaitStart(orders);
+            assertThat(health(port)).isEqualTo("UP, roster UNKNOWN");
+
+            try (RosterProcess server = RosterProcess.startOn(registry, "--startup-grace=0");
+                    RosterClient operator = server.client().build()) {
+                operator.configs().publish("app.yaml", "greeting: hello");
+
+                awaitAnswer(port, "/greeting", "hello");
+                await().atMost(Timeouts.EVENT)
+                        .until(() -> operator.getAllInstances("orders").size() == 1
+                                && health(port).equals("UP, roster UP"));
+            }
+        }
+    }
+
+    private static String health(int port) throws IOException {
+        JsonNode health = new ObjectMapper().readTree(Packages.get(port, "/actuator/health"));
+        return health.get("status").asText() + ", roster "
+                + health.at("/components/roster/status").asText();
+    }
+
+    @Test
+    void aMissingConfigurationEndsTheStartUnlessItIsOptional() throws Exception {
+        try (RosterProcess server = RosterProcess.start();
+                ExternalProgram shop = application(
+                        4, server.port(), "shop", 0, "--roster.timeout=1m", "--spring.config.import=roster:app.yaml")) {
+            assertThat(shop.awaitEnd(Timeouts.PROCESS)).isTrue();
+            assertThat(shop.output())
+                    .anyMatch(line -> line.contains("roster:app.yaml") && line.contains("does not exist"));
+        }
+    }
+}
