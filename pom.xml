@@ -87,7 +87,7 @@ SPDX-License-Identifier: Apache-2.0
     <lint>all,-processing,-classfile</lint>
     <test.heap>512m</test.heap>
     <!-- Tests are short programs: the second compiler of the JVM would cost more than it saves. -->
-    <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm>
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC</test.jvm>
     <!-- How many processes run unit tests at the same time. -->
     <test.forks>1</test.forks>
     <!-- Flags that only newer JDKs know; see the profiles. -->

@@ -96,17 +96,14 @@ class ClusterMembersTest {
 
     @Test
     void theManifestForKubernetesUsesSettingsThatExist() throws IOException {
-        String manifest = Files.readString(Path.of("docs", "kubernetes", "roster.yaml"));
+        String manifest = Files.readString(Path.of("release/chart/templates/roster.yaml"));
         List<String> options = Pattern.compile("- --([a-z-]+)=")
                 .matcher(manifest)
                 .results()
                 .map((MatchResult option) -> option.group(1))
                 .toList();
         assertThat(options).contains("cluster-members");
-        assertThat(manifest)
-                .contains(
-                        "imagePullPolicy: IfNotPresent", "--cluster-advertise=$(POD).roster-members.$(NAMESPACE).svc");
-        assertThat(Path.of("docs", "kubernetes", "Dockerfile")).content().contains("-XX:MaxRAMPercentage");
+        assertThat(manifest).contains("--cluster-advertise=$(POD).{{ $name }}-members.$(NAMESPACE).svc");
         assertThat(Arrays.stream(Setting.values()).map(Setting::key)).containsAll(options);
     }
 }

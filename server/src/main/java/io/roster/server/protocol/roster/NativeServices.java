@@ -70,7 +70,8 @@ public final class NativeServices {
 
     /** Sends all clients the servers of the cluster if another one has connected. Called on one loop. */
     public void announceServers() {
-        List<String> servers = context.servers(0);
+        // Those of the gRPC ports: no main port has this number.
+        List<String> servers = context.servers(-1);
         if (servers.size() > 1 && !announced.containsAll(servers)) {
             context.streams().announce();
         }
