@@ -145,7 +145,7 @@ class SecuredIT {
     @CsvSource({
         "0.0.0.0, '', 'bind: 0.0.0.0 (expected: a loopback address, or --users FILE'",
         "127.0.0.1, missing.json, 'missing.json does not exist'",
-        "127.0.0.1, role.json, 'role.json has the unknown role \"admin\" for deployer (expected: read, write or operate)'",
+        "127.0.0.1, role.json, 'role.json has the unknown role \"admin\" for deployer (expected: read, write or operate), in the entry at line 1'",
         "127.0.0.1, torn.json, 'torn.json is not valid JSON'"
     })
     void anInvalidSecurityConfigurationIsReportedInOneLine(String bind, String users, String said) throws Exception {

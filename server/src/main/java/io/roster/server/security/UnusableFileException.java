@@ -26,4 +26,13 @@ public final class UnusableFileException extends IOException {
                         : "cannot be read: " + PrivateFiles.problem(failure);
         return new UnusableFileException(setting, file, reason, expected);
     }
+
+    private UnusableFileException(String message) {
+        super(message);
+    }
+
+    /** The same problem with the place in the file. */
+    UnusableFileException with(String place) {
+        return new UnusableFileException(getMessage() + place);
+    }
 }

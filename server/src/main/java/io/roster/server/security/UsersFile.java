@@ -4,12 +4,14 @@ package io.roster.server.security;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +73,7 @@ record UsersFile(Path path) {
     UserDirectory read() throws UnusableFileException {
         Content content = content();
         UserDirectory directory = new UserDirectory();
-        for (UserEntry user : present(content.users())) {
+        forEach("users", content.users(), user -> {
             Principal principal = principal(directory, user.name(), user.grants());
             String hash = text(user.password());
             if (!Passwords.isHash(hash)) {
@@ -80,23 +82,54 @@ record UsersFile(Path path) {
                         "a bcrypt hash of cost 4 to 15, as printed by hash-password");
             }
             directory.addUser(new User(principal, hash));
-        }
-        for (TokenEntry token : present(content.tokens())) {
+        });
+        forEach("tokens", content.tokens(), token -> {
             Principal principal = principal(directory, token.name(), token.grants());
             String sha256 = text(token.sha256()).toLowerCase(Locale.ROOT);
             if (!SHA256.matcher(sha256).matches() || !directory.addToken(sha256, principal)) {
                 throw unusable(
                         "has no valid sha256 for " + principal.name(),
-                        "64 hex digits that no other token has," + " as printed by new-token");
+                        "64 hex digits that no other token has, as printed by new-token");
             }
-        }
-        for (CertificateEntry certificate : present(content.certificates())) {
+        });
+        forEach("certificates", content.certificates(), certificate -> {
             Principal principal = principal(directory, certificate.name(), certificate.grants());
             if (!directory.addSubject(subject(principal, text(certificate.subject())), principal)) {
                 throw unusable("has the subject of " + principal.name() + " twice", "each subject once");
             }
-        }
+        });
         return directory;
+    }
+
+    private interface EntryReader<T> {
+        void read(T entry) throws UnusableFileException;
+    }
+
+    /** Adds the line of an entry to its error. */
+    private <T> void forEach(String key, @Nullable List<@Nullable T> entries, EntryReader<T> reader)
+            throws UnusableFileException {
+        List<T> all = present(entries);
+        for (int i = 0; i < all.size(); i++) {
+            try {
+                reader.read(all.get(i));
+            } catch (UnusableFileException wrong) {
+                throw wrong.with(lineOf('/' + key + '/' + i));
+            }
+        }
+    }
+
+    private String lineOf(String pointer) {
+        try (JsonParser json = JSON.createParser(SettingFiles.text(SETTING, path, MAX_BYTES, EXPECTED))) {
+            while (json.nextToken() != null) {
+                if (json.getParsingContext().pathAsPointer().toString().equals(pointer)) {
+                    return ", in the entry at line "
+                            + json.currentTokenLocation().getLineNr();
+                }
+            }
+            return "";
+        } catch (IOException changed) {
+            return "";
+        }
     }
 
     /** The key for login tokens; null if the file has none. */

@@ -217,6 +217,20 @@ class AccessControlTest {
     }
 
     @Test
+    void anErrorInAnEntryNamesItsLine() throws IOException {
+        Path file = Files.writeString(folder.resolve("bad.json"), """
+                {"certificates": [
+                  {"name": "gateway", "subject": "CN=gateway"},
+                  {"name": "a b",
+                   "subject": "CN=other"}
+                ]}
+                """);
+        assertThatExceptionOfType(UnusableFileException.class)
+                .isThrownBy(() -> new UsersFile(file).read())
+                .withMessageEndingWith("in the entry at line 3");
+    }
+
+    @Test
     void aUserNameMustBeUnique() {
         Path file = new UsersText()
                 .user("deployer", "read *")
