@@ -109,8 +109,18 @@ class ChangingClusterTest {
     }
 
     private static void eventually(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
+        while (!isTrue(condition)) {
             TimeUnit.MILLISECONDS.sleep(50);
+        }
+    }
+
+    /** A server that is opening the log asks its callers to try again. */
+    private static boolean isTrue(BooleanSupplier condition) {
+        try {
+            return condition.getAsBoolean();
+        } catch (StatusRuntimeException refusal) {
+            assertThat(refusal.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+            return false;
         }
     }
 
@@ -210,12 +220,7 @@ class ChangingClusterTest {
     }
 
     private static boolean isPublished(ManagedChannel server, PublishConfigRequest request) {
-        try {
-            return ConfigGrpc.newBlockingStub(server).publish(request).getRevision() > 0;
-        } catch (StatusRuntimeException refusal) {
-            assertThat(refusal.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-            return false;
-        }
+        return isTrue(() -> ConfigGrpc.newBlockingStub(server).publish(request).getRevision() > 0);
     }
 
     /** Sends the first message of a call and returns how the server ends the call. */
