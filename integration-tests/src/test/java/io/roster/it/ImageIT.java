@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,6 +61,12 @@ class ImageIT {
                                 || each.inetAddresses().findAny().isEmpty()),
                 "the network is not only loopback");
         config = unpack(own, folder).get("config");
+    }
+
+    /** JUnit would warn of each link in an image that looks as if it led out of its folder. */
+    @AfterAll
+    static void removeImages() throws Exception {
+        Packages.run(folder, "rm -rf ./*").succeeded();
     }
 
     /** Follows the descriptors as an engine does, and returns the configuration of the image. */
@@ -186,8 +193,9 @@ class ImageIT {
     @ParameterizedTest
     @ValueSource(strings = {"amd64", "arm64"})
     void eachImageHasTheJavaOfItsArchitecture(String architecture) throws Exception {
-        unpack(architecture, volume);
-        Path java = volume.resolve("root" + Files.readSymbolicLink(volume.resolve("root/usr/local/bin/java")));
+        Path image = Files.createDirectory(folder.resolve(architecture));
+        unpack(architecture, image);
+        Path java = image.resolve("root" + Files.readSymbolicLink(image.resolve("root/usr/local/bin/java")));
 
         // The field e_machine of ELF.
         assertThat(Files.readAllBytes(java)[18] & 0xff).isEqualTo(architecture.equals("amd64") ? 62 : 183);
