@@ -46,6 +46,7 @@ class ConfigLoopTest {
         ConfigArchive.Item item = new ConfigArchive.Item("g", "orders", new byte[] {'x'}, ConfigAttributes.Patch.NONE);
         ImportConfigsRequest archive = ImportConfigsRequest.newBuilder()
                 .setArchive(ByteString.copyFrom(ConfigArchive.write(List.of(item), false, 1_000)))
+                .setCheckOnly(true)
                 .build();
         assertThat(server.answeringThread(ConfigGrpc.getImportMethod(), archive))
                 .isEqualTo("roster-import");

@@ -216,10 +216,16 @@ final class NativeWireServer implements AutoCloseable {
         return answer(start(method, request));
     }
 
-    /** Makes a unary call and returns the thread that has answered it. */
+    /**
+     * The thread that does the work of a unary call. If it is done before the calling thread asks for the result, the caller sends the
+     * answer; then the call is repeated.
+     */
     <Q, R> String answeringThread(MethodDescriptor<Q, R> method, Q request) {
-        var unused = ClientCalls.blockingUnaryCall(
-                channel, method, CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS), request);
+        int attempts = 0;
+        do {
+            var unused = ClientCalls.blockingUnaryCall(
+                    channel, method, CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS), request);
+        } while (lastSender.equals(Thread.currentThread().getName()) && ++attempts < 10_000);
         return lastSender;
     }
 
