@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -174,11 +175,8 @@ final class ConfigChanges {
         @Parameters(paramLabel = "FILE", description = "The zip file.")
         private String file = "";
 
-        @Option(
-                names = {"-n", "--namespace"},
-                paramLabel = "NAME",
-                description = "The namespace. Default: public.")
-        private String namespace = "";
+        @Mixin
+        private NamespaceOption namespace = new NamespaceOption();
 
         @Option(
                 names = "--existing",
@@ -199,7 +197,7 @@ final class ConfigChanges {
             }
             ImportConfigsResponse result = server.configs()
                     .import_(ImportConfigsRequest.newBuilder()
-                            .setNamespace(namespace)
+                            .setNamespace(namespace.name)
                             .setArchive(ByteString.copyFrom(ConfigCommand.read(file)))
                             .setExisting(
                                     ExistingConfigs.valueOf("EXISTING_CONFIGS_" + existing.toUpperCase(Locale.ROOT)))

@@ -169,11 +169,8 @@ final class ConfigQueries {
         @Parameters(paramLabel = "FILE", description = "An existing file is replaced.")
         private String file = "";
 
-        @Option(
-                names = {"-n", "--namespace"},
-                paramLabel = "NAME",
-                description = "The namespace. Default: public.")
-        private String namespace = "";
+        @Mixin
+        private NamespaceOption namespace = new NamespaceOption();
 
         @Option(
                 names = {"-g", "--group"},
@@ -185,7 +182,7 @@ final class ConfigQueries {
         void run(Connection server, PrintWriter out) throws IOException {
             ExportConfigsResponse export = server.configs()
                     .export(ExportConfigsRequest.newBuilder()
-                            .setNamespace(namespace)
+                            .setNamespace(namespace.name)
                             .setGroup(group)
                             .build());
             if (export.getConfigs() == 0) {

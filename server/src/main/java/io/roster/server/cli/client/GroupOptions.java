@@ -4,16 +4,14 @@ package io.roster.server.cli.client;
 
 import io.roster.proto.v1.ConfigKey;
 import io.roster.proto.v1.ServiceRef;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that name the group of a service or configuration. */
 final class GroupOptions {
 
-    @Option(
-            names = {"-n", "--namespace"},
-            paramLabel = "NAME",
-            description = "The namespace. Default: public.")
-    private String namespace = "";
+    @Mixin
+    private NamespaceOption namespace = new NamespaceOption();
 
     @Option(
             names = {"-g", "--group"},
@@ -25,7 +23,7 @@ final class GroupOptions {
     ServiceRef service(String name) {
         return ServiceRef.newBuilder()
                 .setName(name)
-                .setNamespace(namespace)
+                .setNamespace(namespace.name)
                 .setGroup(group)
                 .build();
     }
@@ -34,7 +32,7 @@ final class GroupOptions {
     ConfigKey config(String name) {
         return ConfigKey.newBuilder()
                 .setDataId(name)
-                .setNamespace(namespace)
+                .setNamespace(namespace.name)
                 .setGroup(group)
                 .build();
     }
