@@ -82,7 +82,7 @@ public final class RosterAutoConfiguration {
         }
     }
 
-    /** Never DOWN: the application goes on with the lists that it has, and nobody should restart it for a fault of the registry. */
+    /** The status is never DOWN: without a server the application uses its last lists, and a restart would not help. */
     private static String health(ServerStatus status) {
         return status.state() == ServerStatus.State.CONNECTED ? "UP" : "UNKNOWN";
     }
