@@ -5,6 +5,7 @@ package io.roster.server.operator;
 import io.roster.server.client.Client;
 import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.RemoteClient;
+import io.roster.server.core.model.Copies;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.SelectedInstances;
@@ -103,6 +104,16 @@ final class Explainer {
                 : ", last changed at " + Instant.ofEpochMilli(atMs);
         String older = others == 0 ? "" : "; " + others + " older registrations of other clients have no effect";
         add(Topic.REGISTRATION, by + at + older, false);
+        String origin = claim.instance().metadata().get(Copies.MARK);
+        if (origin != null) {
+            add(Topic.REGISTRATION, "it is a copy of an instance of " + origin, false);
+        }
+        if (Copies.isReserve(claim.instance())) {
+            add(
+                    Topic.REGISTRATION,
+                    "it is a reserve: listed only while no other instance is healthy",
+                    newest.effective().isEnabled() && snapshot.find(key) == null);
+        }
     }
 
     private static String describe(Client client) {

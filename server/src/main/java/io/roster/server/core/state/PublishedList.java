@@ -71,6 +71,7 @@ final class PublishedList {
      * @return whether a list was published
      */
     boolean publish(boolean keepLog) {
+        service.updateReserve();
         List<VisibleInstance> changes = unpublished == null ? List.of() : unpublished.before();
         ServiceSnapshot before = published;
         assert changes.isEmpty() || wasPublished(changes.get(0))

@@ -8,6 +8,7 @@ import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.RemoteClient;
 import io.roster.server.client.RemoteClients;
 import io.roster.server.core.command.ClientAction;
+import io.roster.server.core.model.Copies;
 import io.roster.server.core.model.Digest;
 import io.roster.server.core.model.HeartbeatLimits;
 import io.roster.server.core.model.Instance;
@@ -101,8 +102,12 @@ public final class Registration extends ClientRegistration implements ClientActi
         return stamp;
     }
 
-    /** Whether it replaces another one of the same instance; all servers of a cluster decide alike. */
+    /** Whether it replaces another one of the same instance; all servers of a cluster decide alike. A copy replaces only copies. */
     boolean isNewerThan(Registration other) {
+        boolean isCopy = Copies.isCopy(instance);
+        if (isCopy != Copies.isCopy(other.instance)) {
+            return !isCopy;
+        }
         return stamp == other.stamp ? client.id().compareTo(other.client.id()) > 0 : stamp > other.stamp;
     }
 

@@ -4,6 +4,7 @@ package io.roster.server.core.state;
 
 import io.roster.server.client.Client;
 import io.roster.server.core.command.HealthDecision;
+import io.roster.server.core.model.Copies;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
@@ -36,6 +37,12 @@ public final class ServiceState {
 
     /** The number of persistent registrations. */
     private int persistent;
+
+    /** The number of registrations that are a reserve. */
+    private int reserves;
+
+    /** Whether consumers see them. */
+    private boolean isReserveListed;
 
     private volatile boolean hasEphemeral;
     private volatile boolean hasPersistent;
@@ -105,7 +112,7 @@ public final class ServiceState {
         observer.onAdded(claim);
         claims++;
         leased += claim.lease() == null ? 0 : 1;
-        countPersistent(claim, 1);
+        countKind(claim, 1);
         if (recentRemovals != null) {
             recentRemovals.update(wasAlive, isAlive(key));
         }
@@ -130,7 +137,7 @@ public final class ServiceState {
         observer.onRemoved(claim);
         claims--;
         leased -= claim.lease() == null ? 0 : 1;
-        countPersistent(claim, -1);
+        countKind(claim, -1);
         if (recentRemovals != null) {
             recentRemovals.release(claim);
             recentRemovals.update(wasAlive, isAlive(key));
@@ -138,7 +145,8 @@ public final class ServiceState {
         return true;
     }
 
-    private void countPersistent(Registration claim, int more) {
+    private void countKind(Registration claim, int more) {
+        reserves += Copies.isReserve(claim.instance()) ? more : 0;
         persistent += claim.instance().isPersistent() ? more : 0;
         boolean hasEphemeralNow = claims > persistent;
         if (hasEphemeral != hasEphemeralNow) {
@@ -254,7 +262,29 @@ public final class ServiceState {
         return head == null ? null : visible(head);
     }
 
+    /** Lists the reserve while no other instance is healthy. Called before each publication, so that no list between is empty. */
+    void updateReserve() {
+        if (reserves == 0) {
+            return;
+        }
+        List<Registration> all = instances.newest();
+        boolean isNeeded = all.stream()
+                .filter(head -> !Copies.isReserve(head.instance()))
+                .map(this::visible)
+                .noneMatch(own -> own != null && own.isHealthy() && own.weight() > 0);
+        if (isNeeded != isReserveListed) {
+            all.stream().filter(head -> Copies.isReserve(head.instance())).forEach(head -> {
+                beforeChange(head.instance().key());
+                list.changes().because(isNeeded ? ChangeReason.REGISTERED : ChangeReason.REPLACED, head);
+            });
+            isReserveListed = isNeeded;
+        }
+    }
+
     private @Nullable Instance visible(Registration head) {
+        if (reserves > 0 && !isReserveListed && Copies.isReserve(head.instance())) {
+            return null;
+        }
         InstanceOverride override = override(head.instance().key());
         Instance effective = override == null ? head.effective() : override.applyTo(head.effective());
         return effective.isEnabled() ? effective : null;
