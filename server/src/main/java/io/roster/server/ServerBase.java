@@ -7,6 +7,7 @@ import io.roster.server.security.AccessControl;
 import io.roster.server.security.FileWatcher;
 import io.roster.server.security.tls.ServerTls;
 import io.roster.server.security.tls.TlsFiles;
+import io.roster.server.settings.ConfigException;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;
 import io.roster.server.transport.grpc.StreamLimits;
@@ -42,6 +43,11 @@ record ServerBase(
         TlsFiles tlsFiles = config.tls();
         ServerTls tls = tlsFiles == null ? null : ServerTls.open(tlsFiles, files);
         AccessControl access = resources.add(openAccess(config, tls != null, files));
+        if (config.isOn(Setting.NACOS_TOKENS) && !access.acceptTokensOfNacos()) {
+            throw new ConfigException(
+                    Setting.NACOS_TOKENS.key()
+                            + ": the token-key is a public example, with which anyone can log in (expected: a secret key, in Nacos, too)");
+        }
         // Only now: access control has reported a key that others could read.
         DataDirectory.restrict(config.dataDirectory());
         NettyEventLoops loops =

@@ -128,6 +128,21 @@ public final class AccessControl implements AutoCloseable {
         }
     }
 
+    /** See {@link LoginTokens#acceptNacos}. Has no effect if authentication is off. */
+    public boolean acceptTokensOfNacos() {
+        return tokens == null || tokens.acceptNacos();
+    }
+
+    /** Whether the login tokens of whoever has signed this one are valid here. */
+    public boolean acceptsTokensLike(String token) {
+        return tokens == null || tokens.isAccepted(token);
+    }
+
+    /** How many calls were refused since the start. */
+    public long refusals() {
+        return audit.refusals();
+    }
+
     /** Refuses the login tokens of a server that has left the cluster. */
     public void refuseTokensOf(String server) {
         if (tokens != null) {

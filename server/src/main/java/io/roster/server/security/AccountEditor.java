@@ -111,6 +111,26 @@ public final class AccountEditor {
         });
     }
 
+    /** Creates or replaces a user of the durable data with the hash and the roles that it has in another registry. */
+    public CompletableFuture<Void> copyUser(Account user) {
+        return retried(() -> {
+            checkCopy(user);
+            Account present = find(user.name());
+            return new AccountCommand.PutAccount(
+                    present == null ? user : present.withSecret(user.secret()).withRoles(user.roles()));
+        });
+    }
+
+    /** Throws why {@link #copyUser} would be refused. */
+    public void checkCopy(Account user) {
+        Account present = find(user.name());
+        if (!Passwords.isHash(user.secret())) {
+            throw RegistryException.precondition("the source does not give the hash of its password");
+        } else if (present == null || present.kind() != PrincipalView.Kind.USER) {
+            checkNew(user.name());
+        }
+    }
+
     /** Changes a user of the durable data; NOT_FOUND if there is none with this name. */
     public CompletableFuture<Void> editUser(String name, Function<Account, Account> change) {
         return retried(() -> new AccountCommand.PutAccount(change.apply(existing(name, PrincipalView.Kind.USER))));

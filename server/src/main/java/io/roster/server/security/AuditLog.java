@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +35,13 @@ public final class AuditLog {
 
     private final Queue<AuditEvent> refused = EvictingQueue.create(KEPT);
 
+    private final LongAdder refusals = new LongAdder();
+
     AuditLog() {}
+
+    long refusals() {
+        return refusals.sum();
+    }
 
     private static void keep(Queue<AuditEvent> events, AuditEvent event) {
         synchronized (events) {
@@ -62,6 +69,7 @@ public final class AuditLog {
     void refused(String caller, String from, String action, String on, String reason) {
         AuditEvent event = event(caller, from, action, on, reason, true);
         keep(refused, event);
+        refusals.increment();
         log.warn(
                 ClientNetwork.logMarker(from),
                 "REFUSED caller={} from={} action={} on={}: {}",

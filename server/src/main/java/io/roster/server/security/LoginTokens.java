@@ -15,6 +15,7 @@ import com.nimbusds.jwt.SignedJWT;
 import io.roster.server.outcome.RegistryException;
 import java.text.ParseException;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.Date;
 import java.util.Map;
@@ -56,6 +57,8 @@ final class LoginTokens {
     private final long lifetimeMs;
     private final LongSupplier wallMs;
 
+    private volatile boolean acceptsNacos;
+
     /**
      * The claims of tokens with a verified signature, so that it is not verified for each request. The keys are digests:
      * the cache does not contain the tokens, and the time of a lookup does not leak them.
@@ -69,10 +72,11 @@ final class LoginTokens {
      * The claims of a signed token.
      *
      * @param login identifies the login; the tokens that replace each other have the same one
-     * @param fingerprint the fingerprint of the user's password hash when the token was issued
+     * @param fingerprint the fingerprint of the user's password hash when the token was issued; null in a token of Nacos
      * @param expiresMs the time of expiry, milliseconds since 1970
      */
-    private record Claims(String subject, String login, String fingerprint, long expiresMs) {}
+    private record Claims(
+            String subject, String login, @Nullable String fingerprint, long expiresMs) {}
 
     /**
      * @param wallMs the time of day, milliseconds since 1970
@@ -108,6 +112,27 @@ final class LoginTokens {
             others.put(server, new MACVerifier(keyOfServer));
         } catch (JOSEException weak) {
             throw weak(keyOfServer, weak);
+        }
+    }
+
+    /**
+     * Accepts tokens that a Nacos has signed with the key of this server from now on. They name only a user and a time.
+     *
+     * @return false if the key is the public example in Nacos's documents: then anyone could make such tokens
+     */
+    boolean acceptNacos() {
+        acceptsNacos = !Base64.getEncoder()
+                .encodeToString(key)
+                .matches("(SecretKey0123456789|U2VjcmV0S2V5MDEyMzQ1Njc4|VGhpc0lzTXlDdXN0b21TZWNyZXRLZXk).*");
+        return acceptsNacos;
+    }
+
+    /** Whether a token has a signature and a form that this server accepts, whoever its user is. */
+    boolean isAccepted(String token) {
+        try {
+            return !check(token).subject().isEmpty();
+        } catch (RegistryException invalid) {
+            return false;
         }
     }
 
@@ -181,7 +206,9 @@ final class LoginTokens {
         Claims known = cache.get(sha256);
         Claims claims = known == null ? check(token) : known;
         User user = directory.user(claims.subject());
-        if (user == null || !user.fingerprint().equals(claims.fingerprint()) || ended.contains(claims.login())) {
+        if (user == null
+                || (claims.fingerprint() != null && !user.fingerprint().equals(claims.fingerprint()))
+                || ended.contains(claims.login())) {
             throw invalid();
         }
         if (claims.expiresMs() <= wallMs.getAsLong()) {
@@ -216,12 +243,18 @@ final class LoginTokens {
     private Claims check(String token) {
         try {
             SignedJWT signed = SignedJWT.parse(token);
+            if (acceptsNacos
+                    && signed.getJWTClaimsSet().getIssuer() == null
+                    && isCanonical(token, signed)
+                    && signed.verify(verifier)) {
+                return claims(signed.getJWTClaimsSet(), ApiToken.sha256Of(token), true);
+            }
             if (!isCanonical(token, signed)
                     || !signed.getHeader().getAlgorithm().equals(JWSAlgorithm.HS256)
                     || !isSigned(signed)) {
                 throw invalid();
             }
-            return claims(signed.getJWTClaimsSet(), ApiToken.sha256Of(token));
+            return claims(signed.getJWTClaimsSet(), ApiToken.sha256Of(token), false);
         } catch (ParseException | JOSEException | IllegalArgumentException | IllegalStateException malformed) {
             throw invalid();
         }
@@ -254,11 +287,13 @@ final class LoginTokens {
      * @param digest stands for the login in tokens of earlier versions
      */
     @SuppressWarnings("JavaUtilDate") // The library's own type.
-    private static Claims claims(JWTClaimsSet signed, String digest) throws ParseException {
+    private static Claims claims(JWTClaimsSet signed, String digest, boolean isOfNacos) throws ParseException {
         String subject = signed.getSubject();
         String fingerprint = signed.getStringClaim(PASSWORD);
         Date expiry = signed.getExpirationTime();
-        if (!ISSUER.equals(signed.getIssuer()) || subject == null || fingerprint == null || expiry == null) {
+        if (subject == null
+                || expiry == null
+                || (!isOfNacos && (!ISSUER.equals(signed.getIssuer()) || fingerprint == null))) {
             throw invalid();
         }
         String login = signed.getJWTID();

@@ -462,6 +462,11 @@ public enum Setting {
             ValueType.FILE,
             "File with the key that signs login tokens: at least 256 bits in base64. Set it if data-dir may be lost, as in a"
                     + " container without a volume: tokens then stay valid."),
+    NACOS_TOKENS(
+            Group.SECURITY,
+            "false",
+            ValueType.BOOLEAN,
+            "Accept the login tokens of a Nacos that has the same token-key, so that its clients can move without a new login."),
     TOKEN_LIFETIME(
             Group.SECURITY,
             "1800000",

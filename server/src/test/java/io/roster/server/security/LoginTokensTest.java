@@ -5,11 +5,21 @@ package io.roster.server.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.crypto.MACSigner;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
 import io.roster.server.outcome.RegistryException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The tokens of logins, on their first and on later uses. */
 class LoginTokensTest {
@@ -141,5 +151,42 @@ class LoginTokensTest {
                 .isThrownBy(() -> tokens.verify(token, directory))
                 .satisfies(refusal -> assertThat(refusal.code()).isEqualTo(RegistryException.Code.UNAUTHENTICATED))
                 .withMessageContaining(reason);
+    }
+
+    /** As Nacos makes it: the algorithm depends on the length of the key. */
+    private String ofNacos(byte[] key, long lifetimeS) throws JOSEException {
+        SignedJWT token = new SignedJWT(
+                new JWSHeader(JWSAlgorithm.HS384),
+                new JWTClaimsSet.Builder()
+                        .subject("deployer")
+                        .claim("exp", wallMs / 1_000 + lifetimeS)
+                        .build());
+        token.sign(new MACSigner(key));
+        return token.serialize();
+    }
+
+    @Test
+    void tokensOfNacosWithTheSameKeyAreValidOnlyIfTheOperatorWantsIt() throws JOSEException {
+        byte[] key = new byte[48];
+        LoginTokens same = new LoginTokens(key, 2_000, () -> wallMs);
+        assertThat(same.isAccepted(ofNacos(key, 60))).isFalse();
+
+        assertThat(same.acceptNacos()).isTrue();
+        assertThat(same.verify(ofNacos(key, 60), with(deployer)).name()).isEqualTo("deployer");
+        for (String token : List.of(ofNacos(key, 0), ofNacos("x".repeat(48).getBytes(StandardCharsets.UTF_8), 60))) {
+            assertThatExceptionOfType(RegistryException.class).isThrownBy(() -> same.verify(token, with(deployer)));
+        }
+        assertThatExceptionOfType(RegistryException.class).isThrownBy(() -> same.verify(ofNacos(key, 60), with()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SecretKey012345678901234567890123456789012345678901234567890123456789012",
+                "VGhpc0lzTXlDdXN0b21TZWNyZXRLZXkwMTIzNDU2Nzg="
+            })
+    void thePublicExampleKeysOfNacosAreRefused(String key) {
+        assertThat(new LoginTokens(Base64.getDecoder().decode(key), 2_000, () -> wallMs).acceptNacos())
+                .isFalse();
     }
 }

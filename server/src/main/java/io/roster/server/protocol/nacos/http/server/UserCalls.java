@@ -13,6 +13,7 @@ import io.roster.server.protocol.nacos.http.call.NacosError;
 import io.roster.server.protocol.nacos.http.call.Page;
 import io.roster.server.protocol.nacos.http.call.Page.PageOf;
 import io.roster.server.protocol.nacos.model.NamePattern;
+import io.roster.server.protocol.nacos.model.PermissionText;
 import io.roster.server.security.Account;
 import io.roster.server.security.AccountEditor;
 import io.roster.server.security.Accounts;

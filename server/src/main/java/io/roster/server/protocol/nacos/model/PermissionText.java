@@ -1,6 +1,6 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-package io.roster.server.protocol.nacos.http.server;
+package io.roster.server.protocol.nacos.model;
 
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.RegistryException;
@@ -14,7 +14,7 @@ import io.roster.server.security.Role;
  *     {@code namespace:group:config/prefix*} for configurations
  * @param action {@code r} to read, {@code rw} also to write
  */
-record PermissionText(String resource, String action) {
+public record PermissionText(String resource, String action) {
 
     private static final String ANY = "*";
     private static final String SERVICES = "naming/";
@@ -22,7 +22,7 @@ record PermissionText(String resource, String action) {
     private static final String EXPECTED =
             "namespace:*:*, namespace:*:naming/prefix* or namespace:group:config/prefix*";
 
-    static PermissionText of(Grant grant) {
+    public static PermissionText of(Grant grant) {
         String rest = switch (grant.scope()) {
             case ALL -> "*:*";
             case SERVICES -> "*:" + SERVICES + grant.prefix() + ANY;
@@ -45,7 +45,7 @@ record PermissionText(String resource, String action) {
      *
      * @throws RegistryException INVALID_ARGUMENT if this server has no such permission
      */
-    Grant grant() {
+    public Grant grant() {
         Role role = switch (action) {
             case "r" -> Role.READ;
             case "w", "rw" -> Role.WRITE;
@@ -81,7 +81,7 @@ record PermissionText(String resource, String action) {
     }
 
     /** Whether a grant is listed with this text. Nacos has no action for operators: their grants are listed as {@code rw}, too. */
-    boolean describes(Grant grant) {
+    public boolean describes(Grant grant) {
         return of(grant).equals(of(grant()));
     }
 
