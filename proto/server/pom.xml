@@ -20,6 +20,10 @@ SPDX-License-Identifier: Apache-2.0
 
   <dependencies>
     <dependency>
+      <groupId>io.roster</groupId>
+      <artifactId>roster-proto</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
     </dependency>

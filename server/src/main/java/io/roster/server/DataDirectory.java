@@ -20,7 +20,8 @@ final class DataDirectory {
     private static final Logger log = LoggerFactory.getLogger(DataDirectory.class);
 
     /** The names that servers give their files and directories there. */
-    private static final Pattern OWN = Pattern.compile("(registry\\.|token\\.key|durable|configs|member-).*");
+    private static final Pattern OWN =
+            Pattern.compile("(registry\\.|token\\.key|durable|configs|move\\.plan|member-).*");
 
     /** A file or directory that only another product has in its data directory, and the name of that product. */
     private static final Map<String, String> OTHERS = Map.of(

@@ -2,15 +2,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server;
 
+import com.google.common.net.HostAndPort;
 import io.roster.proto.v1.GoAway;
+import io.roster.server.move.Moves;
+import io.roster.server.move.Source;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.protocol.console.Console;
 import io.roster.server.protocol.nacos.grpc.NacosServices;
 import io.roster.server.protocol.nacos.http.NacosHttpApi;
 import io.roster.server.protocol.nacos.model.InstanceKinds;
 import io.roster.server.protocol.nacos.model.Switches;
+import io.roster.server.protocol.nacos.source.NacosSource;
 import io.roster.server.protocol.roster.NativeServices;
 import io.roster.server.protocol.roster.http.HttpCalls;
+import io.roster.server.protocol.roster.source.RosterSource;
 import io.roster.server.protocol.xds.XdsServices;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;
@@ -21,6 +26,8 @@ import io.roster.server.transport.http.Router;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
@@ -36,13 +43,20 @@ final class Protocols implements AutoCloseable {
     private final XdsServices xds;
     private final NacosHttpApi nacosHttp;
     private final Console console;
+    private final Moves moves;
 
     /**
      * @param streams the limits of all gRPC streams
      * @param healthChecks lets operators switch off the checks of heartbeats
      */
-    Protocols(ServerConfig config, ProtocolContext context, StreamLimits streams, AtomicBoolean healthChecks) {
+    Protocols(
+            ServerConfig config,
+            ProtocolContext context,
+            StreamLimits streams,
+            AtomicBoolean healthChecks,
+            Moves moves) {
         this.config = config;
+        this.moves = moves;
         int messageBytes = config.count(Setting.MAX_MESSAGE_BYTES);
         roster = new NativeServices(context, streams, config.millis(Setting.MAX_GRACE_PERIOD), messageBytes);
         InstanceKinds kinds = new InstanceKinds(context.registry(), config.isNacosSingleKind(), config.isDurable());
@@ -65,7 +79,7 @@ final class Protocols implements AutoCloseable {
      * @param isServing see {@link GrpcServices}
      */
     GrpcServices onGrpcPort(BooleanSupplier isServing) {
-        List<ProtectedService> services = new ArrayList<>(roster.definitions());
+        List<ProtectedService> services = new ArrayList<>(roster.definitions(moves));
         if (config.isOn(Setting.NACOS)) {
             services.addAll(nacos.definitions());
         }
@@ -84,11 +98,26 @@ final class Protocols implements AutoCloseable {
         if (!config.isOn(Setting.NACOS)) {
             router.keepOnly(path -> path.matches("/(health/.*|metrics|v1/roster/.*)"));
         }
-        HttpCalls.addTo(router, roster.definitions());
+        HttpCalls.addTo(router, roster.definitions(moves));
         if (config.isOn(Setting.CONSOLE)) {
             console.addTo(router, config.contextPath());
         }
         return router;
+    }
+
+    /** The kinds of registries that a move can mirror, by the schemes of their addresses. */
+    static Map<String, Source.Opener> sources() {
+        // The lambdas keep the classes from being loaded before they are needed.
+        return Map.of(
+                "nacos",
+                (address, load, listener) -> NacosSource.open(address, load, listener),
+                "roster",
+                (address, load, listener) -> RosterSource.open(address, load, listener));
+    }
+
+    /** Asks a Nacos client to connect to the main port of another server. */
+    void sendNacosClient(String id, HostAndPort server) {
+        nacos.move(Set.of(id), server);
     }
 
     /** Sends the clients the addresses of new servers. */

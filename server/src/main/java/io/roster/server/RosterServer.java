@@ -62,6 +62,7 @@ public final class RosterServer implements AutoCloseable {
             isReady = true;
             // Last: now the others send clients here.
             group.serve(ports.protocols());
+            ports.moves().resume();
             ports.logSettings();
         } catch (IOException | RuntimeException | Error failure) {
             resources.close();
@@ -115,6 +116,7 @@ public final class RosterServer implements AutoCloseable {
         }
         isStopping = true;
         log.info("stopping: clients are asked to connect to another server");
+        ports.moves().close();
         group.leave(ports.protocols());
         node.close();
         // Clients may use up the shutdown grace, and a large state takes time.

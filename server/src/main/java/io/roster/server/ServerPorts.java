@@ -2,7 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server;
 
+import io.roster.server.config.ConfigStore;
+import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.move.Moves;
+import io.roster.server.move.OwnSide;
 import io.roster.server.operator.ServerIdentity;
 import io.roster.server.operator.ServerInfo;
 import io.roster.server.operator.ServerState;
@@ -36,6 +40,7 @@ final class ServerPorts {
     private final ServerConfig config;
     private final ServerInfo info;
     private final Protocols protocols;
+    private final Moves moves;
     private final HttpEndpoint http;
     private final GrpcEndpoint grpc;
 
@@ -64,16 +69,27 @@ final class ServerPorts {
                 group.members(),
                 this::dnsName,
                 plainText::hosts);
-        ProtocolContext context = base.node()
-                .context(
-                        base.access(),
-                        info,
-                        group.confirming(data.commands()::write),
-                        data.namespaces(),
-                        group.confirming(data.configs()));
+        RegistryNode node = base.node();
+        CommandExecutor commands = group.confirming(data.commands()::write);
+        ConfigStore configs = group.confirming(data.configs());
+        ProtocolContext context = node.context(base.access(), info, commands, data.namespaces(), configs);
         Resources resources = base.resources();
-        protocols = resources.add(
-                new Protocols(config, context, base.streams(), base.node().healthChecks()));
+        OwnSide own = new OwnSide(
+                node.registry(),
+                commands,
+                node.clients(),
+                configs,
+                data.namespaces(),
+                base.access(),
+                group.members(),
+                node.startupGrace(),
+                (id, server) -> protocols().sendNacosClient(id, server));
+        moves = resources.add(new Moves(
+                own,
+                Protocols.sources(),
+                config.isDurable() ? config.dataDirectory() : null,
+                () -> address(http().port())));
+        protocols = resources.add(new Protocols(config, context, base.streams(), node.healthChecks(), moves));
 
         grpc = openGrpc(grpcPort, state);
         resources.add(() -> grpc.close(config.millis(Setting.SHUTDOWN_GRACE) / 5 * 3));
@@ -111,6 +127,10 @@ final class ServerPorts {
 
     Protocols protocols() {
         return protocols;
+    }
+
+    Moves moves() {
+        return moves;
     }
 
     HttpEndpoint http() {

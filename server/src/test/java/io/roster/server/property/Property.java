@@ -35,7 +35,12 @@ public final class Property {
 
     /** Like {@link #check}, but {@code -Droster.tries} has no effect. */
     public static void checkExactly(int tries, Statement statement) {
-        check(hasNewSeeds() ? new SecureRandom().nextLong() : Long.parseLong(FIRST_SEED), tries, statement);
+        check(firstSeed(), tries, statement);
+    }
+
+    /** The seed for a test that draws its values by itself; it must print it when it fails. */
+    public static long firstSeed() {
+        return hasNewSeeds() ? new SecureRandom().nextLong() : Long.parseLong(FIRST_SEED);
     }
 
     /** Tries a statement with a seed that has once found a fault. */

@@ -3,16 +3,19 @@
 package io.roster.server.protocol.roster;
 
 import io.roster.proto.v1.GoAway;
+import io.roster.server.move.Moves;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.protocol.roster.call.NativeDecoder;
 import io.roster.server.protocol.roster.call.OpenStreams;
 import io.roster.server.protocol.roster.call.RosterContext;
 import io.roster.server.protocol.roster.config.ConfigCalls;
+import io.roster.server.protocol.roster.operator.MoveCalls;
 import io.roster.server.protocol.roster.operator.OperatorCalls;
 import io.roster.server.protocol.roster.registry.RegistryCalls;
 import io.roster.server.security.Permission;
 import io.roster.server.transport.grpc.ProtectedService;
 import io.roster.server.transport.grpc.StreamLimits;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -61,6 +64,14 @@ public final class NativeServices {
                         OperatorCalls.definition(context.shared(), context.decoder()), Permission.OPERATE_ANY),
                 new ProtectedService(ConfigCalls.definition(context), Permission.READ_ANY),
                 new ProtectedService(AuthCalls.definition(context.shared()), Permission.NONE));
+    }
+
+    /** The same with the service about a move. */
+    public List<ProtectedService> definitions(Moves moves) {
+        List<ProtectedService> all = new ArrayList<>(definitions());
+        all.add(new ProtectedService(
+                MoveCalls.definition(context.shared(), context.decoder(), moves), Permission.OPERATE_ANY));
+        return all;
     }
 
     /** Asks every stream to end. */

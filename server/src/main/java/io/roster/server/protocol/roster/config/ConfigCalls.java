@@ -170,7 +170,8 @@ public final class ConfigCalls {
         return current == null ? "" : current.attributes().type();
     }
 
-    static GrayRule rule(String name, io.roster.proto.v1.GrayRule rule) {
+    /** Checks and decodes the rule of a gray version. */
+    public static GrayRule rule(String name, io.roster.proto.v1.GrayRule rule) {
         GrayRule decoded = switch (rule.getClientsCase()) {
             case ADDRESSES -> new GrayRule(GrayRule.Kind.ADDRESS, rule.getAddresses(), rule.getPriority());
             case TAG -> new GrayRule(GrayRule.Kind.TAG, rule.getTag(), rule.getPriority());

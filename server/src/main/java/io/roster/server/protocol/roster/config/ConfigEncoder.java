@@ -12,11 +12,11 @@ import io.roster.server.config.ContentDigest;
 import java.nio.charset.StandardCharsets;
 
 /** Converts configurations to messages. Stateless; thread: any. */
-final class ConfigEncoder {
+public final class ConfigEncoder {
 
     private ConfigEncoder() {}
 
-    static ConfigKey key(io.roster.server.config.ConfigKey key) {
+    public static ConfigKey key(io.roster.server.config.ConfigKey key) {
         return ConfigKey.newBuilder()
                 .setNamespace(key.namespace())
                 .setGroup(key.group())
@@ -49,7 +49,7 @@ final class ConfigEncoder {
         return message;
     }
 
-    static GrayRule rule(io.roster.server.config.GrayRule rule) {
+    public static GrayRule rule(io.roster.server.config.GrayRule rule) {
         GrayRule.Builder message = GrayRule.newBuilder().setPriority(rule.priority());
         return switch (rule.kind()) {
             case ADDRESS -> message.setAddresses(rule.expression()).build();

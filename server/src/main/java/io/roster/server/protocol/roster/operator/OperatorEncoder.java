@@ -169,6 +169,7 @@ final class OperatorEncoder {
                 .setClientId(claim.registration().client().id())
                 .setNewest(claim.isNewest())
                 .setHeartbeatTimedOut(claim.isTimedOut())
+                .setCheckFails(claim.isFailing())
                 .setHeld(claim.isHeld())
                 .setRestored(claim.registration().isAwaitingReturn())
                 .setStamp(claim.registration().stamp());
