@@ -20,7 +20,8 @@ final class EnvironmentVariables {
     static final String CONFIG = "ROSTER_CONFIG";
 
     /** What the commands for a running server read; a shell may have them when it starts a server. */
-    private static final List<String> OF_COMMANDS = List.of("ROSTER_TOKEN", "ROSTER_PASSWORD");
+    private static final List<String> OF_COMMANDS =
+            List.of("ROSTER_TOKEN", "ROSTER_PASSWORD", "ROSTER_SOURCE_PASSWORD");
 
     /**
      * What Kubernetes sets in each pod for a Service whose name begins with "roster":

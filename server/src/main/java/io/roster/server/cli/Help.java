@@ -30,7 +30,8 @@ final class Help {
           status, members, clients   its state; its servers; its clients
           namespace list|create|delete,  user list|set|delete,  token list|create|delete
           login, logout              remember the server and the login; forget them
-          call                       list the methods of the API, or call one
+          move check|start|status|clients|back|finish     mirror a Nacos, and take over its clients
+              call                       list the methods of the API, or call one
         On this machine
           server                     start a server
           backup, restore, recover   copy and repair its data

@@ -9,6 +9,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.roster.proto.v1.AuthGrpc;
 import io.roster.proto.v1.ConfigGrpc;
+import io.roster.proto.v1.MoveGrpc;
 import io.roster.proto.v1.OperatorGrpc;
 import io.roster.proto.v1.RegistryGrpc;
 import java.io.PrintWriter;
@@ -81,6 +82,7 @@ final class CallCommand extends ServerCommand {
                         OperatorGrpc.getServiceDescriptor(),
                         RegistryGrpc.getServiceDescriptor(),
                         ConfigGrpc.getServiceDescriptor(),
+                        MoveGrpc.getServiceDescriptor(),
                         AuthGrpc.getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream())
                 .filter(each -> each.getType() == MethodDescriptor.MethodType.UNARY);

@@ -67,6 +67,12 @@ public final class ClientCommands {
         ALL.put("token list", AccessCommands.ListAll.class);
         ALL.put("token create", AccessCommands.CreateToken.class);
         ALL.put("token delete", AccessCommands.DeleteToken.class);
+        ALL.put("move check", MoveCommands.Check.class);
+        ALL.put("move start", MoveCommands.Start.class);
+        ALL.put("move status", MoveCommands.Status.class);
+        ALL.put("move clients", MoveCommands.Clients.class);
+        ALL.put("move back", MoveCommands.Back.class);
+        ALL.put("move finish", MoveCommands.Finish.class);
         ALL.put("login", AccessCommands.Login.class);
         ALL.put("call", CallCommand.class);
     }

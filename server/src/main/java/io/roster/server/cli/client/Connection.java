@@ -12,6 +12,7 @@ import io.grpc.stub.MetadataUtils;
 import io.roster.proto.v1.AuthGrpc;
 import io.roster.proto.v1.ConfigGrpc;
 import io.roster.proto.v1.LoginRequest;
+import io.roster.proto.v1.MoveGrpc;
 import io.roster.proto.v1.OperatorGrpc;
 import io.roster.proto.v1.RegistryGrpc;
 import java.io.IOException;
@@ -91,6 +92,10 @@ final class Connection implements AutoCloseable {
 
     RegistryGrpc.RegistryBlockingStub registry() {
         return RegistryGrpc.newBlockingStub(channel()).withDeadlineAfter(TIMEOUT_S, TimeUnit.SECONDS);
+    }
+
+    MoveGrpc.MoveBlockingStub move() {
+        return MoveGrpc.newBlockingStub(channel()).withDeadlineAfter(TIMEOUT_S, TimeUnit.SECONDS);
     }
 
     ConfigGrpc.ConfigBlockingStub configs() {
