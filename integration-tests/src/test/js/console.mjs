@@ -67,13 +67,45 @@ async function checkAccessibility(name) {
 }
 
 const scenarios = {
+  /** A move from the server in the variable SOURCE, which has a configuration that this one has, too. */
+  async move() {
+    const source = process.env.SOURCE;
+    const there = (path, form) => fetch(`http://${source}/nacos/v1/${path}`, { method: 'POST', body: new URLSearchParams(form) });
+    await there('ns/instance', { serviceName: 'billing', ip: '127.0.0.8', port: 8080, metadata: '{"preserved.heart.beat.timeout":"3600000","preserved.ip.delete.timeout":"3600000"}' });
+    await there('cs/configs', { dataId: 'orders.yaml', group: 'DEFAULT_GROUP', content: 'limit: 9' });
+    await publish('orders.yaml', 'limit: 5');
+    await register('orders', '127.0.0.7');
+    await open('move');
+    await page.getByLabel('Address').fill('nowhere');
+    await click('Check');
+    await see('expected: nacos://HOST:PORT');
+    await page.getByLabel('Address').fill(`nacos://${source}`);
+    await click('Check');
+    await see('both sides have it');
+    await checkAccessibility('a check');
+    await shot('move-check');
+    await page.getByLabel('In a conflict, keep').selectOption('theirs');
+    await click('Start the mirror');
+    await see('without a difference');
+    await see('1 / 2');
+    assert.equal(await read('orders.yaml'), 'limit: 9');
+    await checkAccessibility('a mirror');
+    await shot('move');
+    await confirm('Finish', 'Finish');
+    await see('they would no longer find each other');
+    await http('DELETE', '/nacos/v1/ns/instance?serviceName=orders&ip=127.0.0.7&port=8080');
+    await see('0 / 1');
+    await confirm('Finish', 'Finish');
+    await see('The move is finished');
+  },
+
   /** Every page, light and dark, in English and Chinese, wide and narrow. */
   async pages() {
     await register('orders', '10.0.0.1', { zone: 'a' });
     await publish('orders.yaml', 'limit: 5');
     const pages = ['', 'services', 'service/public/DEFAULT_GROUP/orders', 'clients', 'client/10.0.0.1%3A8080%23true', 'held',
       'configs', 'config/public/DEFAULT_GROUP/orders.yaml',
-      'namespaces', 'cluster', 'settings', 'access', 'audit'];
+      'namespaces', 'cluster', 'move', 'settings', 'access', 'audit'];
     for (const theme of ['light', 'dark']) {
       for (const path of pages) {
         await open(path);

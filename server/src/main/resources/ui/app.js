@@ -13,6 +13,7 @@ import { Client, Clients } from './clients.js';
 import { Config, Configs, keepDraftsOf } from './configs.js';
 import { Cluster, HeldRemovals, Namespaces, Settings } from './server.js';
 import { Access, Audit } from './access.js';
+import { Move } from './move.js';
 
 const dark = matchMedia('(prefers-color-scheme: dark)');
 const themeNow = () => localStorage.getItem('theme') ?? (dark.matches ? 'dark' : 'light');
@@ -27,6 +28,7 @@ const pages = {
   held: [t('Held removals'), HeldRemovals, true],
   namespaces: [t('Namespaces'), Namespaces, true],
   cluster: [t('Cluster'), Cluster, true],
+  move: [t('Move'), Move, true],
   settings: [t('Settings'), Settings, true],
   access: [t('Access'), Access, false],
   audit: [t('Audit'), Audit, true],

@@ -158,6 +158,7 @@ const commands = {
   'Operator/ListHeldRemovals': () => ['held'],
   'Operator/ListNamespaces': () => ['namespace', 'list'],
   'Operator/ListPrincipals': () => ['user', 'list'],
+  'Move/GetMove': () => ['move', 'status'],
   'Operator/ListClaims': ofService('instances'),
   'Operator/GetPropagation': ofService('subscribers'),
   'Operator/ListChanges': ofService('changes'),

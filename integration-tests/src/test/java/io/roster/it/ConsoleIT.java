@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +37,7 @@ class ConsoleIT {
 
     /** Runs a scenario; it must pass. */
     private static void run(String scenario, int port) throws Exception {
-        run(scenario, port, line -> {});
+        run(scenario, port, Map.of(), line -> {});
     }
 
     /**
@@ -44,7 +45,7 @@ class ConsoleIT {
      *
      * @param onLine receives each line that it prints
      */
-    private static void run(String scenario, int port, Consumer<String> onLine)
+    private static void run(String scenario, int port, Map<String, String> variables, Consumer<String> onLine)
             throws IOException, InterruptedException {
         ProcessBuilder node = new ProcessBuilder(
                         "node",
@@ -56,6 +57,7 @@ class ConsoleIT {
                 .redirectErrorStream(true);
         node.environment()
                 .merge("PATH", String.valueOf(ServerProgram.JAR.getParent()), (usual, own) -> own + ':' + usual);
+        node.environment().putAll(variables);
         Process browser = node.start();
         List<String> lines = new ArrayList<>();
         try (BufferedReader output = browser.inputReader(StandardCharsets.UTF_8)) {
@@ -75,6 +77,14 @@ class ConsoleIT {
     void aPersonUsesTheConsole(String scenario) throws Exception {
         try (RosterProcess server = RosterProcess.start("--startup-grace", "0")) {
             run(scenario, server.port());
+        }
+    }
+
+    @Test
+    void aPersonMovesFromAnotherRegistry() throws Exception {
+        try (RosterProcess source = RosterProcess.start("--startup-grace", "0");
+                RosterProcess server = RosterProcess.start("--startup-grace", "0")) {
+            run("move", server.port(), Map.of("SOURCE", "127.0.0.1:" + source.port()), line -> {});
         }
     }
 
@@ -101,7 +111,7 @@ class ConsoleIT {
         RosterProcess first = RosterProcess.start();
         CompletableFuture<RosterProcess> second = new CompletableFuture<>();
         try {
-            run("restart", first.port(), line -> {
+            run("restart", first.port(), Map.of(), line -> {
                 if (line.equals("restart the server")) {
                     first.close();
                     second.complete(RosterProcess.startOn(first.port()));

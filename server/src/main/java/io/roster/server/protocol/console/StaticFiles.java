@@ -44,6 +44,7 @@ final class StaticFiles {
             own("configs.js", SCRIPT),
             own("server.js", SCRIPT),
             own("access.js", SCRIPT),
+            own("move.js", SCRIPT),
             Map.entry(
                     "preact.js",
                     new Source("/META-INF/resources/_static/htm/3.1.1/preact/standalone.module.js", SCRIPT)),
