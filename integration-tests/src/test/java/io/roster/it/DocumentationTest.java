@@ -38,6 +38,7 @@ class DocumentationTest {
             "roster-data",
             "roster-health-check",
             "roster-health-peer",
+            "roster-move-check",
             "roster-nonce",
             "roster-proof",
             "roster-run",
@@ -97,7 +98,7 @@ class DocumentationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"auth", "config", "operator", "registry"})
+    @ValueSource(strings = {"auth", "config", "move", "operator", "registry"})
     void codeForGoCanBeMadeFromEachProtoFile(String name) {
         assertThat(Document.ROOT.resolve("proto/src/main/proto/roster/v1/" + name + ".proto"))
                 .content()
