@@ -66,7 +66,7 @@ public final class ClientMoves {
                         .setBatch(request.getBatch() == 0 ? DEFAULT_BATCH : request.getBatch())
                         .build(),
                 started.getSendingId());
-        Threads.oneEach("roster-move").execute(Moves.logged(() -> sender.run(ownServers)));
+        Threads.oneEach("roster-move").execute(Item.logged(() -> sender.run(ownServers)));
         return reader.read();
     }
 

@@ -194,4 +194,17 @@ abstract class Item {
         }
         return remaining;
     }
+
+    /** A periodic task would end at its first failure. */
+    static Runnable logged(Runnable task) {
+        return () -> {
+            try {
+                task.run();
+            } catch (RegistryException refusal) {
+                log.debug("a step of the move was refused: {}", refusal.text());
+            } catch (RuntimeException failure) {
+                log.error("a step of the move has failed", failure);
+            }
+        };
+    }
 }

@@ -88,7 +88,7 @@ final class MoveWorker implements AutoCloseable {
     }
 
     private void onPlan() {
-        thread.execute(Moves.logged(this::followPlan));
+        thread.execute(Item.logged(this::followPlan));
     }
 
     /** Completes when this server has followed the present plan. */
@@ -133,7 +133,7 @@ final class MoveWorker implements AutoCloseable {
             listen();
         }
         mirror = started;
-        asking = thread.scheduleWithFixedDelay(Moves.logged(this::everySecond), ASK_MS, ASK_MS, TimeUnit.MILLISECONDS);
+        asking = thread.scheduleWithFixedDelay(Item.logged(this::everySecond), ASK_MS, ASK_MS, TimeUnit.MILLISECONDS);
         started.start();
     }
 

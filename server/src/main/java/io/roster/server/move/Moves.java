@@ -39,12 +39,7 @@ import org.slf4j.LoggerFactory;
 public final class Moves implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Moves.class);
 
-    static final int MAX_NAMESPACES = 1_000;
-
     private static final long CHECK_VALID_MS = 3_600_000;
-
-    /** Work without a sign of life for this long has ended with its server. */
-    static final long SILENT_MS = 90_000;
 
     private final OwnSide own;
     private final Map<String, Source.Opener> openers;
@@ -92,19 +87,6 @@ public final class Moves implements AutoCloseable {
         });
     }
 
-    /** A periodic task would end at its first failure. */
-    static Runnable logged(Runnable task) {
-        return () -> {
-            try {
-                task.run();
-            } catch (RegistryException refusal) {
-                log.debug("a step of the move was refused: {}", refusal.text());
-            } catch (RuntimeException failure) {
-                log.error("a step of the move has failed", failure);
-            }
-        };
-    }
-
     public Executor threads() {
         return threads;
     }
@@ -150,8 +132,9 @@ public final class Moves implements AutoCloseable {
             throw RegistryException.invalid(
                     "source", address.text(), "another registry, not this server or its cluster");
         }
-        if (request.getNamespacesCount() > MAX_NAMESPACES) {
-            throw RegistryException.invalid("namespaces", request.getNamespacesCount(), "at most " + MAX_NAMESPACES);
+        if (request.getNamespacesCount() > OwnSide.MAX_NAMESPACES) {
+            throw RegistryException.invalid(
+                    "namespaces", request.getNamespacesCount(), "at most " + OwnSide.MAX_NAMESPACES);
         }
         List<String> only = request.getNamespacesList().stream()
                 .map(own.registry().limits()::namespace)
@@ -161,7 +144,7 @@ public final class Moves implements AutoCloseable {
                         throw RegistryException.precondition("the mirror of "
                                 + plan.getSource().getSource() + " runs (expected: it is finished first)");
                     }
-                    if (plan.getState() == State.STATE_CHECKING && nowMs() - plan.getSinceMs() < SILENT_MS) {
+                    if (plan.getState() == State.STATE_CHECKING && nowMs() - plan.getSinceMs() < SharedPlan.SILENT_MS) {
                         throw RegistryException.precondition(
                                 "the check of " + plan.getSource().getSource() + " still runs");
                     }

@@ -8,6 +8,7 @@ import io.roster.server.core.command.NamespaceCommand;
 import io.roster.server.core.model.Namespace;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.Futures;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Account;
 import io.roster.server.security.AccountEditor;
 import io.roster.server.security.PrincipalView;
@@ -119,7 +120,7 @@ final class NamespaceMirror extends Item {
         Set<String> names =
                 own.access().principals().stream().map(PrincipalView::name).collect(Collectors.toSet());
         for (Account user : users.accounts()) {
-            if (Survey.objection(editor, user) == null) {
+            if (objection(editor, user) == null) {
                 copy(
                         "user " + user.name(),
                         Agreed.digest(user.secret(), user.roles()),
@@ -137,6 +138,16 @@ final class NamespaceMirror extends Item {
                 && (copied != Agreed.ABSENT || !isHere)
                 && attempt(what + " cannot be copied here", differences, write)) {
             mirror.agreed().set(what, digest);
+        }
+    }
+
+    /** Why a user cannot be copied; null if it can. */
+    static @Nullable String objection(AccountEditor editor, Account user) {
+        try {
+            editor.checkCopy(user);
+            return null;
+        } catch (RegistryException refusal) {
+            return refusal.text();
         }
     }
 }

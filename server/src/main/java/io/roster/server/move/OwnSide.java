@@ -61,6 +61,8 @@ public record OwnSide(
         Members members,
         StartupGrace startupGrace,
         BiConsumer<String, HostAndPort> mover) {
+    static final int MAX_NAMESPACES = 1_000;
+
     private static final long TIMEOUT_MS = 30_000;
 
     static <T> T await(CompletableFuture<T> result) {
@@ -110,7 +112,7 @@ public record OwnSide(
 
     /** The namespaces that were created, or have something. */
     Set<String> namespaceIds() {
-        Set<String> ids = new TreeSet<>(registry.namespaces(Moves.MAX_NAMESPACES));
+        Set<String> ids = new TreeSet<>(registry.namespaces(OwnSide.MAX_NAMESPACES));
         namespaces.all().forEach(each -> ids.add(each.id()));
         configs.configs().all().stream()
                 .filter(entry -> entry.current() != null)

@@ -39,6 +39,9 @@ final class SharedPlan {
 
     static final String METHOD = "roster.cluster.v1.Move";
 
+    /** Work without a sign of life for this long has ended with its server. */
+    static final long SILENT_MS = 90_000;
+
     private final Members members;
     private final @Nullable Path file;
     private final Function<MoveQuestion, MoveAnswer.Builder> own;

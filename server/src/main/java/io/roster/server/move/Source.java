@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.move;
 
+import com.google.common.net.HostAndPort;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.core.model.ClusterSettings;
 import io.roster.server.core.model.Instance;
@@ -99,4 +100,23 @@ public interface Source extends AutoCloseable {
 
     @Override
     void close();
+
+    /** Opens a connection to one server. */
+    @FunctionalInterface
+    interface Attempt {
+        Source open(HostAndPort server) throws IOException;
+    }
+
+    /** The connection to the first server that answers. */
+    static Source first(List<HostAndPort> servers, Attempt attempt) throws IOException {
+        for (int i = 0; ; i++) {
+            try {
+                return attempt.open(servers.get(i));
+            } catch (IOException unreachable) {
+                if (i + 1 == servers.size()) {
+                    throw unreachable;
+                }
+            }
+        }
+    }
 }

@@ -131,25 +131,6 @@ public record SourceAddress(
         return (isEncrypted() ? channel.useTransportSecurity() : channel.usePlaintext()).build();
     }
 
-    /** Opens a connection to one server. */
-    @FunctionalInterface
-    public interface Attempt {
-        Source open(HostAndPort server) throws IOException;
-    }
-
-    /** The connection to the first server that answers. */
-    public Source first(Attempt attempt) throws IOException {
-        for (int i = 0; ; i++) {
-            try {
-                return attempt.open(servers.get(i));
-            } catch (IOException unreachable) {
-                if (i + 1 == servers.size()) {
-                    throw unreachable;
-                }
-            }
-        }
-    }
-
     /** Without the password. */
     @Override
     public String toString() {

@@ -106,7 +106,7 @@ final class SourceMirror implements Source.Listener {
     }
 
     private void repeat(long pauseMs, Runnable task) {
-        var unused = timers.scheduleWithFixedDelay(Moves.logged(task), 0, pauseMs, TimeUnit.MILLISECONDS);
+        var unused = timers.scheduleWithFixedDelay(Item.logged(task), 0, pauseMs, TimeUnit.MILLISECONDS);
     }
 
     private Stream<Item> items() {
@@ -160,7 +160,7 @@ final class SourceMirror implements Source.Listener {
             Set<String> all = new TreeSet<>(own.namespaceIds());
             source.namespaces().forEach(each -> all.add(each.id()));
             ConfigSource theirs = source.configs();
-            for (String namespace : Iterables.limit(Sets.filter(all, this::has), Moves.MAX_NAMESPACES)) {
+            for (String namespace : Iterables.limit(Sets.filter(all, this::has), OwnSide.MAX_NAMESPACES)) {
                 source.services(namespace).forEach(this::add);
                 if (theirs != null) {
                     theirs.keys(namespace).forEach(this::add);

@@ -91,7 +91,7 @@ final class StatusReader {
     }
 
     boolean isSending(MovePlanOrBuilder plan) {
-        return plan.getSending().getRunning() && own.members().wallClockMs() - plan.getVersion() < Moves.SILENT_MS;
+        return plan.getSending().getRunning() && own.members().wallClockMs() - plan.getVersion() < SharedPlan.SILENT_MS;
     }
 
     /** @param instances counts in their place if the source does not list them */

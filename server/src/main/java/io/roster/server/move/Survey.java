@@ -20,7 +20,6 @@ import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.operator.Namespaces;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Account;
-import io.roster.server.security.AccountEditor;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -32,7 +31,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Finds out what a source has, and what would be different here. It changes nothing. Used once, by one thread. */
 final class Survey {
@@ -77,7 +75,7 @@ final class Survey {
         if (own.namespaces().equals(Namespaces.NONE)) {
             add(Kind.KIND_PROBLEM, "this server", "it keeps no durable data (expected: durable=true)");
         }
-        for (String id : Iterables.limit(all, Moves.MAX_NAMESPACES)) {
+        for (String id : Iterables.limit(all, OwnSide.MAX_NAMESPACES)) {
             String subject = "namespace " + id;
             SourceNamespace.Builder counts = SourceNamespace.newBuilder().setId(Text.shown(id));
             compare(
@@ -319,7 +317,7 @@ final class Survey {
             for (Account user : users.accounts()) {
                 String objection = own.access().editor().accounts().find(user.name()) != null
                         ? user.name() + " exists already"
-                        : objection(own.access().editor(), user);
+                        : NamespaceMirror.objection(own.access().editor(), user);
                 if (objection == null) {
                     result.setUsers(result.getUsers() + 1);
                 } else {
@@ -328,16 +326,6 @@ final class Survey {
             }
         } catch (RegistryException refusal) {
             add(Kind.KIND_DIFFERENCE, "users", "they are not copied: " + refusal.text());
-        }
-    }
-
-    /** Why a user cannot be copied; null if it can. */
-    static @Nullable String objection(AccountEditor editor, Account user) {
-        try {
-            editor.checkCopy(user);
-            return null;
-        } catch (RegistryException refusal) {
-            return refusal.text();
         }
     }
 }

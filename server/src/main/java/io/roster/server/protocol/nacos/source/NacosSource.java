@@ -68,7 +68,7 @@ public final class NacosSource extends NacosRequests {
     }
 
     public static Source open(SourceAddress address, SourceLoad load, Listener listener) throws IOException {
-        return address.first(server -> {
+        return Source.first(address.servers(), server -> {
             NacosSource source = new NacosSource(address, new NacosHttp(address, server, load), load, listener);
             if (source.http.api() > 1) {
                 source.link(ServiceName.DEFAULT_NAMESPACE);

@@ -99,7 +99,7 @@ public final class RosterSource implements Source, ClientSource {
     }
 
     public static Source open(SourceAddress address, SourceLoad load, Listener listener) throws IOException {
-        return address.first(server -> {
+        return Source.first(address.servers(), server -> {
             RosterLink link = new RosterLink(address, server, load);
             try {
                 return new RosterSource(address, link, load, listener);
