@@ -34,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This server's work for a move: it runs a {@link SourceMirror} while the plan says so, and answers the other servers.
+ * Starts and stops this server's {@link SourceMirror} when the plan changes, and answers the other servers' questions.
  * Without a move it has no thread. Thread: any.
  */
 final class MoveWorker implements AutoCloseable {

@@ -303,7 +303,7 @@ final class Survey {
         if (!result.getLogin() || !own.access().isOn()) {
             return;
         }
-        if (!clients.token().isEmpty() && !own.access().acceptsTokensLike(clients.token())) {
+        if (!clients.token().isEmpty() && !own.access().acceptsSignatureOf(clients.token())) {
             add(
                     Kind.KIND_DIFFERENCE,
                     "login tokens",

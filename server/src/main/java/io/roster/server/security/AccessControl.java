@@ -133,8 +133,8 @@ public final class AccessControl implements AutoCloseable {
         return tokens == null || tokens.acceptNacos();
     }
 
-    /** Whether the login tokens of whoever has signed this one are valid here. */
-    public boolean acceptsTokensLike(String token) {
+    /** Whether this server accepts the signature and the form of a login token. Its user is not checked. */
+    public boolean acceptsSignatureOf(String token) {
         return tokens == null || tokens.isAccepted(token);
     }
 

@@ -127,7 +127,7 @@ final class LoginTokens {
         return acceptsNacos;
     }
 
-    /** Whether a token has a signature and a form that this server accepts, whoever its user is. */
+    /** Whether the signature and the form of a token are valid. Its user is not checked. */
     boolean isAccepted(String token) {
         try {
             return !check(token).subject().isEmpty();

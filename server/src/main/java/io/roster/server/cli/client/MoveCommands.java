@@ -40,7 +40,7 @@ final class MoveCommands {
         return server.move().getMove(GetMoveRequest.getDefaultInstance());
     }
 
-    /** Asks for the status while something lasts. */
+    /** Polls the status as long as a condition holds. */
     private static MoveStatus await(Connection server, MoveStatus first, Predicate<MoveStatus> lasts)
             throws IOException {
         MoveStatus status = first;
@@ -71,7 +71,7 @@ final class MoveCommands {
                 names = "--source-user",
                 paramLabel = "NAME",
                 description = "Log in there as this user. The password is read from the variable " + PASSWORD
-                        + " or the terminal. Without a user, the variable has a token.")
+                        + " or the terminal. Without a user, the variable holds an API token.")
         private String user = "";
 
         @Option(
@@ -112,7 +112,8 @@ final class MoveCommands {
         @Option(
                 names = "--conflicts",
                 paramLabel = "CHOICE",
-                description = "What counts if both sides have a name with other content: theirs, ours or newest.")
+                description =
+                        "Which side wins if both have the same name with different content: theirs, ours or newest.")
         private @Nullable Choice conflicts;
 
         @Option(names = "--history", description = "Also copy the earlier versions of configurations.")
@@ -187,7 +188,7 @@ final class MoveCommands {
                 description = "The most clients at a time. It begins with one, and doubles. Default: 50.")
         private int batch;
 
-        @Option(names = "--force", description = "Also while the sides differ.")
+        @Option(names = "--force", description = "Send clients even if the sides differ.")
         private boolean force;
 
         @Option(names = "--stop", description = "Ask no further clients.")
@@ -238,7 +239,7 @@ final class MoveCommands {
                 names = "--expect",
                 paramLabel = "MINUTES",
                 description =
-                        "Ask none, but keep instances listed while their clients change over by themselves, in either direction.")
+                        "For this long, keep instances listed while their clients change over by themselves. Asks no client.")
         private @Nullable Integer minutes;
 
         @Override
@@ -272,7 +273,7 @@ final class MoveCommands {
 
     @Command(description = "Ends the mirror when all clients are on one side.")
     static final class Finish extends Printing {
-        @Option(names = "--force", description = "Also while both sides have clients, or differ.")
+        @Option(names = "--force", description = "Finish even if the sides differ, or both have clients.")
         private boolean force;
 
         @Override
