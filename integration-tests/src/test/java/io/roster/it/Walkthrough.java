@@ -155,7 +155,8 @@ final class Walkthrough implements AutoCloseable {
         } else if (assignment.matches()) {
             String name = assignment.group(1);
             String value = shell(command + "; echo \"$" + name + '"').strip();
-            assertThat(value).as(command).isNotEmpty();
+            // The exit code of a pipe does not show that curl has failed.
+            assertThat(value).as(command).isNotEmpty().doesNotContain("curl:");
             variables.put(name, value);
         } else if (command.startsWith("openssl ")) {
             shell(command);
@@ -234,7 +235,8 @@ final class Walkthrough implements AutoCloseable {
         Path log = folder.resolve("server.log");
         Process started = start("exec " + command + " --port " + port, log);
         server = started;
-        await().atMost(TIMEOUT).until(() -> !started.isAlive() || accepts(port + 1_000));
+        // The ports are bound earlier, and a login is not repeated.
+        await().atMost(TIMEOUT).until(() -> !started.isAlive() || Files.readString(log).contains(" serves on "));
         assertThat(started.isAlive())
                 .as("%s: %s", command, Files.readString(log))
                 .isTrue();
