@@ -55,7 +55,10 @@ class DocumentationTest {
     @MethodSource("documents")
     void linesAndTableCellsAreShort(Document document) {
         List<String> tooLong = new ArrayList<>();
-        for (String line : document.lines()) {
+        // What a command has printed stays as it is.
+        for (String line : String.join("\n", document.lines())
+                .replaceAll("(?s)```console.*?```", "")
+                .split("\n", -1)) {
             if (line.startsWith("|")) {
                 Stream.of(line.split("\\|", -1))
                         .filter(cell -> cell.strip().length() > MAX_CELL)
@@ -98,7 +101,7 @@ class DocumentationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"auth", "config", "move", "operator", "registry"})
+    @ValueSource(strings = {"auth", "config", "diagnosis", "drains", "move", "operator", "registry"})
     void codeForGoCanBeMadeFromEachProtoFile(String name) {
         assertThat(Document.ROOT.resolve("proto/src/main/proto/roster/v1/" + name + ".proto"))
                 .content()

@@ -96,8 +96,8 @@ final class Walkthrough implements AutoCloseable {
             }
             case "java" -> save(last("public class (\\w+)", block.text()) + ".java", block.text());
             case "json" -> save(last("`(\\S+\\.json)`", block.before()), withCredentials(block.text()));
-            // The tests of the packages install and use them.
-            case "text", "shell", "xml", "kotlin", "properties" ->
+            // The tests of the packages install and use them. DayTest runs the blocks of a console.
+            case "console", "text", "shell", "xml", "kotlin", "properties" ->
                 assertThat(block.text()).isNotBlank();
             default ->
                 throw new AssertionError("a block of " + block.language() + " (expected: sh, java, json, or text for"
@@ -236,7 +236,8 @@ final class Walkthrough implements AutoCloseable {
         Process started = start("exec " + command + " --port " + port, log);
         server = started;
         // The ports are bound earlier, and a login is not repeated.
-        await().atMost(TIMEOUT).until(() -> !started.isAlive() || Files.readString(log).contains(" serves on "));
+        await().atMost(TIMEOUT)
+                .until(() -> !started.isAlive() || Files.readString(log).contains(" serves on "));
         assertThat(started.isAlive())
                 .as("%s: %s", command, Files.readString(log))
                 .isTrue();

@@ -158,6 +158,7 @@ final class Protocols implements AutoCloseable {
 
     @Override
     public void close() {
+        roster.close();
         console.close();
         nacosHttp.close();
     }

@@ -74,7 +74,7 @@ public final class RegistryNode implements AutoCloseable {
             List<? extends EventLoop> loops, NodeSettings settings, long epoch, LongSupplier refusedConnects) {
         this.loops = loops;
         this.settings = settings;
-        registry = new Registry(loops, settings.limits(), epoch);
+        registry = new Registry(loops, settings.limits(), settings.traffic(), epoch);
         pauses = new PauseDetector(loops, settings.pauseGraceMs());
         clients =
                 new ClientManager(settings.maxClients(), this::release, pauses, new PrincipalUsages(settings.quota()));
@@ -127,7 +127,10 @@ public final class RegistryNode implements AutoCloseable {
                                 () -> fanout.slowConsumers().pass(periodMs, settings.slowConsumerTimeoutMs())));
             }
         }
-        timers.add(first.every(ClientManager.IDLE_CHECK_MS, () -> clients.removeIdleAddresses(first.nowMs())));
+        timers.add(first.every(ClientManager.IDLE_CHECK_MS, () -> {
+            clients.removeIdleAddresses(first.nowMs());
+            registry.lists().refresh(fanouts::updateZones);
+        }));
     }
 
     public Registry registry() {

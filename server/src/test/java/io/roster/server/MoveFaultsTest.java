@@ -19,15 +19,11 @@ import io.roster.proto.v1.StartMoveRequest;
 import io.roster.server.Site.Api;
 import io.roster.server.fixture.Ports;
 import io.roster.server.fixture.TcpProxy;
-import io.roster.server.loop.Threads;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -137,11 +133,7 @@ class MoveFaultsTest extends Sites {
                 IntStream.range(0, 30).mapToObj(i -> "service-" + i).toList();
         services.forEach(service -> there.register(service, 1));
         List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
-        List<CompletableFuture<Site>> starting = ports.stream()
-                .map(port -> CompletableFuture.supplyAsync(() -> member(port, ports), Threads.oneEach("start")))
-                .toList();
-        List<Site> cluster =
-                starting.stream().map(CompletableFuture::join).map(this::opened).toList();
+        List<Site> cluster = cluster(ports, Map.of());
         Site last = cluster.get(2);
         eventually(() -> assertThat(cluster)
                 .allSatisfy(each -> assertThat(each.operator()
@@ -176,23 +168,9 @@ class MoveFaultsTest extends Sites {
 
         last.move().finishMove(FinishMoveRequest.newBuilder().setForce(true).build());
         services.forEach(service -> there.awaitPorts(service, 1, 2));
-        Site returned = opened(member(ports.get(0), ports));
+        Site returned = opened(member(ports.get(0), ports, Map.of()));
         eventually(() -> assertThat(returned.status().getState()).isEqualTo(MoveStatus.State.STATE_FINISHED));
         services.forEach(service -> returned.awaitPorts(service, 3));
-    }
-
-    private Site member(int port, List<Integer> all) {
-        try {
-            return new Site(
-                    folder.resolve("member-" + port),
-                    Map.of(
-                            Setting.CLUSTER_PORT,
-                            port,
-                            Setting.CLUSTER_MEMBERS,
-                            all.stream().map(each -> "127.0.0.1:" + each).collect(Collectors.joining(","))));
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
     }
 
     @Test

@@ -27,6 +27,7 @@ import io.roster.proto.v1.RemoveOverrideRequest;
 import io.roster.proto.v1.ResolveHeldRemovalsRequest;
 import io.roster.proto.v1.SetHealthRequest;
 import io.roster.proto.v1.SetOverrideRequest;
+import io.roster.proto.v1.StartRolloutRequest;
 import io.roster.proto.v1.WatchConfigsRequest;
 import io.roster.server.security.ApiToken;
 import java.io.IOException;
@@ -136,6 +137,11 @@ class RoutePermissionsTest {
             return PublishConfigRequest.newBuilder()
                     .setKey(CONFIG)
                     .setContent("any")
+                    .build();
+        }
+        if (type.equals(StartRolloutRequest.getDescriptor())) {
+            return StartRolloutRequest.newBuilder()
+                    .setPublish((PublishConfigRequest) request(PublishConfigRequest.getDescriptor()))
                     .build();
         }
         if (type.equals(WatchConfigsRequest.getDescriptor())) {

@@ -17,6 +17,8 @@ import io.roster.proto.v1.ConfigHistoryResponse;
 import io.roster.proto.v1.ConfigKey;
 import io.roster.proto.v1.DeleteConfigRequest;
 import io.roster.proto.v1.DeregisterInstanceRequest;
+import io.roster.proto.v1.DiagnosisGrpc;
+import io.roster.proto.v1.DrainsGrpc;
 import io.roster.proto.v1.GetConfigRequest;
 import io.roster.proto.v1.GetMoveRequest;
 import io.roster.proto.v1.Instance;
@@ -25,12 +27,16 @@ import io.roster.proto.v1.ListInstancesRequest;
 import io.roster.proto.v1.MoveFinding;
 import io.roster.proto.v1.MoveGrpc;
 import io.roster.proto.v1.MoveStatus;
+import io.roster.proto.v1.Namespace;
 import io.roster.proto.v1.OperatorGrpc;
 import io.roster.proto.v1.PublishConfigRequest;
 import io.roster.proto.v1.RegisterInstanceRequest;
 import io.roster.proto.v1.RegistryGrpc;
 import io.roster.proto.v1.ServerMessage;
+import io.roster.proto.v1.ServiceDeclaration;
 import io.roster.proto.v1.ServiceRef;
+import io.roster.proto.v1.SetNamespaceRequest;
+import io.roster.proto.v1.SetServiceRequest;
 import io.roster.proto.v1.SourceCheck;
 import io.roster.proto.v1.StartMoveRequest;
 import io.roster.proto.v1.WatchRequest;
@@ -51,7 +57,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/** One side of a move: a real server with durable data, and the calls that the tests of a move make. */
+/** A real server with durable data, and the calls that tests make to it. */
 final class Site implements AutoCloseable {
     /** No test sends heartbeats. */
     private static final Map<String, String> LONG_LEASE =
@@ -122,6 +128,34 @@ final class Site implements AutoCloseable {
 
     MoveGrpc.MoveBlockingStub move() {
         return MoveGrpc.newBlockingStub(channel);
+    }
+
+    int dnsPort() {
+        return server.dnsPort();
+    }
+
+    DrainsGrpc.DrainsBlockingStub drains() {
+        return DrainsGrpc.newBlockingStub(channel);
+    }
+
+    DiagnosisGrpc.DiagnosisBlockingStub diagnosis() {
+        return DiagnosisGrpc.newBlockingStub(channel);
+    }
+
+    /** Sets one entry as the whole metadata of a service. */
+    void rule(String service, String key, String value) {
+        operator()
+                .setService(SetServiceRequest.newBuilder()
+                        .setService(service(service))
+                        .setDeclaration(ServiceDeclaration.newBuilder().putMetadata(key, value))
+                        .build());
+    }
+
+    void inherit(String namespace, String parent) {
+        operator()
+                .setNamespace(SetNamespaceRequest.newBuilder()
+                        .setNamespace(Namespace.newBuilder().setId(namespace).setParent(parent))
+                        .build());
     }
 
     OperatorGrpc.OperatorBlockingStub operator() {

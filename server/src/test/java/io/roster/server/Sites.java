@@ -2,16 +2,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server;
 
+import io.roster.server.loop.Threads;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The servers and proxies of a test of a move. They end with it. */
+/** The servers, proxies and programs of a test. They end with it. */
 abstract class Sites {
     @TempDir
     Path folder;
@@ -37,5 +43,30 @@ abstract class Sites {
         for (AutoCloseable each : opened) {
             each.close();
         }
+    }
+
+    /** A member of the cluster with these cluster ports. The caller closes it. */
+    final Site member(int port, List<Integer> all, Map<Setting, Object> settings) {
+        Map<Setting, Object> own = new HashMap<>(settings);
+        own.put(Setting.CLUSTER_PORT, port);
+        own.put(
+                Setting.CLUSTER_MEMBERS,
+                all.stream().map(each -> "127.0.0.1:" + each).collect(Collectors.joining(",")));
+        try {
+            return new Site(folder.resolve("member-" + port), own);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    /** Starts the members of a cluster side by side: each waits for the others. */
+    final List<Site> cluster(List<Integer> ports, Map<Setting, Object> settings) {
+        return ports.stream()
+                .map(port ->
+                        CompletableFuture.supplyAsync(() -> member(port, ports, settings), Threads.oneEach("start")))
+                .toList()
+                .stream()
+                .map(started -> opened(started.join()))
+                .toList();
     }
 }

@@ -12,6 +12,7 @@ import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceDiff;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.core.model.TrafficSettings;
 import io.roster.server.core.model.View;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.Ack;
@@ -51,7 +52,7 @@ public class CoreBenchmark {
     public int instances;
 
     private final ManualLoop loop = new ManualLoop();
-    private final Registry registry = new Registry(List.of(loop), Limits.DEFAULT, 1);
+    private final Registry registry = new Registry(List.of(loop), Limits.DEFAULT, TrafficSettings.NONE, 1);
     private final ConnectionBasedClient client =
             new ConnectionBasedClient("bench", new ClientInfo("bench", "127.0.0.1:1", "", "", Map.of(), 0), 0);
     private int changes;

@@ -12,6 +12,7 @@ import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Lease;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.TrafficSettings;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.RegistryShard;
 import io.roster.server.outcome.Ack;
@@ -47,7 +48,7 @@ public class HealthCheckBenchmark {
     public int services;
 
     private final ManualLoop loop = new ManualLoop();
-    private final Registry registry = new Registry(List.of(loop), Limits.DEFAULT, 1);
+    private final Registry registry = new Registry(List.of(loop), Limits.DEFAULT, TrafficSettings.NONE, 1);
     private final RegistryShard shard = registry.shards().get(0);
 
     /** Registers the instances of all services. */

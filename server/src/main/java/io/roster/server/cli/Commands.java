@@ -4,10 +4,10 @@ package io.roster.server.cli;
 
 import io.roster.server.cli.client.ClientCommands;
 import io.roster.server.cli.client.Completion;
-import io.roster.server.cli.client.Suggestion;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.operator.ServerVersion;
 import io.roster.server.settings.ConfigException;
+import io.roster.server.text.Suggestion;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -3,9 +3,9 @@
 package io.roster.server.cli;
 
 import io.roster.server.RosterServer;
-import io.roster.server.cli.client.Suggestion;
 import io.roster.server.cli.logging.Logging;
 import io.roster.server.settings.Setting;
+import io.roster.server.text.Suggestion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

@@ -17,24 +17,26 @@ final class Help {
 
         Services
           search WORD                find by name, address, application or metadata; --problems
-          services, instances        list the services; the instances of one
-          watch, changes             follow the list of a service; show its recent changes
-          subscribers                who has the current list
-          explain SERVICE IP:PORT    why consumers get an instance, or why they do not
+          services, instances, watch list the services; the instances of one; follow its list
           register, deregister       add or remove an instance that runs no client
-          drain, override            take an instance out of traffic; set its weight or metadata
-          held                       decide about removals that self-preservation holds back
+          override                   set the weight or metadata of an instance
+          drain, undrain             take an instance, --ip, --zone or --app out of traffic; bring it back
+          service set|delete, held   rules of a service; removals that self-preservation holds back
+        Answers
+          explain, why, changes      why an instance is listed or not; why a call failed; recent changes
+          subscribers, callers       who has the current list; which applications subscribe
+          rehearse stop              what the services would lose with an --ip, --zone or --app
+          unused, addresses, versions     typing errors; wrong addresses; clients with known faults
         Configurations
           config get|put|edit|list|listeners|history|diff|rollback|delete|import|export
+          rollout start|status|stop|finish     publish in steps, and withdraw if programs fail
         A running server or cluster
           status, members, clients   its state; its servers; its clients
           namespace list|create|delete,  user list|set|delete,  token list|create|delete
-          login, logout              remember the server and the login; forget them
+          login, logout, call        remember the server and the login; forget them; call the API
           move check|start|status|clients|back|finish     mirror a Nacos, and take over its clients
-              call                       list the methods of the API, or call one
         On this machine
-          server                     start a server
-          backup, restore, recover   copy and repair its data
+          server, backup, restore, recover     start a server; copy and repair its data
           hash-password, new-token   make entries for its users file
           completion, version, help  a script for bash, zsh or fish; the version; this text
 

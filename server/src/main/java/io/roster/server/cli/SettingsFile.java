@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli;
 
-import io.roster.server.cli.client.Suggestion;
 import io.roster.server.security.SettingFiles;
 import io.roster.server.settings.ConfigException;
 import io.roster.server.settings.Setting;
+import io.roster.server.text.Suggestion;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.io.StringReader;

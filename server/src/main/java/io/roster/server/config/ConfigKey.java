@@ -16,6 +16,11 @@ public record ConfigKey(String namespace, String group, String dataId) implement
         return Budget.bytes(namespace, group, dataId);
     }
 
+    /** The configuration with the same group and name in another namespace. */
+    public ConfigKey in(String otherNamespace) {
+        return new ConfigKey(otherNamespace, group, dataId);
+    }
+
     @Override
     public int compareTo(ConfigKey other) {
         int order = namespace.compareTo(other.namespace);

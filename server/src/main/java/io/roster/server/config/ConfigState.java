@@ -2,10 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import com.google.common.collect.FluentIterable;
 import io.roster.server.core.model.Budget;
+import io.roster.server.core.model.Lineage;
 import io.roster.server.outcome.RegistryException;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,6 +16,8 @@ import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +38,7 @@ public final class ConfigState {
     private final ConfigQuotas quotas = new ConfigQuotas();
 
     private volatile long revision;
+    private volatile Lineage lineage = Lineage.NONE;
 
     /** The number of entries: the map would count them each time. */
     private int size;
@@ -65,6 +71,57 @@ public final class ConfigState {
     /** The configuration with this key, or null if there has been none for long. */
     public @Nullable ConfigEntry find(ConfigKey key) {
         return entries.get(key);
+    }
+
+    /** Which namespaces inherit from which. */
+    public Lineage lineage() {
+        return lineage;
+    }
+
+    /** Namespaces have other parents from now on. */
+    public void use(Lineage next) {
+        lineage = next;
+    }
+
+    /** The configuration that programs get: that of the nearest namespace that has one. Else a removed one, or null. */
+    public @Nullable ConfigEntry findOrInherit(ConfigKey key) {
+        if (lineage.isEmpty()) {
+            return entries.get(key);
+        }
+        ConfigEntry removed = null;
+        for (String namespace : lineage.withAncestors(key.namespace())) {
+            ConfigEntry entry = entries.get(key.in(namespace));
+            if (entry != null && entry.current() != null) {
+                return entry;
+            }
+            removed = removed == null ? entry : removed;
+        }
+        return removed;
+    }
+
+    /**
+     * The keys that a search finds in a namespace and its ancestors, as keys of this namespace. A key may come twice.
+     *
+     * @param search gets one of these namespaces
+     */
+    public Iterator<ConfigKey> withInherited(String namespace, Function<String, Collection<ConfigEntry>> search) {
+        return FluentIterable.from(lineage.withAncestors(namespace))
+                .transformAndConcat(search::apply)
+                .transform(entry -> entry.key().namespace().equals(namespace)
+                        ? entry.key()
+                        : entry.key().in(namespace))
+                .iterator();
+    }
+
+    /** The keys of other namespaces whose programs may get a configuration, because they have none of their own. */
+    public Stream<ConfigKey> heirs(ConfigKey key) {
+        return lineage.descendants(key.namespace()).stream().map(key::in).filter(heir -> {
+            ConfigEntry entry = findOrInherit(heir);
+            return entry == null
+                    || entry.current() == null
+                    || lineage.withAncestors(key.namespace())
+                            .contains(entry.key().namespace());
+        });
     }
 
     /** All configurations, sorted by key, with those that were removed lately. */

@@ -6,10 +6,13 @@ import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigListener;
 import io.roster.server.config.ConfigState;
+import io.roster.server.core.model.Lineage;
 import io.roster.server.security.Accounts;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -20,7 +23,14 @@ final class ChangeListeners {
 
     private final List<Runnable> ofAccounts = new CopyOnWriteArrayList<>();
     private final List<ConfigListener> ofConfigs = new CopyOnWriteArrayList<>();
+    private final Consumer<Lineage> ofLineage;
     private Accounts shownAccounts = Accounts.NONE;
+    private Lineage shownLineage = Lineage.NONE;
+
+    /** @param ofLineage learns which namespaces inherit from which */
+    ChangeListeners(Consumer<Lineage> ofLineage) {
+        this.ofLineage = ofLineage;
+    }
 
     void addForAccounts(Runnable task) {
         ofAccounts.add(task);
@@ -36,6 +46,21 @@ final class ChangeListeners {
         if (!changed.isEmpty()) {
             show(changed.stream(), state.configs());
         }
+        Lineage lineage = state.lineage();
+        if (!lineage.equals(shownLineage)) {
+            List<ConfigKey> keys = new ArrayList<>();
+            lineage.forEachChanged(
+                    shownLineage,
+                    (heir, ancestor) -> state.configs()
+                            .ofNamespace(ancestor)
+                            .forEach(entry -> keys.add(entry.key().in(heir))));
+            shownLineage = lineage;
+            ofLineage.accept(lineage);
+
+            if (!keys.isEmpty()) {
+                show(keys.stream(), state.configs());
+            }
+        }
         Accounts present = state.accounts();
         if (present != shownAccounts) {
             shownAccounts = present;
@@ -44,7 +69,10 @@ final class ChangeListeners {
     }
 
     private void show(Stream<ConfigKey> changed, ConfigState configs) {
-        changed.forEach(key -> ofConfigs.forEach(listener -> listener.onChange(key)));
+        Stream<ConfigKey> all = configs.lineage().isEmpty()
+                ? changed
+                : changed.flatMap(key -> Stream.concat(Stream.of(key), configs.heirs(key)));
+        all.forEach(key -> ofConfigs.forEach(listener -> listener.onChange(key)));
         ofConfigs.forEach(listener -> listener.onReported(configs.revision()));
     }
 

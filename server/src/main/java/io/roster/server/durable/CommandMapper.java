@@ -160,6 +160,7 @@ final class CommandMapper {
         if (command instanceof NamespaceCommand.Put put) {
             return stored.setPutNamespace(StoredNamespaceChange.newBuilder()
                     .setNamespace(StoredMapper.namespace(put.namespace()))
+                    .setRemovesParent(put.removesParent())
                     .setCondition(stored(put.condition())));
         }
         return stored.setRemoveNamespace(command.id());
@@ -183,7 +184,9 @@ final class CommandMapper {
             case PUT_NAMESPACE -> {
                 StoredNamespaceChange put = stored.getPutNamespace();
                 yield change(new NamespaceCommand.Put(
-                        StoredMapper.namespace(put.getNamespace()), condition(put.getCondition())));
+                        StoredMapper.namespace(put.getNamespace()),
+                        condition(put.getCondition()),
+                        put.getRemovesParent()));
             }
             case REMOVE_NAMESPACE -> change(new NamespaceCommand.Remove(stored.getRemoveNamespace()));
             case RESTORE ->

@@ -82,6 +82,9 @@ public final class DurableCommands {
             override(set, (Ack<InstanceOverride>) ack);
         } else if (command instanceof EditMetadata edit) {
             edit(edit, (Ack<List<InstanceKey>>) ack);
+        } else if (command instanceof ReplaceOverrides replace
+                && !replace.overrides().isEmpty()) {
+            change(command, List.copyOf(replace.overrides().keySet()), ack);
         } else if (command instanceof RemoveService remove) {
             remove(remove, (Ack<@Nullable Void>) ack);
         } else if (command instanceof DeclareService declare) {

@@ -14,6 +14,7 @@ import io.roster.server.config.HistoryLimits;
 import io.roster.server.core.command.DurableCommand.DeclareService;
 import io.roster.server.core.command.NamespaceCommand;
 import io.roster.server.core.model.Budget;
+import io.roster.server.core.model.Lineage;
 import io.roster.server.core.model.Namespace;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccountCommand;
@@ -30,6 +31,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.RejectedExecutionException;
@@ -107,10 +109,31 @@ final class DurableState {
             if (put.condition() == DeclareService.Condition.EXISTING && !exists) {
                 throw noNamespace(command.id());
             }
-            namespaces.put(command.id(), put.namespace());
-        } else if (namespaces.remove(command.id()) == null) {
-            throw noNamespace(command.id());
+            String parent = put.namespace().parent();
+            if (!parent.isEmpty()) {
+                lineage().checkParent(command.id(), parent);
+            } else if (!put.removesParent()) {
+                parent = Objects.requireNonNullElse(lineage().parentOf(command.id()), "");
+            }
+            put(put.namespace().withParent(parent));
+        } else {
+            lineage().checkChildless(command.id());
+            if (namespaces.remove(command.id()) == null) {
+                throw noNamespace(command.id());
+            }
+            configs.use(new Lineage(namespaces.values()));
         }
+    }
+
+    private synchronized void put(Namespace namespace) {
+        namespaces.put(namespace.id(), namespace);
+        if (!namespace.parent().equals(Objects.requireNonNullElse(lineage().parentOf(namespace.id()), ""))) {
+            configs.use(new Lineage(namespaces.values()));
+        }
+    }
+
+    Lineage lineage() {
+        return configs.lineage();
     }
 
     /** Applies a command about accounts; see {@link DurableServices#apply}. */
@@ -198,8 +221,7 @@ final class DurableState {
         othersDigest = null;
         switch (record.getKindCase()) {
             case CLIENT -> throw new IllegalArgumentException("it is the saved state of a server (expected: a backup)");
-            case NAMESPACE ->
-                namespaces.put(record.getNamespace().getId(), StoredMapper.namespace(record.getNamespace()));
+            case NAMESPACE -> put(StoredMapper.namespace(record.getNamespace()));
             case ACCOUNT -> accounts = accounts.with(AccountMapper.account(record.getAccount()));
             case ROLE -> accounts = accounts.with(AccountMapper.role(record.getRole()));
             case REQUESTS -> requests.restore(record.getRequests());
@@ -260,6 +282,7 @@ final class DurableState {
         namespaces.clear();
         accounts = Accounts.NONE;
         configs.clear();
+        configs.use(Lineage.NONE);
         requests.restore(StoredRequests.getDefaultInstance());
 
         othersDigest = null;

@@ -67,7 +67,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
 
     private final ReopeningLog commands;
     private final WaitingCommands waiting;
-    private final ChangeListeners listeners = new ChangeListeners();
+    private final ChangeListeners listeners;
     private final ContentStore contents;
     private final LogApplier applier;
     private volatile boolean isShared;
@@ -110,6 +110,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
             CommandLog.Opener opener,
             boolean isOnDisk) {
         this.isOnDisk = isOnDisk;
+        this.listeners = new ChangeListeners(registry.registry().inheritance()::use);
         this.commands = new ReopeningLog(
                 this::openLog, isOnDisk ? ReopeningLog::thread : name -> MoreExecutors.newDirectExecutorService());
         this.waiting = new WaitingCommands(commands);

@@ -140,8 +140,8 @@ final class ServiceDataEditor implements DurablePart {
     public void setOverrides(Map<InstanceKey, InstanceOverride> overrides, SetOverride.Condition condition) {
         overrides.forEach((key, values) -> {
             KeptOverride next = new KeptOverride(values, 0, false);
-            if (condition != SetOverride.Condition.INSTANCE_REGISTERED) {
-                KeptOverride former = data.overrides.getOrDefault(key, next);
+            KeptOverride former = data.overrides.getOrDefault(key, next);
+            if (condition != SetOverride.Condition.INSTANCE_REGISTERED || former.isLasting()) {
                 boolean isLasting = former.isLasting() || condition == SetOverride.Condition.LASTING;
                 next = new KeptOverride(values, after(former.revision()), isLasting);
             }

@@ -32,6 +32,7 @@ final class StateDigest {
         long digest = 0;
         for (Namespace namespace : namespaces) {
             digest += of("namespace", namespace.id(), namespace.name(), namespace.description());
+            digest += namespace.parent().isEmpty() ? 0 : of("parent", namespace.id(), namespace.parent());
         }
         for (var account : accounts.all()) {
             digest += of("account", account.name(), account.kind().name(), account.secret(), account.revision());

@@ -155,7 +155,7 @@ public record OwnSide(
         Limits limits = registry.limits();
         limits.key(instance.key().ip(), instance.key().port(), instance.key().cluster());
         limits.metadata(instance.metadata());
-        limits.checkHealthCheck(instance);
+        limits.checkRules(instance);
     }
 
     /** The programs that are connected to this server, or send heartbeats to it. */

@@ -139,7 +139,7 @@ final class ServiceMirror extends Item {
             OwnSide own, ServiceName service, ServiceSettings here, ServiceSettings there) {
         Limits limits = own.registry().limits();
         Map<String, String> metadata = limits.metadata(metadata(there));
-        limits.checkHealthCheck(metadata);
+        limits.checkRules(metadata);
         boolean isDeclared = here.declared() != null
                 || !metadata.isEmpty()
                 || !there.selector().isEmpty();
@@ -157,7 +157,7 @@ final class ServiceMirror extends Item {
             OwnSide own, ServiceName service, String name, ClusterSettings settings) {
         Limits limits = own.registry().limits();
         limits.metadata(settings.checker());
-        limits.checkHealthCheck(limits.metadata(settings.metadata()));
+        limits.checkRules(limits.metadata(settings.metadata()));
         var unused = settings.check();
         return new DurableCommand.ConfigureCluster(service, limits.cluster(name), settings);
     }

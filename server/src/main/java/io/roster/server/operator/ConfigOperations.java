@@ -143,6 +143,12 @@ public final class ConfigOperations {
         return store.configs().find(key);
     }
 
+    /** The same for a program that reads it: the configuration may be inherited. */
+    public @Nullable ConfigEntry findOrInherit(Caller caller, ConfigKey key, String action) {
+        authorize(caller, Role.READ, key, action);
+        return store.configs().findOrInherit(key);
+    }
+
     /** The namespaces that have configurations, sorted. */
     List<String> namespaces(int most) {
         List<String> found = new ArrayList<>();
@@ -199,6 +205,11 @@ public final class ConfigOperations {
         return new ConfigChange(caller.authenticatedName(), Text.host(caller.from()), message, members.wallClockMs());
     }
 
+    /** The same for a change that the server makes for an author. */
+    public ConfigChange changeOfServer(String author, String message) {
+        return new ConfigChange(author, "", message, members.wallClockMs());
+    }
+
     /** Changes one configuration. The change is recorded in the audit log. */
     public void execute(Caller caller, ConfigKey key, String action, ConfigCommand command, Ack<@Nullable Void> ack) {
         authorize(caller, Role.WRITE, key, action);
@@ -206,6 +217,11 @@ public final class ConfigOperations {
             changes.add(outcome.refusal() == null ? 1 : 0);
             ack.done(outcome);
         }));
+    }
+
+    /** A change that the server makes itself. Fails with its refusal. */
+    public CompletableFuture<?> execute(ConfigCommand command) {
+        return Futures.<@Nullable Void>applied(ack -> store.execute(command, ack));
     }
 
     /** A new gray version has the attributes of its configuration, as far as the command names no others. */
@@ -313,6 +329,11 @@ public final class ConfigOperations {
     public CompletableFuture<Map<String, List<ListeningClient>>> listening(
             Caller caller, ConfigKey key, String action) {
         authorize(caller, Role.OPERATE, key, action);
+        return listening(key);
+    }
+
+    /** The same for use within the server. Needs no permission. */
+    public CompletableFuture<Map<String, List<ListeningClient>>> listening(ConfigKey key) {
         return members.listening(key).thenApply(others -> {
             Map<String, List<ListeningClient>> all = new LinkedHashMap<>();
             all.put("", clients.of(key));

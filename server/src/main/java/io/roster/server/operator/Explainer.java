@@ -5,18 +5,23 @@ package io.roster.server.operator;
 import io.roster.server.client.Client;
 import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.RemoteClient;
+import io.roster.server.core.model.AddressRules;
 import io.roster.server.core.model.Copies;
+import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.SelectedInstances;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.StampClock;
+import io.roster.server.core.model.TrafficRules;
 import io.roster.server.core.model.View;
+import io.roster.server.core.model.Zones;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registration;
 import io.roster.server.health.probe.CheckView;
 import io.roster.server.operator.Explanation.Fact;
 import io.roster.server.operator.Explanation.Topic;
+import io.roster.server.text.Text;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,11 +30,17 @@ import org.jspecify.annotations.Nullable;
 /** Explains why a view contains an instance or does not. Used once, by one thread. */
 final class Explainer {
 
-    private final ServiceSnapshot snapshot;
+    /** The list of the consumer in question. */
+    private ServiceSnapshot snapshot;
+
+    /** The instance in the whole list, or null. */
+    private final @Nullable Instance listed;
+
     private final InstanceKey key;
     private final View view;
     private final long nowMs;
     private final List<Fact> facts = new ArrayList<>();
+    private final List<Fact> ofZone = new ArrayList<>();
 
     /**
      * @param nowMs the server's monotonic clock
@@ -37,8 +48,31 @@ final class Explainer {
     Explainer(ServiceSnapshot snapshot, InstanceKey key, View view, long nowMs) {
         this.snapshot = snapshot;
         this.key = key;
+        this.listed = snapshot.find(key);
         this.view = view;
         this.nowMs = nowMs;
+    }
+
+    /** Explains it for a consumer in a zone, or with an empty text for one without. */
+    Explainer inZone(Zones zones, String zone) {
+        if (snapshot.sameZone() == 0 || listed == null) {
+            return this;
+        }
+        long ready = Zones.countReady(snapshot.select(View.of(view.clusters(), false)).instances().stream()
+                .filter(each -> zones.of(each).equals(zone))
+                .toList());
+        ServiceSnapshot part = zones.select(snapshot, view, zone);
+        String own = zones.of(listed).isEmpty() ? "it is in no zone; " : "it is in zone " + zones.of(listed) + "; ";
+        String rule = zone.isEmpty()
+                ? "consumers without a zone get all instances"
+                : "zone " + Text.shown(zone) + " has " + ready + " healthy and needs " + snapshot.sameZone()
+                        + (part.equals(snapshot)
+                                ? ", so its consumers get all instances"
+                                : ", so its consumers get no others");
+        ofZone.add(new Fact(Topic.ZONE, own + rule, part.find(key) == null));
+
+        snapshot = part;
+        return this;
     }
 
     /**
@@ -67,11 +101,16 @@ final class Explainer {
                             .orElse(null),
                     selected);
             override(newest);
+            int percent = TrafficRules.startingPercent(listed);
+            if (percent > 0) {
+                add(Topic.SLOW_START, "it starts slowly: consumers see " + percent + " % of its weight", false);
+            }
             if (newest.isHeld()) {
                 add(Topic.SELF_PRESERVATION, "self-preservation holds its removal back", false);
             }
         }
         view(selected);
+        facts.addAll(ofZone);
         facts.addAll(others);
         boolean isListed = selected.instances().stream()
                 .anyMatch(instance -> instance.key().equals(key));
@@ -104,6 +143,10 @@ final class Explainer {
                 : ", last changed at " + Instant.ofEpochMilli(atMs);
         String older = others == 0 ? "" : "; " + others + " older registrations of other clients have no effect";
         add(Topic.REGISTRATION, by + at + older, false);
+        String registered = claim.instance().metadata().get(AddressRules.REGISTERED);
+        if (registered != null) {
+            add(Topic.ADDRESS, "a rule has replaced the registered address " + registered + " by " + key.ip(), false);
+        }
         String origin = claim.instance().metadata().get(Copies.MARK);
         if (origin != null) {
             add(Topic.REGISTRATION, "it is a copy of an instance of " + origin, false);
@@ -112,7 +155,7 @@ final class Explainer {
             add(
                     Topic.REGISTRATION,
                     "it is a reserve: listed only while no other instance is healthy",
-                    newest.effective().isEnabled() && snapshot.find(key) == null);
+                    newest.effective().isEnabled() && listed == null);
         }
     }
 

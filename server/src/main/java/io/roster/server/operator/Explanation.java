@@ -30,6 +30,10 @@ public record Explanation(boolean isListed, List<Fact> facts) {
         VIEW,
         PROTECTION_THRESHOLD,
         PERMISSION,
-        DNS
+        DNS,
+        SLOW_START,
+        ZONE,
+        ADDRESS,
+        NAMESPACE
     }
 }

@@ -6,11 +6,15 @@ import io.roster.server.core.command.DurableCommand.SetHealth;
 import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.IpNetwork;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registry;
 import io.roster.server.health.probe.ActiveChecks;
+import io.roster.server.health.probe.AddressDoctor;
+import io.roster.server.health.probe.AddressProblem;
 import io.roster.server.health.probe.CheckView;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
@@ -19,6 +23,7 @@ import io.roster.server.security.AccessControl;
 import io.roster.server.security.AuthorizedRegistry;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -31,21 +36,67 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HealthOperations {
 
+    /** The question to the server that has the client of an instance. */
+    private static final String ADDRESS_PROBLEM = "AddressProblem";
+
     private final AuthorizedRegistry commands;
     private final Registry registry;
     private final AccessControl access;
     private final ActiveChecks checks;
     private final Function<ServiceName, String> dns;
+    private final OtherServers others;
 
     /**
      * @param dns see {@link ServerInfo#dns}
      */
-    HealthOperations(AuthorizedRegistry commands, ActiveChecks checks, Function<ServiceName, String> dns) {
+    HealthOperations(
+            AuthorizedRegistry commands, ActiveChecks checks, Function<ServiceName, String> dns, OtherServers others) {
         this.commands = commands;
         this.registry = commands.registry();
         this.access = commands.access();
         this.checks = checks;
         this.dns = dns;
+        this.others = others;
+        others.answer(ADDRESS_PROBLEM, request -> {
+            String[] parts = new String(request, StandardCharsets.UTF_8).split("\n", 6);
+            InstanceKey key = new InstanceKey(parts[3], Integer.parseInt(parts[4]), parts[5]);
+            return addressProblem(new ServiceName(parts[0], parts[1], parts[2]), key)
+                    .thenApply(text -> text.getBytes(StandardCharsets.UTF_8));
+        });
+    }
+
+    /** Knows the registered addresses that are probably wrong. Needs no permission. */
+    public AddressDoctor doctor() {
+        return checks.doctor();
+    }
+
+    /** What is probably wrong with the address of an instance of this server's clients, or empty. */
+    private CompletableFuture<String> addressProblem(ServiceName service, InstanceKey key) {
+        return registry.claimsAt(service, key.ip(), key.port())
+                .thenApply(claims -> claims.stream()
+                        .map(claim -> doctor().of(claim.registration()))
+                        .filter(problem -> problem != null && problem.instance().equals(key))
+                        .map(AddressProblem::text)
+                        .findFirst()
+                        .orElse(""));
+    }
+
+    /** The same for the clients of all servers. */
+    private CompletableFuture<String> addressProblemAnywhere(ServiceName service, InstanceKey key) {
+        String request = String.join(
+                "\n",
+                service.namespace(),
+                service.group(),
+                service.name(),
+                key.ip(),
+                String.valueOf(key.port()),
+                key.cluster());
+        return addressProblem(service, key)
+                .thenCombine(
+                        others.call(ADDRESS_PROBLEM, request.getBytes(StandardCharsets.UTF_8)),
+                        (own, answers) -> answers.values().stream()
+                                .map(answer -> new String(answer, StandardCharsets.UTF_8))
+                                .reduce(own, (first, next) -> first.isEmpty() ? next : first));
     }
 
     /** The health checks of a service for which this server connects to the instances, sorted by instance. */
@@ -58,20 +109,39 @@ public final class HealthOperations {
      * Why a view contains an instance or does not.
      *
      * @param user the name of the user, token or certificate that wants to read the service; empty: any
+     * @param consumer the IP address or the zone of the consumer, or empty
      */
     public CompletableFuture<Explanation> explain(
-            Caller caller, ServiceName service, InstanceKey instance, View view, String user) {
+            Caller caller, ServiceName service, InstanceKey instance, View view, String user, String consumer) {
         access.authorize(caller, Role.OPERATE, service, "Explain");
-        List<Explanation.Fact> others = new ArrayList<>(List.of(permission(caller, service, user)));
+        List<Explanation.Fact> facts = new ArrayList<>(List.of(permission(caller, service, user)));
         String dnsName = dns.apply(service);
         if (!dnsName.isEmpty()) {
-            others.add(new Explanation.Fact(Explanation.Topic.DNS, dnsName, false));
+            facts.add(new Explanation.Fact(Explanation.Topic.DNS, dnsName, false));
         }
-        return registry.claims(service)
-                .thenCombine(
-                        checks.views(service),
-                        (claims, health) -> new Explainer(registry.snapshot(service), instance, view, registry.nowMs())
-                                .explain(claims, health, others));
+        ServiceSnapshot origin = registry.snapshot(service).origin();
+        ServiceName source = origin == null || origin.find(instance) == null ? service : origin.service();
+        if (!source.equals(service)) {
+            access.authorize(caller, Role.OPERATE, source, "Explain");
+            String text =
+                    "the service has no instance in this namespace, so it inherits those of " + source.namespace();
+            facts.add(0, new Explanation.Fact(Explanation.Topic.NAMESPACE, text, false));
+        }
+        String zone = IpNetwork.literal(consumer) == null
+                ? consumer
+                : registry.lists().zoneAt(consumer);
+        return addressProblemAnywhere(source, instance).thenCompose(problem -> {
+            if (!problem.isEmpty()) {
+                facts.add(0, new Explanation.Fact(Explanation.Topic.ADDRESS, problem, false));
+            }
+            return registry.claims(source)
+                    .thenCombine(
+                            checks.views(source),
+                            (claims, health) -> new Explainer(
+                                            registry.snapshot(service), instance, view, registry.nowMs())
+                                    .inZone(registry.traffic().zones(), zone)
+                                    .explain(claims, health, facts));
+        });
     }
 
     private Explanation.Fact permission(Caller caller, ServiceName service, String user) {

@@ -5,14 +5,10 @@ package io.roster.server.operator;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientManager;
 import io.roster.server.client.StartupGrace;
-import io.roster.server.config.ConfigEntry;
-import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ListeningClients;
-import io.roster.server.core.command.NamespaceCommand;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.model.Budget;
-import io.roster.server.core.model.Namespace;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.HeldRemovals;
@@ -20,7 +16,6 @@ import io.roster.server.core.state.OverrideView;
 import io.roster.server.core.state.Registry;
 import io.roster.server.health.probe.ActiveChecks;
 import io.roster.server.loop.EventLoop;
-import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
@@ -35,13 +30,10 @@ import io.roster.server.transport.PortLimits;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,12 +44,6 @@ import org.jspecify.annotations.Nullable;
 public final class OperatorService {
 
     private static final int MAX_PRINCIPALS = 100;
-
-    private static final Namespace DEFAULT_NAMESPACE =
-            new Namespace(ServiceName.DEFAULT_NAMESPACE, ServiceName.DEFAULT_NAMESPACE, "Default Namespace");
-
-    /** The most namespaces that one answer contains. */
-    private static final int MAX_NAMESPACES = 1_000;
 
     private final AuthorizedRegistry commands;
     private final Registry registry;
@@ -73,7 +59,8 @@ public final class OperatorService {
     private final AccessOperations accounts;
     private final ConfigOperations configs;
     private final ServerInfo server;
-    private final Namespaces namespaces;
+    private final NamespaceOperations namespaces;
+    private final Deregistrations deregistrations;
     private final long startedMs;
 
     public OperatorService(
@@ -95,13 +82,15 @@ public final class OperatorService {
         this.startupGrace = startupGrace;
         this.checks = checks;
         this.discoveryClients = new DiscoveryClients(commands.access());
-        this.health = new HealthOperations(commands, checks, server.dns());
+        this.health = new HealthOperations(
+                commands, checks, server.dns(), server.members().others());
         this.propagation = new PropagationOperations(commands, propagation, server.members());
         this.history = new HistoryOperations(registry, access);
         this.accounts = new AccessOperations(access);
         this.configs = new ConfigOperations(configs, access, configClients, server.members());
         this.server = server;
-        this.namespaces = namespaces;
+        this.namespaces = new NamespaceOperations(namespaces, registry, this.configs, access);
+        this.deregistrations = new Deregistrations(registry, propagation, server.members());
         this.startedMs = registry.nowMs();
     }
 
@@ -138,6 +127,8 @@ public final class OperatorService {
                 checks.stats(),
                 configMemory.used(),
                 server.listening().used(),
+                deregistrations.confirmedCount(),
+                deregistrations.unconfirmedCount(),
                 clients.usages().largest(MAX_PRINCIPALS, heldBytes).stream()
                         .map(usage -> new PrincipalStats(usage, heldBytes.getOrDefault(usage.principal(), 0L)))
                         .toList());
@@ -223,6 +214,15 @@ public final class OperatorService {
         return configs;
     }
 
+    public NamespaceOperations namespaces() {
+        return namespaces;
+    }
+
+    /** Holds the answers to deregistrations back. */
+    public Deregistrations deregistrations() {
+        return deregistrations;
+    }
+
     /** The operations about users and tokens. */
     public AccessOperations accounts() {
         return accounts;
@@ -264,65 +264,9 @@ public final class OperatorService {
         return Futures.applied(ack -> commands.executeIfAuthorized(caller, command, ack));
     }
 
-    /**
-     * The namespaces that operators have created and those that only have services, sorted by id. The default namespace
-     * always exists and comes first. Contains only what the caller may see.
-     */
-    public List<Namespace> namespaces(Caller caller) {
-        TreeMap<String, Namespace> all = new TreeMap<>();
-        registry.namespaces(MAX_NAMESPACES).forEach(id -> all.put(id, new Namespace(id, id, "")));
-        configs.namespaces(MAX_NAMESPACES).forEach(id -> all.put(id, new Namespace(id, id, "")));
-        namespaces.all().forEach(namespace -> all.put(namespace.id(), namespace));
-        all.remove(ServiceName.DEFAULT_NAMESPACE);
-        return Stream.concat(
-                        Stream.of(DEFAULT_NAMESPACE),
-                        all.values().stream().filter(namespace -> access.maySee(caller, namespace.id())))
-                .toList();
-    }
-
     /** Checks that the caller may operate the whole server, before the rest of its request is decoded. */
     public void authorize(Caller caller, String action) {
         access.authorizeAll(caller, Role.OPERATE, action);
-    }
-
-    /**
-     * Creates, changes or removes a namespace. The default one cannot be changed, and one that has services cannot be
-     * removed (FAILED_PRECONDITION).
-     */
-    public void execute(Caller caller, NamespaceCommand command, Ack<@Nullable Void> ack) {
-        String action = command instanceof NamespaceCommand.Put ? "PutNamespace" : "RemoveNamespace";
-        access.authorizeAll(caller, Role.OPERATE, action);
-        if (command.id().equals(ServiceName.DEFAULT_NAMESPACE)) {
-            throw RegistryException.precondition("the default namespace cannot be changed");
-        }
-        if (command instanceof NamespaceCommand.Remove) {
-            checkEmpty(command.id());
-        } else if (namespaces.all().size() >= MAX_NAMESPACES
-                && namespaces.all().stream().noneMatch(present -> present.id().equals(command.id()))) {
-            throw RegistryException.exhausted(
-                    "namespaces: there are " + MAX_NAMESPACES + " already (expected: at most " + MAX_NAMESPACES + ")");
-        }
-        namespaces.execute(command, outcome -> {
-            access.auditOperation(caller, action, command.id(), outcome.text());
-            ack.done(outcome);
-        });
-    }
-
-    private void checkEmpty(String namespace) {
-        Iterator<ServiceName> services = registry.names(namespace, null, null);
-        if (services.hasNext()) {
-            throw RegistryException.precondition("namespace " + namespace + " still has services, for example "
-                    + services.next() + " (expected: an empty namespace)");
-        }
-        for (ConfigEntry entry : configs.all().after(new ConfigKey(namespace, "", ""))) {
-            if (!entry.key().namespace().equals(namespace)) {
-                return;
-            }
-            if (entry.current() != null || !entry.grays().isEmpty()) {
-                throw RegistryException.precondition("namespace " + namespace
-                        + " still has configurations, for example " + entry.key() + " (expected: an empty namespace)");
-            }
-        }
     }
 
     /** See {@link Members#forget}. */

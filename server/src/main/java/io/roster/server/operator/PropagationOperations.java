@@ -26,6 +26,8 @@ public final class PropagationOperations {
     /** The longest time that a call may wait. HTTP connections without traffic are closed later. */
     public static final long MAX_TIMEOUT_MS = 30_000;
 
+    private static final long DEFAULT_TIMEOUT_MS = 10_000;
+
     /** How long clients have to confirm a list if the caller does not want to wait. */
     private static final long CONFIRMATION_MS = 300;
 
@@ -39,6 +41,14 @@ public final class PropagationOperations {
         this.registry = commands.registry();
         this.propagation = propagation;
         this.members = members;
+    }
+
+    /** Checks the time that a request asks to wait; 0 stands for the default. */
+    public static long timeoutMs(long requested) {
+        if (requested < 0 || requested > MAX_TIMEOUT_MS) {
+            throw RegistryException.invalid("timeout_ms", requested, "1 to " + MAX_TIMEOUT_MS);
+        }
+        return requested == 0 ? DEFAULT_TIMEOUT_MS : requested;
     }
 
     /** Which subscribers have the present list. */

@@ -24,6 +24,8 @@ import java.util.List;
  * @param checks health checks for which the server connects to instances
  * @param configBytes memory of configurations without their contents
  * @param listeningBytes memory of the names that clients listen to
+ * @param confirmedDeregistrations those that were answered when all subscribers had the new list, since the start
+ * @param unconfirmedDeregistrations those that were answered before
  * @param principals the principals that use most memory
  */
 public record ServerStats(
@@ -43,4 +45,6 @@ public record ServerStats(
         CheckStats checks,
         long configBytes,
         long listeningBytes,
+        long confirmedDeregistrations,
+        long unconfirmedDeregistrations,
         List<PrincipalStats> principals) {}

@@ -13,7 +13,6 @@ import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,7 +48,11 @@ public final class Fanout implements SnapshotListener {
     private final Registry registry;
     private final EventLoop loop;
     private final LostSubscribers lost;
-    private final Map<ServiceName, ServiceFeed> feeds = new HashMap<>();
+    private final Deliveries deliveries;
+
+    /** Other threads only call {@link #isConfirmed}. */
+    private final Map<ServiceName, ServiceFeed> feeds = new ConcurrentHashMap<>();
+
     private final ConcurrentMap<ServiceName, ServiceSnapshot> arrived = new ConcurrentHashMap<>();
     private final AtomicBoolean isDrainPosted = new AtomicBoolean();
     private final AtomicLong subscriptions = new AtomicLong();
@@ -57,7 +60,8 @@ public final class Fanout implements SnapshotListener {
     private final Map<PushProtocol, DelayHistogram> delays = new EnumMap<>(PushProtocol.class);
     private volatile boolean muted;
 
-    Fanout(Registry registry, EventLoop loop, LostSubscribers lost) {
+    Fanout(Registry registry, EventLoop loop, LostSubscribers lost, Deliveries deliveries) {
+        this.deliveries = deliveries;
         this.registry = registry;
         this.loop = loop;
         this.lost = lost;
@@ -128,6 +132,39 @@ public final class Fanout implements SnapshotListener {
     /** How many subscriptions the streams of this loop have. Any thread. */
     public long subscriptionCount() {
         return subscriptions.get();
+    }
+
+    /** Callers may have other zones now. Any thread. */
+    void updateZones() {
+        loop.execute(() -> loop.forEachInSlices(
+                feeds.values().stream()
+                        .filter(feed -> feed.latest().sameZone() > 0)
+                        .flatMap(feed -> feed.subscriptions().stream())
+                        .map(SubscriptionState::outbox)
+                        .distinct()
+                        .toList()
+                        .iterator(),
+                SLICE,
+                outbox -> {
+                    if (!muted) {
+                        outbox.updateZone();
+                    }
+                },
+                () -> {}));
+    }
+
+    /** Whether a subscriber of a service confirms lists, and may still be sent some. Any thread. */
+    boolean isConfirmed(ServiceName service) {
+        ServiceFeed feed = feeds.get(service);
+        return feed != null && feed.isConfirmed() && !muted;
+    }
+
+    Registry registry() {
+        return registry;
+    }
+
+    Deliveries deliveries() {
+        return deliveries;
     }
 
     LostSubscribers lost() {

@@ -19,7 +19,9 @@ public final class Fanouts {
 
     /** Creates a fanout for each loop. */
     public Fanouts(Registry registry, List<? extends EventLoop> loops) {
-        this.all = loops.stream().map(loop -> new Fanout(registry, loop, lost)).toList();
+        this.all = loops.stream()
+                .map(loop -> new Fanout(registry, loop, lost, new Deliveries(Deliveries.MAX / loops.size())))
+                .toList();
     }
 
     public List<Fanout> all() {
@@ -56,6 +58,17 @@ public final class Fanouts {
     /** All subscriptions to a service. */
     public CompletableFuture<List<SubscriptionView>> subscriptionsTo(ServiceName service) {
         return EventLoop.gather(all, Fanout::loop, fanout -> fanout.subscriptionsTo(service));
+    }
+
+    /** The remembered deliveries of a service, of each loop. */
+    public CompletableFuture<List<Deliveries.OfService>> deliveries(ServiceName service) {
+        return EventLoop.gather(
+                all, Fanout::loop, fanout -> List.of(fanout.deliveries().of(service)));
+    }
+
+    /** Callers may have other zones now. */
+    public void updateZones() {
+        all.forEach(Fanout::updateZones);
     }
 
     /** All subscriptions of a client. */

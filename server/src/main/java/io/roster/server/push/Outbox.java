@@ -1,12 +1,14 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.push;
+import io.roster.proto.v1.Receipt;
 
 import io.roster.server.client.Client;
 import io.roster.server.client.CloseReason;
 import io.roster.server.client.PrincipalUsage;
 import io.roster.server.core.model.LargeValue;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
 import io.roster.server.outcome.RegistryException;
 import java.util.ArrayDeque;
@@ -51,6 +53,9 @@ public final class Outbox {
 
     private static final int NOT_SENT = -1;
 
+    /** The time of a confirmation is kept only for so many of the last deliveries. */
+    private static final int MAX_UNCONFIRMED = 32;
+
     private final Fanout fanout;
     private final int maxSubscriptions;
     private final Client client;
@@ -64,6 +69,12 @@ public final class Outbox {
 
     /** The number of partial views of each service; null until there is one. */
     private @Nullable Map<ServiceName, Integer> partialViews;
+
+    /** The newest delivery that the client may still confirm. */
+    private @Nullable Delivery unconfirmed;
+
+    /** The zone of the client; null until a service needs it. */
+    private @Nullable String zone;
 
     private record Key(ServiceName service, View view) {}
 
@@ -106,8 +117,12 @@ public final class Outbox {
             checkQuota();
             checkViews(service, view);
             ServiceFeed feed = fanout.join(service, view, client);
-            subscription =
-                    new SubscriptionState(feed, this, view, have > feed.latest().revision() ? HAVE_NOTHING : have);
+            // With zones, the revision does not show which instances the subscriber has.
+            boolean isKnown = have <= feed.latest().revision() && feed.latest().sameZone() == 0;
+            subscription = new SubscriptionState(feed, this, view, isKnown ? have : HAVE_NOTHING);
+            if (feed.latest().sameZone() > 0) {
+                updateZone();
+            }
             feed.add(subscription);
             subscriptions.put(key, subscription);
             countView(key, 1);
@@ -214,8 +229,78 @@ public final class Outbox {
         receipts = newReceipts;
     }
 
-    Receipts receipts() {
-        return receipts;
+    boolean confirms() {
+        return !receipts.equals(Receipts.NONE);
+    }
+
+    /** The receipt for the last list of a subscription; null if the client cannot confirm lists. May ask the client for it. */
+    Receipts.@Nullable Receipt receipt(SubscriptionState subscription) {
+        ServiceName service = subscription.feed().service();
+        Receipts.Receipt receipt = receipts.forLast(service, subscription.view());
+        for (Delivery each = unconfirmed; each != null; each = each.earlier) {
+            if (each.receipt == null && each.service.equals(service)) {
+                each.receipt = receipt;
+            }
+        }
+        return receipt;
+    }
+
+    /** The client has confirmed some list. */
+    public void onReceipt() {
+        Delivery later = null;
+        for (Delivery each = unconfirmed; each != null; each = each.earlier) {
+            Receipts.Receipt receipt = each.receipt;
+            if (receipt == null || !receipt.isReceived()) {
+                later = each;
+                continue;
+            }
+            each.confirmedAfterMs = (int) Math.max(0, fanout.loop().wallClockMs() - each.sentMs);
+            each.receipt = null;
+            if (later == null) {
+                unconfirmed = each.earlier;
+            } else {
+                later.earlier = each.earlier;
+            }
+        }
+    }
+
+    private void onDelivered(SubscriptionState subscription, long nowMs) {
+        ServiceName service = subscription.feed().service();
+        Delivery delivery = new Delivery(service, subscription.sentRevision(), client.info(), nowMs);
+        fanout.deliveries().add(delivery);
+        if (confirms()) {
+            delivery.receipt = receipts.isUnasked() ? receipts.forLast(service, subscription.view()) : null;
+            delivery.earlier = unconfirmed;
+            unconfirmed = delivery;
+            Delivery last = delivery;
+            for (int i = 1; i < MAX_UNCONFIRMED && last.earlier != null; i++) {
+                last = last.earlier;
+            }
+            last.earlier = null;
+        }
+    }
+
+    /** The part of a list that the client gets in its zone. */
+    ServiceSnapshot select(ServiceSnapshot whole, View view) {
+        if (whole.sameZone() == 0) {
+            return whole;
+        }
+        zone = zone == null ? fanout.registry().lists().zoneOf(client) : zone;
+        return fanout.registry().traffic().zones().select(whole, view, zone);
+    }
+
+    /** Sends the lists again that depend on the zone of the client, if it has another one now. */
+    void updateZone() {
+        String before = zone;
+        zone = fanout.registry().lists().zoneOf(client);
+        if (before != null && !before.equals(zone)) {
+            for (SubscriptionState each : List.copyOf(subscriptions.values())) {
+                if (each.feed().latest().sameZone() > 0) {
+                    each.resend();
+                    push(each);
+                }
+            }
+        }
     }
 
     /** See {@link OutboundStream#isReady}. */
@@ -269,10 +354,15 @@ public final class Outbox {
             return NOT_SENT;
         }
         stream.send(message);
-        if (subscription.hasCaughtUp && former != HAVE_NOTHING) {
-            fanout.delays(encoder.protocol())
-                    .record(fanout.loop().wallClockMs()
-                            - subscription.feed().latest().publishedAtMs());
+        if (former >= 0) {
+            ServiceSnapshot latest = subscription.feed().latest();
+            long nowMs = fanout.loop().wallClockMs();
+            if (subscription.hasCaughtUp) {
+                fanout.delays(encoder.protocol()).record(nowMs - latest.publishedAtMs());
+            }
+            if (subscription.feed().lossRevision() > former) {
+                onDelivered(subscription, nowMs);
+            }
         }
         subscription.hasCaughtUp = true;
         return message instanceof LargeValue large ? large.bytes() : 0;

@@ -3,13 +3,17 @@
 package io.roster.server.push;
 
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /** Finds out whether the subscribers of this server have a change of a list. Thread: any. */
 public final class Propagation {
@@ -45,9 +49,32 @@ public final class Propagation {
             waits.decrementAndGet();
             throw RegistryException.exhausted("waits for subscribers", MAX_WAITS, "try again later");
         }
-        Wait wait = new Wait(service, revision, loop.nowMs() + timeoutMs);
-        loop.execute(wait::whenPublished);
-        return wait.report.whenComplete((done, failure) -> waits.decrementAndGet());
+        return awaitUnlimited(service, revision, timeoutMs).whenComplete((done, failure) -> waits.decrementAndGet());
+    }
+
+    /** The same for a caller that limits its waits itself. Subscribers in namespaces that inherit the list count, too. */
+    public CompletableFuture<SubscriberReport> awaitUnlimited(ServiceName service, long revision, long timeoutMs) {
+        long deadlineMs = loop.nowMs() + timeoutMs;
+        List<CompletableFuture<SubscriberReport>> all = new ArrayList<>(1);
+        all.add(new Wait(service, () -> revision, deadlineMs).start());
+        for (ServiceName heir : registry.inheritance().heirs(service)) {
+            all.add(new Wait(heir, () -> inherited(heir, service, revision), deadlineMs).start());
+        }
+        return all.size() == 1 ? all.get(0) : Futures.all(all).thenApply(SubscriberReport::sum);
+    }
+
+    /** The revision of an heir that has a revision of its ancestor; too high for any list if there is none yet. */
+    private long inherited(ServiceName heir, ServiceName ancestor, long revision) {
+        ServiceSnapshot list = registry.snapshot(heir);
+        ServiceSnapshot origin = list.origin();
+        boolean isBehind = origin != null && origin.service().equals(ancestor) && origin.revision() < revision;
+        return isBehind ? Long.MAX_VALUE : list.revision();
+    }
+
+    /** Whether a subscriber of a service on this server confirms lists. */
+    public boolean isConfirmed(ServiceName service) {
+        return Stream.concat(Stream.of(service), registry.inheritance().heirs(service).stream())
+                .anyMatch(each -> fanouts.all().stream().anyMatch(fanout -> fanout.isConfirmed(each)));
     }
 
     /** The subscriptions to a service on this server. */
@@ -62,18 +89,25 @@ public final class Propagation {
     private final class Wait {
 
         private final ServiceName service;
-        private final long revision;
+        private final LongSupplier wanted;
         private final long deadlineMs;
         private final CompletableFuture<SubscriberReport> report = new CompletableFuture<>();
+        private long revision;
         private int checks;
 
-        Wait(ServiceName service, long revision, long deadlineMs) {
+        Wait(ServiceName service, LongSupplier wanted, long deadlineMs) {
             this.service = service;
-            this.revision = revision;
+            this.wanted = wanted;
             this.deadlineMs = deadlineMs;
         }
 
+        CompletableFuture<SubscriberReport> start() {
+            loop.execute(this::whenPublished);
+            return report;
+        }
+
         private void whenPublished() {
+            revision = wanted.getAsLong();
             if (registry.snapshot(service).revision() < revision && loop.nowMs() < deadlineMs) {
                 loop.after(CHECK_MS, this::whenPublished);
             } else {

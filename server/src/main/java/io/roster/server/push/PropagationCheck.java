@@ -95,7 +95,7 @@ final class PropagationCheck {
         }
         Receipt receipt = receipts.get(subscription);
         if (receipt == null) {
-            receipt = outbox.receipts().forLast(service, subscription.view());
+            receipt = outbox.receipt(subscription);
             if (receipt == null) {
                 return outbox.isReady() ? State.SENT : State.SLOW;
             }

@@ -26,4 +26,9 @@ public interface Receipts {
      */
     @Nullable
     Receipt forLast(ServiceName service, View view);
+
+    /** Whether the client confirms each list by itself, so that {@link #forLast} costs no message. */
+    default boolean isUnasked() {
+        return true;
+    }
 }

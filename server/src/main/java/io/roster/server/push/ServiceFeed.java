@@ -28,6 +28,12 @@ final class ServiceFeed {
     private final List<SubscriptionState> subscriptions = new ArrayList<>(1);
     private ServiceSnapshot latest;
 
+    /** The last revision that may have taken an instance out of traffic. */
+    private long lossRevision;
+
+    /** The number of subscriptions whose clients confirm lists. Any thread may read it. */
+    private volatile int confirming;
+
     /** The partial views; null until there is one. */
     private @Nullable Map<View, ViewUse> partialViews;
 
@@ -54,6 +60,7 @@ final class ServiceFeed {
     ServiceFeed(ServiceSnapshot latest) {
         this.service = latest.service();
         this.latest = latest;
+        this.lossRevision = latest.revision();
     }
 
     ServiceName service() {
@@ -70,11 +77,26 @@ final class ServiceFeed {
      * @return false if it is not
      */
     boolean update(ServiceSnapshot snapshot) {
-        if (snapshot.revision() <= latest.revision()) {
+        if (latest.origin() != null && snapshot.origin() == null && snapshot.revision() >= latest.revision()) {
+            // The first list of a feed may have been inherited under a revision of the service's own.
+            subscriptions.forEach(SubscriptionState::resend);
+        } else if (snapshot.revision() <= latest.revision()) {
             return false;
+        }
+        if (snapshot.hasLoss() || snapshot.revision() > latest.revision() + 1) {
+            lossRevision = snapshot.revision();
         }
         latest = snapshot;
         return true;
+    }
+
+    long lossRevision() {
+        return lossRevision;
+    }
+
+    /** Whether a subscriber confirms lists. Any thread. */
+    boolean isConfirmed() {
+        return confirming > 0;
     }
 
     List<SubscriptionState> subscriptions() {
@@ -135,6 +157,11 @@ final class ServiceFeed {
     }
 
     private void count(SubscriptionState subscription, int more) {
+        if (subscription.outbox().confirms()) {
+            // The loop is the only writer.
+            int before = confirming;
+            confirming = before + more;
+        }
         View view = subscription.view();
         if (view.isAll()) {
             return;

@@ -96,7 +96,7 @@ final class SubscriptionState {
      * @return the revision of that list; -1 if there is none
      */
     long resumeFrom(long digest) {
-        ServiceSnapshot latest = feed.latest();
+        ServiceSnapshot latest = outbox.select(feed.latest(), view);
         SelectedInstances selected = latest.select(view);
         if (selected.digest() == digest && !selected.isProtected() && !latest.isSelfPreserving()) {
             sentRevision = latest.revision();
@@ -142,10 +142,10 @@ final class SubscriptionState {
     /** The message that brings the subscriber up to date, which then counts as sent; null if there is none. */
     @Nullable
     Object nextMessage(Encoder encoder) {
-        ServiceSnapshot latest = feed.latest();
-        if (sentRevision == latest.revision()) {
+        if (sentRevision == feed.latest().revision()) {
             return null;
         }
+        ServiceSnapshot latest = outbox.select(feed.latest(), view);
         SelectedInstances selected = latest.select(view);
         boolean isSameProtection = sentProtected != null && sentProtected == selected.isProtected();
         ServiceDiff diff = sentRevision == NOTHING || (view.healthyOnly() && !isSameProtection)

@@ -4,6 +4,7 @@ package io.roster.server.settings;
 
 import io.roster.server.client.PrincipalQuota;
 import io.roster.server.core.model.Limits;
+import io.roster.server.core.model.TrafficSettings;
 import io.roster.server.health.probe.CheckSettings;
 
 /**
@@ -32,4 +33,5 @@ public record NodeSettings(
         long healthCheckPeriodMs,
         boolean isHealthChecked,
         CheckSettings checks,
-        long slowConsumerTimeoutMs) {}
+        long slowConsumerTimeoutMs,
+        TrafficSettings traffic) {}

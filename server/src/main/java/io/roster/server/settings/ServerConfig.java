@@ -303,7 +303,8 @@ public final class ServerConfig {
                         ResourceLimits.openProbes(ResourceLimits.openFiles()),
                         values.flag(Setting.CHECK_LOST_CLIENTS),
                         values.millis(Setting.NACOS_GRACE_PERIOD)),
-                values.millis(Setting.SLOW_CONSUMER_TIMEOUT));
+                values.millis(Setting.SLOW_CONSUMER_TIMEOUT),
+                values.traffic());
     }
 
     private PrincipalQuota principalQuota() {

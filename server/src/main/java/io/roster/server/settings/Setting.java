@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.settings;
 
+import io.roster.server.core.model.AddressRules;
 import java.util.List;
 import java.util.Locale;
 
@@ -426,6 +427,25 @@ public enum Setting {
             "Maximum number of answers over UDP to one network (/24 for IPv4, /64 for IPv6) per second, because"
                     + " senders can be forged. Above it, half of the queries are answered with the request to use TCP, the"
                     + " others not at all. 0: no limit."),
+    DEREGISTRATION_WAIT(
+            Group.TRAFFIC,
+            "2500",
+            ValueType.millis(0, 30_000),
+            "Longest time for which the deregistrations of one client wait until subscribers have the new list. Keep it below"
+                    + " the timeout of the clients. 0: no wait."),
+    ZONE_NETWORKS(
+            Group.TRAFFIC,
+            "",
+            "none",
+            ValueType.text("ZONES", "comma-separated zones such as 10.1.0.0/16=a,10.2.0.0/16=b"),
+            "Zones of the instances and callers that do not name their own."),
+    ADDRESS_RULES(
+            Group.TRAFFIC,
+            "",
+            "none",
+            ValueType.text("RULES", AddressRules.EXPECTED),
+            "Replaces wrong addresses of ephemeral instances in all services. The word connection stands for the address from"
+                    + " which the client connects."),
     TLS_CERT(
             Group.SECURITY,
             "",
@@ -483,6 +503,7 @@ public enum Setting {
         SERVER("Server"),
         CLUSTER("Cluster"),
         LIVENESS("Grace periods, heartbeats and self-preservation"),
+        TRAFFIC("Traffic"),
         SECURITY("Security"),
         HTTP("HTTP"),
         DNS("DNS"),

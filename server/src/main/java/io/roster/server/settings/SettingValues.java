@@ -2,16 +2,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.settings;
 
+import io.roster.server.core.model.AddressRules;
 import io.roster.server.core.model.IpNetwork;
+import io.roster.server.core.model.NetworkMap;
+import io.roster.server.core.model.TrafficSettings;
+import io.roster.server.core.model.Zones;
+import io.roster.server.text.Text;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The value of each {@link Setting}, read as the type that its user needs. Immutable. */
 final class SettingValues {
@@ -37,8 +44,9 @@ final class SettingValues {
         return new EnumMap<>(texts);
     }
 
-    /** Checks the numbers, the flags and the level of the log. */
+    /** Checks the numbers, the flags, the traffic settings and the level of the log. */
     void check() {
+        traffic();
         for (Setting setting : Setting.values()) {
             if (setting.type().isNumber()
                     && !(text(setting).isEmpty() && setting.defaultValue().isEmpty())) {
@@ -165,5 +173,20 @@ final class SettingValues {
             networks.add(network);
         }
         return networks;
+    }
+
+    TrafficSettings traffic() {
+        return new TrafficSettings(
+                millis(Setting.DEREGISTRATION_WAIT),
+                new Zones(networkMap(Setting.ZONE_NETWORKS, text -> NetworkMap.parse(text, Text::isName))),
+                new AddressRules(networkMap(Setting.ADDRESS_RULES, AddressRules::parse)));
+    }
+
+    private NetworkMap networkMap(Setting setting, Function<String, @Nullable NetworkMap> parser) {
+        NetworkMap map = parser.apply(text(setting));
+        if (map == null) {
+            throw ConfigException.of(setting, text(setting), setting.range());
+        }
+        return map;
     }
 }

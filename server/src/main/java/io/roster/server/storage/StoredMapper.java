@@ -185,10 +185,11 @@ public final class StoredMapper {
                 .setId(namespace.id())
                 .setName(namespace.name())
                 .setDescription(namespace.description())
+                .setParent(namespace.parent())
                 .build();
     }
 
     public static Namespace namespace(StoredNamespace stored) {
-        return new Namespace(stored.getId(), stored.getName(), stored.getDescription());
+        return new Namespace(stored.getId(), stored.getName(), stored.getDescription(), stored.getParent());
     }
 }

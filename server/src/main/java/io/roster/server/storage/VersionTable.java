@@ -27,25 +27,18 @@ public final class VersionTable {
      * roster.storage.v1.StoredCommand.config}, and the version that brings it. A release has at most one new version. Such a
      * field must be set only if it has an effect.
      */
-    private static final Map<String, Integer> LINES = Map.of(
-            "roster.storage.v1.StoredCommand.request_key",
-            2,
-            "roster.storage.v1.StoredCommand.any_instance",
-            2,
-            "roster.storage.v1.StoredCommand.end_override",
-            2,
-            "roster.storage.v1.StoredConfigRemoval.keeps_gray",
-            2,
-            "roster.storage.v1.StoredOverride.revision",
-            2,
-            "roster.storage.v1.StoredOverride.lasting",
-            2,
-            "roster.storage.v1.Record.requests",
-            2,
-            "roster.storage.v1.StoredRequests.keys",
-            2,
-            "roster.storage.v1.StoredRequests.revisions",
-            2);
+    private static final Map<String, Integer> LINES = Map.ofEntries(
+            Map.entry("roster.storage.v1.StoredCommand.request_key", 2),
+            Map.entry("roster.storage.v1.StoredCommand.any_instance", 2),
+            Map.entry("roster.storage.v1.StoredCommand.end_override", 2),
+            Map.entry("roster.storage.v1.StoredConfigRemoval.keeps_gray", 2),
+            Map.entry("roster.storage.v1.StoredOverride.revision", 2),
+            Map.entry("roster.storage.v1.StoredOverride.lasting", 2),
+            Map.entry("roster.storage.v1.Record.requests", 2),
+            Map.entry("roster.storage.v1.StoredRequests.keys", 2),
+            Map.entry("roster.storage.v1.StoredRequests.revisions", 2),
+            Map.entry("roster.storage.v1.StoredNamespace.parent", 2),
+            Map.entry("roster.storage.v1.StoredNamespaceChange.removes_parent", 2));
 
     /** The versions that this server knows. */
     public static final VersionTable KNOWN = new VersionTable(LINES);

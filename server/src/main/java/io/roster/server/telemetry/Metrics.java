@@ -10,6 +10,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.roster.server.client.PauseDetector;
 import io.roster.server.core.state.RegistryStats;
+import io.roster.server.health.probe.AddressProblem;
 import io.roster.server.loop.DelayHistogram;
 import io.roster.server.operator.ConfigStats;
 import io.roster.server.operator.DurableLogView;
@@ -76,6 +77,7 @@ public final class Metrics {
         changes(all, stats.registry());
         server(all, stats);
         configs(all);
+        traffic(all, stats);
         return page(accept, all.and(jvm.scrape()));
     }
 
@@ -255,5 +257,21 @@ public final class Metrics {
         all.gauge("roster_held_bytes", "Memory that max-held-bytes limits, by estimate")
                 .add(operator.configs().all().memory().used(), "of", "configurations")
                 .add(operator.server().listening().used(), "of", "listeners");
+    }
+
+    private void traffic(Series all, ServerStats stats) {
+        all.counter(
+                        "roster_deregistrations",
+                        "Deregistrations, by whether all subscribers had the new list before the answer")
+                .add(stats.confirmedDeregistrations(), "outcome", "confirmed")
+                .add(stats.unconfirmedDeregistrations(), "outcome", "unconfirmed");
+        List<AddressProblem> problems = operator.health().doctor().problems();
+        long unreachable =
+                problems.stream().filter(AddressProblem::isUnreachable).count();
+        all.gauge(
+                        "roster_address_problems",
+                        "Registered addresses that are probably wrong; of at most 1,000 clients for each kind")
+                .add(unreachable, "kind", "unreachable")
+                .add(problems.size() - unreachable, "kind", "different");
     }
 }

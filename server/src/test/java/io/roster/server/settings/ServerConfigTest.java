@@ -67,10 +67,10 @@ class ServerConfigTest {
     void instancesElsewhereAreAcceptedWithTheirChecks() {
         Instance elsewhere = Instance.of("10.0.0.7", 80).withMetadata(Map.of(HealthCheck.KEY, "tcp"));
         ServerConfig config = ServerConfig.defaults();
-        assertThatNoException().isThrownBy(() -> config.limits().checkHealthCheck(elsewhere));
+        assertThatNoException().isThrownBy(() -> config.limits().checkRules(elsewhere));
         assertThatThrownBy(() -> config.with(Setting.CHECKED_NETWORKS, "127.0.0.0/8")
                         .limits()
-                        .checkHealthCheck(elsewhere))
+                        .checkRules(elsewhere))
                 .hasMessageContaining("an address that checked-networks allows");
     }
 

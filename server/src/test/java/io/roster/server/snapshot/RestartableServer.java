@@ -22,6 +22,7 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.Lease;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.TrafficSettings;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.OverrideView;
 import io.roster.server.core.state.Registry;
@@ -84,7 +85,8 @@ final class RestartableServer {
                 5_000,
                 true,
                 CheckSettings.DEFAULT,
-                0);
+                0,
+                TrafficSettings.NONE);
         RegistryNode node = new RegistryNode(List.of(loop, loop), settings, EPOCHS.incrementAndGet(), () -> 0);
         registry = node.registry();
         clients = node.clients();

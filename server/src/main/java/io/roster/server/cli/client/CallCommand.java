@@ -9,9 +9,12 @@ import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.roster.proto.v1.AuthGrpc;
 import io.roster.proto.v1.ConfigGrpc;
+import io.roster.proto.v1.DiagnosisGrpc;
+import io.roster.proto.v1.DrainsGrpc;
 import io.roster.proto.v1.MoveGrpc;
 import io.roster.proto.v1.OperatorGrpc;
 import io.roster.proto.v1.RegistryGrpc;
+import io.roster.server.text.Suggestion;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Objects;
@@ -83,6 +86,8 @@ final class CallCommand extends ServerCommand {
                         RegistryGrpc.getServiceDescriptor(),
                         ConfigGrpc.getServiceDescriptor(),
                         MoveGrpc.getServiceDescriptor(),
+                        DrainsGrpc.getServiceDescriptor(),
+                        DiagnosisGrpc.getServiceDescriptor(),
                         AuthGrpc.getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream())
                 .filter(each -> each.getType() == MethodDescriptor.MethodType.UNARY);

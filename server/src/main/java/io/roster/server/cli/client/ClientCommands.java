@@ -41,7 +41,17 @@ public final class ClientCommands {
         ALL.put("explain", ExplainCommand.class);
         ALL.put("register", RegisterCommand.class);
         ALL.put("deregister", DeregisterCommand.class);
-        ALL.put("drain", DrainCommand.class);
+        ALL.put("drain", DrainCommands.Drain.class);
+        ALL.put("undrain", DrainCommands.Undrain.class);
+        ALL.put("rehearse stop", DrainCommands.Rehearse.class);
+        ALL.put("service set", ServiceCommands.SetRules.class);
+        ALL.put("service delete", ServiceCommands.Delete.class);
+        ALL.put("why", DiagnosisCommands.Why.class);
+        ALL.put("callers", DiagnosisCommands.Callers.class);
+        ALL.put("unused", DiagnosisCommands.Unused.class);
+        ALL.put("addresses", DiagnosisCommands.Addresses.class);
+        ALL.put("versions", DiagnosisCommands.Versions.class);
+
         ALL.put("override", OverrideCommand.class);
         ALL.put("held", HeldCommand.class);
         ALL.put("config get", ConfigQueries.Get.class);
@@ -55,6 +65,10 @@ public final class ClientCommands {
         ALL.put("config delete", ConfigChanges.Delete.class);
         ALL.put("config import", ConfigChanges.Import.class);
         ALL.put("config export", ConfigQueries.Export.class);
+        ALL.put("rollout start", RolloutCommands.Start.class);
+        ALL.put("rollout status", RolloutCommands.Status.class);
+        ALL.put("rollout stop", RolloutCommands.Stop.class);
+        ALL.put("rollout finish", RolloutCommands.Finish.class);
         ALL.put("status", StatusCommand.class);
         ALL.put("members", MembersCommand.class);
         ALL.put("clients", ClientsCommand.class);

@@ -11,6 +11,8 @@ import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
 import io.roster.proto.v1.AuthGrpc;
 import io.roster.proto.v1.ConfigGrpc;
+import io.roster.proto.v1.DiagnosisGrpc;
+import io.roster.proto.v1.DrainsGrpc;
 import io.roster.proto.v1.LoginRequest;
 import io.roster.proto.v1.MoveGrpc;
 import io.roster.proto.v1.OperatorGrpc;
@@ -96,6 +98,14 @@ final class Connection implements AutoCloseable {
 
     MoveGrpc.MoveBlockingStub move() {
         return MoveGrpc.newBlockingStub(channel()).withDeadlineAfter(TIMEOUT_S, TimeUnit.SECONDS);
+    }
+
+    DrainsGrpc.DrainsBlockingStub drains() {
+        return DrainsGrpc.newBlockingStub(channel()).withDeadlineAfter(TIMEOUT_S, TimeUnit.SECONDS);
+    }
+
+    DiagnosisGrpc.DiagnosisBlockingStub diagnosis() {
+        return DiagnosisGrpc.newBlockingStub(channel()).withDeadlineAfter(TIMEOUT_S, TimeUnit.SECONDS);
     }
 
     ConfigGrpc.ConfigBlockingStub configs() {

@@ -34,7 +34,12 @@ final class DeregisterCommand extends ServerCommand {
                 DeregisterInstanceResponse answer = server.registry()
                         .deregisterInstance(request.setEphemeral(isEphemeral).build());
                 if (!isRegistered(server)) {
-                    print(answer, "Deregistered.", out);
+                    print(
+                            answer,
+                            answer.getUnconfirmed()
+                                    ? "Deregistered. Not all subscribers have confirmed it yet."
+                                    : "Deregistered.",
+                            out);
                     return;
                 }
             } catch (StatusRuntimeException refusal) {

@@ -20,12 +20,19 @@ final class ExplainCommand extends ServerCommand {
     @Option(names = "--healthy-only", description = "Explain it for consumers that ask for healthy instances only.")
     private boolean isHealthyOnly;
 
+    @Option(
+            names = "--for",
+            paramLabel = "CALLER",
+            description = "Explain it for the consumers with this IP address, or in this zone.")
+    private String caller = "";
+
     @Override
     void run(Connection server, PrintWriter out) {
         ExplainResponse answer = server.operator()
                 .explain(ExplainRequest.newBuilder()
                         .setService(instance.service())
                         .setInstance(instance.key())
+                        .setCaller(caller)
                         .setView(View.newBuilder().setHealthyOnly(isHealthyOnly))
                         .build());
         if (isJson()) {

@@ -24,8 +24,12 @@ final class InstanceArgument {
         return service.ref();
     }
 
-    /** Fails with an {@link CommandException} if the address is malformed. An IPv6 address is in brackets. */
     InstanceKey key() {
+        return key(address, cluster);
+    }
+
+    /** Fails with an {@link CommandException} if the address is malformed. An IPv6 address is in brackets. */
+    static InstanceKey key(String address, String cluster) {
         int colon = address.lastIndexOf(':');
         String port = address.substring(colon + 1);
         if (colon < 1 || !port.matches("\\d{1,5}")) {
@@ -40,6 +44,10 @@ final class InstanceArgument {
 
     /** The instance as commands name it. */
     String text() {
-        return ServiceArgument.text(service()) + ' ' + address + (cluster.isEmpty() ? "" : " --cluster " + cluster);
+        return text(service(), address, cluster);
+    }
+
+    static String text(ServiceRef service, String address, String cluster) {
+        return ServiceArgument.text(service) + ' ' + address + (cluster.isEmpty() ? "" : " --cluster " + cluster);
     }
 }

@@ -3,10 +3,12 @@
 package io.roster.server.cli.client;
 
 import io.roster.proto.v1.Claim;
+import io.roster.proto.v1.GetServiceRequest;
 import io.roster.proto.v1.Instance;
 import io.roster.proto.v1.InstanceOverride;
 import io.roster.proto.v1.ListClaimsRequest;
 import io.roster.proto.v1.ListClaimsResponse;
+import io.roster.proto.v1.ListInstancesRequest;
 import io.roster.server.text.Text;
 import java.io.PrintWriter;
 import java.util.Map;
@@ -28,6 +30,9 @@ final class InstancesCommand extends ServerCommand {
                         ListClaimsRequest.newBuilder().setService(service.ref()).build());
         if (claims.getClaimsCount() == 0) {
             service.requireIn(server);
+            if (!isJson() && printInherited(server, out)) {
+                return;
+            }
         }
         if (isJson()) {
             out.println(json(claims, true));
@@ -43,11 +48,37 @@ final class InstancesCommand extends ServerCommand {
                     instance.getCluster(),
                     instance.getHealthy() && !claim.getHeartbeatTimedOut() ? "yes" : "no",
                     (override.hasEnabled() ? override.getEnabled() : instance.getEnabled()) ? "yes" : "no",
-                    override.hasWeight() ? override.getWeight() : instance.getWeight(),
+                    (override.hasWeight() ? override.getWeight() : instance.getWeight())
+                            + (claim.getSlowStartPercent() == 0
+                                    ? ""
+                                    : " (starting: " + claim.getSlowStartPercent() + " %)"),
                     claim.getClientId(),
                     metadata(claim));
         }
         table.print(out);
+    }
+
+    private boolean printInherited(Connection server, PrintWriter out) {
+        String from = server.registry()
+                .getService(
+                        GetServiceRequest.newBuilder().setService(service.ref()).build())
+                .getInheritedFrom();
+        if (!from.isEmpty()) {
+            Table table = new Table("INSTANCE", "CLUSTER", "HEALTHY", "WEIGHT", "INHERITED FROM");
+            server.registry()
+                    .listInstances(ListInstancesRequest.newBuilder()
+                            .setService(service.ref())
+                            .build())
+                    .getInstancesList()
+                    .forEach(each -> table.row(
+                            Text.address(each.getIp(), each.getPort()),
+                            each.getCluster(),
+                            each.getHealthy() ? "yes" : "no",
+                            each.getWeight(),
+                            from));
+            table.print(out);
+        }
+        return !from.isEmpty();
     }
 
     private static Map<String, String> metadata(Claim claim) {

@@ -8,6 +8,7 @@ import io.roster.proto.v1.ListNamespacesResponse;
 import io.roster.proto.v1.Namespace;
 import io.roster.proto.v1.SetNamespaceRequest;
 import java.io.PrintWriter;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -22,13 +23,14 @@ final class NamespaceCommands {
         @Override
         void run(Connection server, PrintWriter out) {
             ListNamespacesResponse all = server.operator().listNamespaces(ListNamespacesRequest.getDefaultInstance());
-            Table table = new Table("ID", "NAME", "DESCRIPTION");
-            all.getNamespacesList().forEach(each -> table.row(each.getId(), each.getName(), each.getDescription()));
+            Table table = new Table("ID", "NAME", "DESCRIPTION", "PARENT");
+            all.getNamespacesList()
+                    .forEach(each -> table.row(each.getId(), each.getName(), each.getDescription(), each.getParent()));
             print(all, table, out);
         }
     }
 
-    @Command(description = "Creates a namespace, or changes its name and description.")
+    @Command(description = "Creates a namespace, or changes its name, description and parent.")
     static final class Create extends ServerCommand {
         @Parameters(paramLabel = "NAMESPACE", description = "The id that programs use.")
         private String id = "";
@@ -39,15 +41,21 @@ final class NamespaceCommands {
         @Option(names = "--description", paramLabel = "TEXT", description = "What it is for.")
         private String description = "";
 
+        @Option(
+                names = "--parent",
+                paramLabel = "NAMESPACE",
+                description =
+                        "Programs also get the services and configurations of this one, with their own in front. An empty text removes the parent.")
+        private @Nullable String parent;
+
         @Override
         void run(Connection server, PrintWriter out) {
+            Namespace.Builder namespace =
+                    Namespace.newBuilder().setId(id).setName(name).setDescription(description);
             print(
                     server.operator()
                             .setNamespace(SetNamespaceRequest.newBuilder()
-                                    .setNamespace(Namespace.newBuilder()
-                                            .setId(id)
-                                            .setName(name)
-                                            .setDescription(description))
+                                    .setNamespace(parent == null ? namespace : namespace.setParent(parent))
                                     .build()),
                     "Saved.",
                     out);

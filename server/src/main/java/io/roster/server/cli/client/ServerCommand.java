@@ -8,6 +8,7 @@ import com.google.protobuf.util.JsonFormat;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.roster.server.files.PrivateFiles;
+import io.roster.server.text.Text;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.HexFormat;
@@ -61,7 +62,7 @@ abstract class ServerCommand {
             return EXIT_REFUSED;
         } catch (CommandException unusable) {
             err.println("roster: " + Table.printable(String.valueOf(unusable.getMessage())));
-            return EXIT_REFUSED;
+            return unusable.exitCode();
         } finally {
             out.flush();
             err.flush();
@@ -83,6 +84,21 @@ abstract class ServerCommand {
         }
         return "cannot reach the server at " + connection.address() + text + detail
                 + (isCut ? "; a server with a certificate needs --tls or --ca" : "");
+    }
+
+    /** Fails if the answer lacks what some servers of the cluster know. */
+    static void requireComplete(String problem) {
+        if (!problem.isEmpty()) {
+            throw new CommandException("this may be incomplete: " + problem);
+        }
+    }
+
+    /** The milliseconds of an option's value such as {@code 30d}. */
+    static long millis(String option, String time) {
+        if (Text.millis(time) <= 0) {
+            throw new CommandException(option + ": " + time + " (expected: a time such as 90s, 10m, 12h or 30d)");
+        }
+        return Text.millis(time);
     }
 
     /** Whether answers are printed as JSON. */

@@ -7,6 +7,7 @@ import io.grpc.StatusRuntimeException;
 import io.roster.proto.v1.GetServiceRequest;
 import io.roster.proto.v1.ListServicesRequest;
 import io.roster.proto.v1.ServiceRef;
+import io.roster.server.text.Suggestion;
 import java.util.List;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;

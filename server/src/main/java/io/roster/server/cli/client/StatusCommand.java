@@ -35,6 +35,12 @@ final class StatusCommand extends ServerCommand {
                 all.getHealthyInstances() + " healthy"
                         + (unhealthy == 0 ? "" : ", " + unhealthy + " unhealthy (roster search --problems)"));
         table.row("Clients", all.getClients() + " with " + all.getSubscriptions() + " subscriptions");
+        if (all.getConfirmedDeregistrations() + all.getUnconfirmedDeregistrations() > 0) {
+            table.row(
+                    "Deregistrations",
+                    all.getConfirmedDeregistrations() + " confirmed by all subscribers, "
+                            + all.getUnconfirmedDeregistrations() + " not");
+        }
         if (all.getHeldRemovals() > 0) {
             table.row("Held removals", all.getHeldRemovals() + " (roster held)");
         }

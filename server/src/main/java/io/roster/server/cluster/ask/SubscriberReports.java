@@ -161,7 +161,7 @@ public final class SubscriberReports {
                     }
                     // The commands of the log are on their way to the loop of the service.
                     return registry.whenPublished(service)
-                            .thenCompose(published -> propagation.await(
+                            .thenCompose(published -> propagation.awaitUnlimited(
                                     service,
                                     registry.snapshot(service).revision(),
                                     Math.max(1, deadlineMs - loop.nowMs())));

@@ -188,7 +188,7 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
     }
 
     /**
-     * Replaces overrides as a whole. Servers of version 1 know no other command for those of ephemeral instances, so
+     * Replaces overrides as a whole, for a drain. Servers of version 1 know no other command for those of ephemeral instances, so
      * it is written while one of them is in the cluster.
      *
      * @param overrides the new overrides

@@ -14,8 +14,14 @@ public sealed interface NamespaceCommand permits NamespaceCommand.Put, Namespace
      * Creates a namespace or changes its name and description.
      *
      * @param condition what must be true, or the command is refused
+     * @param removesParent whether it inherits no more; otherwise a namespace without a parent keeps the one that it has
      */
-    record Put(Namespace namespace, DurableCommand.DeclareService.Condition condition) implements NamespaceCommand {
+    record Put(Namespace namespace, DurableCommand.DeclareService.Condition condition, boolean removesParent)
+            implements NamespaceCommand {
+
+        public Put(Namespace namespace, DurableCommand.DeclareService.Condition condition) {
+            this(namespace, condition, false);
+        }
 
         @Override
         public String id() {

@@ -126,6 +126,18 @@ public final class BatchDelta {
         return before[index];
     }
 
+    /** Whether an instance that took calls takes none any more. */
+    boolean hasLoss() {
+        for (int i = 0; i < sorted.length; i++) {
+            Instance was = before[i];
+            Instance is = sorted[i].instance();
+            if (was != null && was.takesCalls() && (is == null || !is.takesCalls())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     InstanceKey[] keys() {
         InstanceKey[] keys = new InstanceKey[sorted.length];
         for (int i = 0; i < keys.length; i++) {

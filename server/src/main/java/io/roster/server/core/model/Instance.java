@@ -73,6 +73,11 @@ public final class Instance {
         return healthy;
     }
 
+    /** Whether consumers choose it for their calls. */
+    public boolean takesCalls() {
+        return enabled && healthy && weight > 0;
+    }
+
     /** Whether it stays registered until it is deregistered, whatever happens to the client that has registered it. */
     public boolean isPersistent() {
         return persistent;

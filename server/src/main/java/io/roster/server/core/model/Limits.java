@@ -192,10 +192,11 @@ public record Limits(
     }
 
     /**
-     * Checks the health check in the metadata of a request, if there is one. Only for requests: metadata that was accepted
+     * Checks the health check and the rules in the metadata of a request. Only for requests: metadata that was accepted
      * before must be accepted again, by other versions of the server, too.
      */
-    public void checkHealthCheck(Map<String, String> metadata) {
+    public void checkRules(Map<String, String> metadata) {
+        TrafficRules.check(metadata);
         String check = metadata.get(HealthCheck.KEY);
         if (check != null) {
             HealthCheck.parse("metadata[" + HealthCheck.KEY + "]", check);
@@ -203,7 +204,8 @@ public record Limits(
     }
 
     /** The same for an instance. The server must be allowed to connect to it, unless it checks only its own machine. */
-    public void checkHealthCheck(Instance instance) {
+    public void checkRules(Instance instance) {
+        TrafficRules.check(instance.metadata());
         String check = instance.metadata().get(HealthCheck.KEY);
         if (check != null
                 && HealthCheck.parse("metadata[" + HealthCheck.KEY + "]", check).isSome()

@@ -8,5 +8,16 @@ package io.roster.server.core.model;
  * @param id the value of {@link ServiceName#namespace}
  * @param name the name that people see
  * @param description free text
+ * @param parent the id of the namespace from which it inherits, or empty
  */
-public record Namespace(String id, String name, String description) {}
+public record Namespace(String id, String name, String description, String parent) {
+
+    /** A namespace that does not inherit. */
+    public Namespace(String id, String name, String description) {
+        this(id, name, description, "");
+    }
+
+    public Namespace withParent(String newParent) {
+        return new Namespace(id, name, description, newParent);
+    }
+}

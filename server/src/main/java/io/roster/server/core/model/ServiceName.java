@@ -23,6 +23,11 @@ public record ServiceName(String namespace, String group, String name) implement
         return (hash ^ hash >>> 8) & (SliceDigests.SLICES - 1);
     }
 
+    /** The service with the same group and name in another namespace. */
+    public ServiceName in(String otherNamespace) {
+        return new ServiceName(otherNamespace, group, name);
+    }
+
     @Override
     public int compareTo(ServiceName other) {
         int order = namespace.compareTo(other.namespace);

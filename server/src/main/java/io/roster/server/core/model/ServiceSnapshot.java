@@ -27,6 +27,9 @@ public final class ServiceSnapshot {
     private final double protectionThreshold;
     private final boolean isSelfPreserving;
     private final boolean isDeclared;
+    private final int sameZone;
+    private final boolean hasLoss;
+    private final @Nullable ServiceSnapshot origin;
     private final @Nullable ChangeLog changes;
     private final SelectedInstances all;
     private final DerivedValues derived = new DerivedValues();
@@ -47,6 +50,7 @@ public final class ServiceSnapshot {
             long digest,
             ServiceSettings settings,
             boolean isSelfPreserving,
+            boolean hasLoss,
             @Nullable ChangeLog changes) {
         this.service = service;
         this.epoch = epoch;
@@ -60,6 +64,46 @@ public final class ServiceSnapshot {
         this.validAtMs = new AtomicLong(publishedAtMs);
         this.isSelfPreserving = isSelfPreserving;
         this.changes = changes;
+        this.sameZone = TrafficRules.sameZone(settings);
+        this.hasLoss = hasLoss;
+        this.origin = null;
+        this.all = new SelectedInstances(
+                instances,
+                healthy,
+                instances.size(),
+                SelectedInstances.isProtected(healthy, instances.size(), protectionThreshold),
+                digest);
+    }
+
+    /** Some or all instances of another list, with its settings. */
+    private ServiceSnapshot(
+            ServiceSnapshot other,
+            ServiceName service,
+            long revision,
+            long publishedAtMs,
+            AtomicLong validAtMs,
+            InstanceList instances,
+            @Nullable ServiceSnapshot origin) {
+        boolean isWhole = instances.size() == other.instances.size();
+        this.service = service;
+        this.epoch = other.epoch;
+        this.revision = revision;
+        this.publishedAtMs = publishedAtMs;
+        this.validAtMs = validAtMs;
+        this.instances = instances;
+        this.healthy = isWhole
+                ? other.healthy
+                : (int) instances.stream().filter(Instance::isHealthy).count();
+        this.digest = isWhole
+                ? other.digest
+                : instances.stream().mapToLong(Instance::digest).sum();
+        this.protectionThreshold = other.protectionThreshold;
+        this.isDeclared = other.isDeclared;
+        this.isSelfPreserving = other.isSelfPreserving;
+        this.sameZone = other.sameZone;
+        this.hasLoss = true;
+        this.origin = origin;
+        this.changes = null;
         this.all = new SelectedInstances(
                 instances,
                 healthy,
@@ -79,6 +123,7 @@ public final class ServiceSnapshot {
                 0,
                 0,
                 ServiceSettings.DEFAULT,
+                false,
                 false,
                 null);
     }
@@ -112,8 +157,8 @@ public final class ServiceSnapshot {
      * @param nowMs the wall clock
      */
     public long validAtMs(long nowMs) {
-        // An empty list may be made for one reader, so that it never learns of the next one.
-        long wanted = instances.isEmpty() ? nowMs - 2 : nowMs;
+        // An empty or inherited list may be made for one reader, so that it never learns of the next one.
+        long wanted = instances.isEmpty() || origin != null ? nowMs - 2 : nowMs;
         long last = validAtMs.get();
         while (last >= 0 && last < wanted) {
             last = validAtMs.compareAndSet(last, wanted) ? wanted : validAtMs.get();
@@ -133,7 +178,23 @@ public final class ServiceSnapshot {
     /** Whether consumers would see this list differently with these settings. */
     public boolean differsWith(ServiceSettings settings) {
         return protectionThreshold != settings.protectionThreshold()
+                || sameZone != TrafficRules.sameZone(settings)
                 || (healthy < instances.size() && isDeclared != (settings.declared() != null));
+    }
+
+    /** See {@link TrafficRules#sameZone}. */
+    public int sameZone() {
+        return sameZone;
+    }
+
+    /** Whether an instance may take no calls any more that took some in the revision before. */
+    public boolean hasLoss() {
+        return hasLoss;
+    }
+
+    /** The list of another namespace whose instances this one has inherited; null if they are its own. */
+    public @Nullable ServiceSnapshot origin() {
+        return origin;
     }
 
     public double protectionThreshold() {
@@ -266,7 +327,11 @@ public final class ServiceSnapshot {
                 digest + changed.digestGrowth(),
                 settings,
                 nowSelfPreserving,
-                keepLog ? ChangeLog.of(revision + 1, changed.keys(), digest, changes) : null);
+                changed.hasLoss(),
+                // The subscribers in a zone do not have the whole list, so a difference would be wrong for them.
+                keepLog && sameZone == 0 && TrafficRules.sameZone(settings) == 0
+                        ? ChangeLog.of(revision + 1, changed.keys(), digest, changes)
+                        : null);
     }
 
     /** The next revision of this list, with these instances and no others. */
@@ -281,7 +346,30 @@ public final class ServiceSnapshot {
                 visible.stream().mapToLong(Instance::digest).sum(),
                 settings,
                 nowSelfPreserving,
+                true,
                 null);
+    }
+
+    /**
+     * The list of the parent namespace in place of this one.
+     *
+     * @param isNext whether it is the next revision; else it stands for this one
+     */
+    public ServiceSnapshot inherit(ServiceSnapshot parent, boolean isNext) {
+        long atMs = isNext ? nextTimeMs() : Math.max(publishedAtMs, parent.publishedAtMs);
+        return new ServiceSnapshot(
+                parent,
+                service,
+                isNext ? revision + 1 : revision,
+                atMs,
+                new AtomicLong(atMs),
+                parent.instances,
+                parent.origin == null ? parent : parent.origin);
+    }
+
+    /** The same revision with only some of its instances. */
+    ServiceSnapshot part(List<Instance> some) {
+        return new ServiceSnapshot(this, service, revision, publishedAtMs, validAtMs, InstanceList.of(some), origin);
     }
 
     @Override

@@ -5,6 +5,7 @@ package io.roster.server.core.state;
 import io.roster.server.client.RemoteClient;
 import io.roster.server.client.SliceDigests;
 import io.roster.server.core.model.BatchDelta;
+import io.roster.server.core.model.SelectedInstances;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Ack;
@@ -100,6 +101,11 @@ final class Batch implements ServiceObserver {
     /** Reports to a listener from now on what it may have to check by connecting to it. */
     void listen(CheckListener listener) {
         checkListener = listener;
+    }
+
+    @Override
+    public EventLoop loop() {
+        return loop;
     }
 
     @Override
@@ -227,7 +233,7 @@ final class Batch implements ServiceObserver {
             try {
                 ServiceSnapshot before = service.list().snapshot();
                 if (publish(service, loggedSinceMs)) {
-                    counters.countListed(before.all(), service.list().snapshot().all());
+                    counters.countListed(own(before), own(service.list().snapshot()));
                     published.add(service.list().snapshot());
                     listeners.add(List.copyOf(service.list().listeners()));
                 }
@@ -269,6 +275,11 @@ final class Batch implements ServiceObserver {
             service.list().publishWhole();
             return true;
         }
+    }
+
+    /** Inherited instances count in their own namespace only. */
+    private static SelectedInstances own(ServiceSnapshot list) {
+        return list.origin() == null ? list.all() : new SelectedInstances(List.of(), 0, 0, false, 0);
     }
 
     /** The failure of one receiver must not keep the others from being called. */

@@ -27,7 +27,9 @@ public enum ChangeReason {
     /** Its health check passes again. */
     CHECK_PASSED,
     /** An operator has set or removed an override. */
-    OVERRIDDEN;
+    OVERRIDDEN,
+    /** Its slow start has reached the next step. */
+    SLOW_START;
 
     static ChangeReason of(RemovalReason reason) {
         return switch (reason) {

@@ -5,6 +5,7 @@ package io.roster.server.core.state;
 import io.roster.server.core.model.BatchDelta;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.core.model.TrafficRules;
 import io.roster.server.core.model.VisibleInstance;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,15 @@ final class PublishedList {
     /** Null if nothing has changed since the last published list. */
     private @Nullable UnpublishedChanges unpublished;
 
+    /** Null while no instance starts slowly. */
+    private @Nullable SlowStarts slowStarts;
+
+    /** Null unless the service has listeners and its namespace has a parent. Only {@link Inheritance} sets it. */
+    Inheritance.@Nullable ParentList parent;
+
+    /** When a client last queried the list, on the loop's clock. Any thread. */
+    volatile long queriedAtMs = Long.MIN_VALUE;
+
     private volatile ServiceSnapshot published;
 
     PublishedList(ServiceState service, ServiceSnapshot published, ServiceObserver observer) {
@@ -35,6 +45,20 @@ final class PublishedList {
     /** The list that readers see. Any thread. */
     ServiceSnapshot snapshot() {
         return published;
+    }
+
+    /** Begins the slow start of a new instance, if it has one. */
+    void onRegistered(Registration claim) {
+        long durationMs = TrafficRules.slowStartMs(service.settings(), claim.instance());
+        if (durationMs > 0 && published.find(claim.instance().key()) == null) {
+            slowStarts = slowStarts == null ? new SlowStarts(service, observer.loop()) : slowStarts;
+            slowStarts.begin(claim, durationMs);
+        }
+    }
+
+    /** An instance with the effect of its slow start. */
+    Instance weighted(Instance instance) {
+        return slowStarts == null ? instance : slowStarts.weighted(instance);
     }
 
     /** Adds what consumers see of an instance before its change. */
@@ -72,6 +96,9 @@ final class PublishedList {
      */
     boolean publish(boolean keepLog) {
         service.updateReserve();
+        if (slowStarts != null && !slowStarts.update()) {
+            slowStarts = null;
+        }
         List<VisibleInstance> changes = unpublished == null ? List.of() : unpublished.before();
         ServiceSnapshot before = published;
         assert changes.isEmpty() || wasPublished(changes.get(0))
@@ -79,13 +106,19 @@ final class PublishedList {
         BatchDelta delta = BatchDelta.between(changes, service::visible);
 
         boolean isSelfPreserving = service.isSelfPreserving();
-        if (delta.size() == 0
-                && !before.differsWith(service.settings())
-                && before.isSelfPreserving() == isSelfPreserving) {
+        if (parent != null && service.visible().length == 0) {
+            published = parent.replace(before);
+        } else if (before.origin() != null) {
+            published = before.replacedBy(List.of(service.visible()), service.settings(), isSelfPreserving);
+        } else if (delta.size() > 0
+                || before.differsWith(service.settings())
+                || before.isSelfPreserving() != isSelfPreserving) {
+            published = before.next(delta, service::visible, service.settings(), isSelfPreserving, keepLog);
+        }
+        if (published.revision() == before.revision()) {
             unpublished = null;
             return false;
         }
-        published = before.next(delta, service::visible, service.settings(), isSelfPreserving, keepLog);
         observer.onPublished(service, delta);
         unpublished = null;
         return true;
@@ -99,7 +132,7 @@ final class PublishedList {
 
     /** Whether consumers saw this in the last published list; must hold for the first change of a batch. */
     private boolean wasPublished(VisibleInstance before) {
-        return Objects.equals(published.find(before.key()), before.instance());
+        return Objects.equals(published.origin() == null ? published.find(before.key()) : null, before.instance());
     }
 
     List<SnapshotListener> listeners() {

@@ -14,6 +14,7 @@ import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.core.model.TrafficSettings;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Outcome;
@@ -21,16 +22,11 @@ import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.PriorityQueue;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,17 +49,22 @@ public final class Registry {
     private final AtomicLong rejected = new AtomicLong();
     private final SliceDigests ownDigests = new SliceDigests();
     private final Histories histories;
+    private final TrafficSettings traffic;
+    private final Inheritance inheritance = new Inheritance(this);
+    private final CallerLists lists = new CallerLists(this);
     private final long epoch;
 
     /**
      * @param loops one shard is made for each
      * @param epoch identifies this run of the server; revisions of different epochs cannot be compared
      */
-    public Registry(List<? extends EventLoop> loops, Limits limits, long epoch) {
+    public Registry(List<? extends EventLoop> loops, Limits limits, TrafficSettings traffic, long epoch) {
         this.limits = limits;
+        this.traffic = traffic;
         this.epoch = epoch;
         this.shards = loops.stream()
-                .map(loop -> new RegistryShard(loop, limits, counters, nextChange, namesListeners, ownDigests, epoch))
+                .map(loop -> new RegistryShard(
+                        loop, limits, traffic.addresses(), counters, nextChange, namesListeners, ownDigests, epoch))
                 .toList();
         this.histories = new Histories(shards, this::shardOf);
     }
@@ -82,6 +83,19 @@ public final class Registry {
 
     public Limits limits() {
         return limits;
+    }
+
+    public TrafficSettings traffic() {
+        return traffic;
+    }
+
+    public Inheritance inheritance() {
+        return inheritance;
+    }
+
+    /** The lists for the queries of clients. */
+    public CallerLists lists() {
+        return lists;
     }
 
     public long epoch() {
@@ -118,6 +132,7 @@ public final class Registry {
      * @param visible called after every reader can see the effect
      */
     public void applyDurable(ServiceName service, DurableChange change, Ack<@Nullable Void> visible) {
+        lists.onConfigured(change.settings());
         // Always posted: an earlier change may still wait in the mailbox.
         post(service, target -> target.applyDurable(change), visible);
     }
@@ -192,7 +207,7 @@ public final class Registry {
      * every earlier one of this service and below every later one.
      */
     public ServiceSnapshot snapshot(ServiceName service) {
-        return shardOf(service).services().snapshot(service);
+        return inheritance.orInherited(shardOf(service).services().snapshot(service));
     }
 
     /** Whether a service has an instance, an override or settings of its own. */
@@ -206,15 +221,20 @@ public final class Registry {
      * @throws RegistryException RESOURCE_EXHAUSTED if the server holds too many services
      */
     public void subscribe(ServiceName service, SnapshotListener listener) {
+        shardOf(service).services().checkRoomForSubscriber(service);
+        listen(service, listener);
+    }
+
+    /** The same without a limit. */
+    void listen(ServiceName service, SnapshotListener listener) {
         RegistryShard shard = shardOf(service);
-        shard.services().checkRoomForSubscriber(service);
-        shard.loop().run(() -> shard.subscribe(service, listener));
+        shard.loop().run(() -> shard.subscribe(service, listener, inheritance));
     }
 
     /** Ends {@link #subscribe}. */
     public void unsubscribe(ServiceName service, SnapshotListener listener) {
         RegistryShard shard = shardOf(service);
-        shard.loop().run(() -> shard.unsubscribe(service, listener));
+        shard.loop().run(() -> shard.unsubscribe(service, listener, inheritance));
     }
 
     /** Calls a listener for each service that begins or ceases to exist from now on. */
@@ -338,54 +358,16 @@ public final class Registry {
      */
     public Iterator<ServiceName> names(
             @Nullable String namespace, @Nullable String group, @Nullable ServiceName after) {
-        ServiceName start = after != null
-                ? after
-                : new ServiceName(Objects.toString(namespace, ""), Objects.toString(group, ""), "");
-        Queue<Map.Entry<ServiceName, Iterator<ServiceName>>> heads = new PriorityQueue<>(Map.Entry.comparingByKey());
-        Consumer<Iterator<ServiceName>> advance = rest -> {
-            if (rest.hasNext()) {
-                heads.add(Map.entry(rest.next(), rest));
-            }
-        };
-        shards.forEach(shard ->
-                advance.accept(shard.services().names().tailSet(start, false).iterator()));
-        // Names are sorted: no later one belongs to the namespace and group.
-        return Stream.iterate(heads.poll(), Objects::nonNull, head -> {
-                    advance.accept(head.getValue());
-                    return heads.poll();
-                })
-                .map(Map.Entry::getKey)
-                .takeWhile(name -> (namespace == null || name.namespace().equals(namespace))
-                        && (group == null || name.group().equals(group)))
-                .iterator();
-    }
-
-    /** The registry in numbers. */
-    public RegistryStats stats() {
-        return new RegistryStats(
-                shards.stream()
-                        .mapToLong(shard -> shard.services().names().size())
-                        .sum(),
-                counters.services.get(),
-                counters.claims.get(),
-                counters.heldRemovals.get(),
-                counters.selfPreservationActivations.get(),
-                rejected.get(),
-                counters.bytes.get(),
-                counters.added.sum(),
-                counters.removed(),
-                counters.published.sum(),
-                counters.listed.get(),
-                counters.healthy.get(),
-                counters.commands(),
-                counters.failures.get()
-                        + shards.stream()
-                                .mapToLong(shard -> shard.loop().failedTasks())
-                                .sum());
+        return ServiceNames.of(shards, namespace, group, after);
     }
 
     /** The shard that owns a service. */
     public RegistryShard shardOf(ServiceName service) {
         return shards.get(service.slice() % shards.size());
+    }
+
+    /** The registry in numbers. */
+    public RegistryStats stats() {
+        return counters.stats(shards, rejected.get());
     }
 }

@@ -110,4 +110,28 @@ final class RegistryCounters {
                 .sorted(Comparator.comparing(CommandCount::command))
                 .toList();
     }
+
+    /** The registry in numbers. */
+    RegistryStats stats(List<RegistryShard> shards, long rejected) {
+        return new RegistryStats(
+                shards.stream()
+                        .mapToLong(shard -> shard.services().names().size())
+                        .sum(),
+                services.get(),
+                claims.get(),
+                heldRemovals.get(),
+                selfPreservationActivations.get(),
+                rejected,
+                bytes.get(),
+                added.sum(),
+                removed(),
+                published.sum(),
+                listed.get(),
+                healthy.get(),
+                commands(),
+                failures.get()
+                        + shards.stream()
+                                .mapToLong(shard -> shard.loop().failedTasks())
+                                .sum());
+    }
 }

@@ -6,6 +6,7 @@ import io.roster.server.client.SliceDigests;
 import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.EphemeralCommand;
 import io.roster.server.core.command.HealthCheckPolicy;
+import io.roster.server.core.model.AddressRules;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
@@ -52,6 +53,7 @@ public final class RegistryShard {
     RegistryShard(
             EventLoop loop,
             Limits limits,
+            AddressRules addresses,
             RegistryCounters counters,
             NextChange nextChange,
             List<ServiceNamesListener> namesListeners,
@@ -67,7 +69,12 @@ public final class RegistryShard {
                 new RecentChanges(RecentChanges.MAX_BYTES, System.currentTimeMillis()),
                 this::dropIfUnused);
         this.state = new ShardState(
-                loop, limits, counters, new ServiceDirectory(limits, counters, namesListeners, batch, epoch), epoch);
+                loop,
+                limits,
+                addresses,
+                counters,
+                new ServiceDirectory(limits, counters, namesListeners, batch, epoch),
+                epoch);
     }
 
     /** The loop that owns this shard. Any thread. */
@@ -151,19 +158,21 @@ public final class RegistryShard {
     }
 
     /** See {@link Registry#subscribe}. */
-    void subscribe(ServiceName name, SnapshotListener listener) {
+    void subscribe(ServiceName name, SnapshotListener listener, Inheritance inheritance) {
         assert loop.inLoop();
         ServiceState service = state.services.hold(name);
         service.list().listeners().add(listener);
-        listener.onSnapshot(service.list().snapshot());
+        inheritance.follow(this, service);
+        listener.onSnapshot(inheritance.orInherited(service.list().snapshot()));
     }
 
     /** See {@link Registry#unsubscribe}. */
-    void unsubscribe(ServiceName name, SnapshotListener listener) {
+    void unsubscribe(ServiceName name, SnapshotListener listener, Inheritance inheritance) {
         assert loop.inLoop();
         ServiceState service = find(name);
         if (service != null && service.list().listeners().remove(listener)) {
             service.list().subscribedUntil(loop.nowMs());
+            inheritance.follow(this, service);
             dropIfUnused(service);
         }
     }
@@ -356,7 +365,7 @@ public final class RegistryShard {
                 state.services.all().iterator(),
                 COPY_SLICE,
                 service -> {
-                    ServiceRecord copy = service.copy();
+                    ServiceRecord copy = ServiceRecord.of(service);
                     if (!copy.claims().isEmpty()) {
                         copied.add(copy);
                     }

@@ -21,6 +21,7 @@ import io.roster.server.core.model.Lease;
 import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
+import io.roster.server.core.model.TrafficRules;
 import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -58,6 +59,10 @@ final class ServiceEditor implements EditableService {
         return state;
     }
 
+    private ServiceSettings settings() {
+        return state == null ? ServiceSettings.DEFAULT : state.settings();
+    }
+
     /** The service; it is added if it is not held and the limit allows one more. */
     private ServiceState held() {
         ServiceState present = state;
@@ -72,7 +77,8 @@ final class ServiceEditor implements EditableService {
     }
 
     @Override
-    public void register(List<RegistrationRequest> requests) {
+    public void register(List<RegistrationRequest> given) {
+        List<RegistrationRequest> requests = shard.addresses.corrected(settings(), given);
         if (isLimited) {
             shard.claims.check(name, state, requests);
         }
@@ -96,7 +102,8 @@ final class ServiceEditor implements EditableService {
             return;
         }
         Set<InstanceKey> kept = new HashSet<>();
-        instances.forEach(instance -> kept.add(instance.key()));
+        instances.forEach(instance ->
+                kept.add(shard.addresses.corrected(settings(), client, instance).key()));
         register(instances.stream()
                 .map(instance -> new RegistrationRequest(client, instance, lease))
                 .toList());
@@ -173,6 +180,7 @@ final class ServiceEditor implements EditableService {
         Registration claim = state == null ? null : state.find(key.clientId(), key.key());
         if (claim == null && state != null) {
             claim = state.findRemote(key.clientId(), key.key());
+            claim = claim == null ? shard.addresses.find(state, key) : claim;
         }
         if (claim == null) {
             throw notRegistered(key);
@@ -225,7 +233,11 @@ final class ServiceEditor implements EditableService {
         ServiceSettings settings = change.settings();
         if (settings != null) {
             shard.addBytes(MemoryLimits.of(settings) - MemoryLimits.of(service.settings()));
+            boolean hasOtherRules = !TrafficRules.addresses(settings).equals(TrafficRules.addresses(settings()));
             service.settings(settings);
+            if (hasOtherRules) {
+                shard.addresses.applyAgain(service);
+            }
         }
         if (service.exists()) {
             shard.services.list(service);

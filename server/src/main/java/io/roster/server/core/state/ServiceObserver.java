@@ -3,9 +3,13 @@
 package io.roster.server.core.state;
 
 import io.roster.server.core.model.BatchDelta;
+import io.roster.server.loop.EventLoop;
 
 /** Receives the changes in the services of a shard. Called on the shard's loop. */
 interface ServiceObserver {
+
+    /** The loop of the shard, for its clock and timers. */
+    EventLoop loop();
 
     /** A service has changed for the first time since its list was published. */
     void onFirstChange(ServiceState service);

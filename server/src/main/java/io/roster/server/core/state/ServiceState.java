@@ -13,7 +13,6 @@ import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.VisibleInstance;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -109,6 +108,7 @@ public final class ServiceState {
         boolean wasAlive = recentRemovals != null && isAlive(key);
         beforeChange(key);
         instances.add(claim);
+        list.onRegistered(claim);
         observer.onAdded(claim);
         claims++;
         leased += claim.lease() == null ? 0 : 1;
@@ -271,7 +271,7 @@ public final class ServiceState {
         boolean isNeeded = all.stream()
                 .filter(head -> !Copies.isReserve(head.instance()))
                 .map(this::visible)
-                .noneMatch(own -> own != null && own.isHealthy() && own.weight() > 0);
+                .noneMatch(own -> own != null && own.takesCalls());
         if (isNeeded != isReserveListed) {
             all.stream().filter(head -> Copies.isReserve(head.instance())).forEach(head -> {
                 beforeChange(head.instance().key());
@@ -287,7 +287,7 @@ public final class ServiceState {
         }
         InstanceOverride override = override(head.instance().key());
         Instance effective = override == null ? head.effective() : override.applyTo(head.effective());
-        return effective.isEnabled() ? effective : null;
+        return effective.isEnabled() ? list.weighted(effective) : null;
     }
 
     /** What consumers should see of the whole service, in any order. */
@@ -354,24 +354,6 @@ public final class ServiceState {
 
     int claimCount() {
         return claims;
-    }
-
-    /** A copy of the claims of this server's clients; takes time in proportion to all claims. */
-    ServiceRecord copy() {
-        List<Registration> all = new ArrayList<>(claims);
-        for (Registration head : instances.newest()) {
-            int first = all.size();
-            for (Registration claim = head; claim != null; claim = claim.older) {
-                if (claim.isOwn()) {
-                    claim.isSaved = true;
-                    all.add(claim);
-                }
-            }
-            if (all.size() - first > 1) {
-                Collections.reverse(all.subList(first, all.size()));
-            }
-        }
-        return new ServiceRecord(name, all);
     }
 
     /** Visits every claim. The visitor may remove the claim it is given, and no other. */

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
+import io.roster.server.core.model.AddressRules;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.loop.EventLoop;
@@ -17,9 +18,16 @@ final class ShardState {
     final RemoteClaims remoteClaims;
     final SelfPreservation selfPreservation;
     final Heartbeats heartbeats;
+    final AddressCorrection addresses;
     private final RegistryCounters counters;
 
-    ShardState(EventLoop loop, Limits limits, RegistryCounters counters, ServiceDirectory services, long epoch) {
+    ShardState(
+            EventLoop loop,
+            Limits limits,
+            AddressRules rules,
+            RegistryCounters counters,
+            ServiceDirectory services,
+            long epoch) {
 
         this.loop = loop;
 
@@ -30,6 +38,7 @@ final class ShardState {
         this.remoteClaims = new RemoteClaims(loop, limits, claims);
         this.selfPreservation = new SelfPreservation(limits.selfPreservation(), counters, claims);
         this.heartbeats = new Heartbeats(loop, claims, selfPreservation);
+        this.addresses = new AddressCorrection(rules, claims, remoteClaims);
     }
 
     long nowMs() {

@@ -37,6 +37,7 @@ public final class ActiveChecks {
     private final ClientManager clients;
     private final CheckSettings settings;
     private final BooleanSupplier enabled;
+    private final AddressDoctor doctor;
     private volatile List<ShardChecks> shards = List.of();
     private volatile @Nullable CheckContext context;
     private volatile @Nullable AnsweringPrograms answering;
@@ -49,6 +50,7 @@ public final class ActiveChecks {
         this.clients = clients;
         this.settings = settings;
         this.enabled = enabled;
+        this.doctor = new AddressDoctor(registry.limits().checked());
     }
 
     /**
@@ -65,6 +67,7 @@ public final class ActiveChecks {
                 new OutageDetector(registry.limits().selfPreservation()),
                 new CheckContext.Counters());
         context = shared;
+        doctor.start(shared);
         HealthCheckTaskInterceptWrapper wrapper = new HealthCheckTaskInterceptWrapper(List.of(
                 new HealthCheckEnableInterceptor(enabled),
                 new AllowedAddressInterceptor(registry.limits().checked()),
@@ -76,7 +79,7 @@ public final class ActiveChecks {
         List<ShardChecks> all = new ArrayList<>();
         for (RegistryShard shard : registry.shards()) {
             FirstConnections connections =
-                    new FirstConnections(shard.loop(), shared, registry.limits().checked(), rate);
+                    new FirstConnections(shard.loop(), shared, registry.limits().checked(), rate, doctor);
             ShardChecks checks = new ShardChecks(
                     shard,
                     shared,
@@ -129,6 +132,11 @@ public final class ActiveChecks {
         shards.stream()
                 .filter(shard -> shard.loop().equals(loop))
                 .forEach(shard -> loop.execute(() -> shard.onShared(service, instance, isFailing)));
+    }
+
+    /** Knows the registered addresses that are probably wrong. */
+    public AddressDoctor doctor() {
+        return doctor;
     }
 
     /** Whether health checks are switched on. */

@@ -14,6 +14,7 @@ import io.roster.server.loop.EventLoop;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +36,7 @@ final class FirstConnections {
     private final EventLoop loop;
     private final CheckContext context;
     private final CheckedNetworks networks;
+    private final AddressDoctor doctor;
 
     /** Its rate is low: nothing is urgent, and a server may start with a million clients. */
     private final ProbeBudget rate;
@@ -45,7 +47,9 @@ final class FirstConnections {
 
     private boolean isRunning;
 
-    FirstConnections(EventLoop loop, CheckContext context, CheckedNetworks networks, ProbeBudget rate) {
+    FirstConnections(
+            EventLoop loop, CheckContext context, CheckedNetworks networks, ProbeBudget rate, AddressDoctor doctor) {
+        this.doctor = doctor;
         this.loop = loop;
         this.context = context;
         this.networks = networks;
@@ -108,6 +112,9 @@ final class FirstConnections {
     }
 
     private void connect(Client client, int attempt) {
+        if (attempt == 0) {
+            doctor.compare(client);
+        }
         Map<Address, HealthCheck> addresses = ClientAddresses.of(client, networks);
         if (addresses == null) {
             client.reachability(Reachability.State.UNKNOWN, Set.of());
@@ -118,13 +125,15 @@ final class FirstConnections {
             return;
         }
         AtomicInteger missing = new AtomicInteger(addresses.size());
-        AtomicInteger unanswered = new AtomicInteger();
+        Map<Address, ProbeResult.Outcome> unanswered = new ConcurrentHashMap<>();
         addresses.forEach((address, check) -> context.probeOnce(address.host(), address.port(), check, result -> {
             if (!result.isAnswered()) {
-                unanswered.incrementAndGet();
+                unanswered.put(address, result.outcome());
             }
             if (missing.decrementAndGet() == 0) {
-                onResults(client, attempt, addresses.keySet(), unanswered.get() == 0);
+                onResults(client, attempt, addresses.keySet(), unanswered.isEmpty());
+                unanswered.values().removeIf(ProbeResult.Outcome.NOT_RUN::equals);
+                var unused = doctor.onResults(client, unanswered.keySet(), attempt == 1);
             }
         }));
     }

@@ -118,11 +118,11 @@ public final class DnsServer implements DnsHandler {
             answer.truncated();
             return answer.finish(Rcode.NOERROR);
         }
-        return answer.finish(answer(query, answer));
+        return answer.finish(answer(query, answer, from));
     }
 
     /** Adds the records and returns the code. */
-    private int answer(DnsQuery query, AnswerWriter answer) {
+    private int answer(DnsQuery query, AnswerWriter answer, InetAddress from) {
         if (query.edns() > 0) {
             return Rcode.BADVERS;
         }
@@ -137,7 +137,7 @@ public final class DnsServer implements DnsHandler {
             // have.
             return Rcode.SERVFAIL;
         }
-        RecordSet found = records(node, query.type());
+        RecordSet found = records(node, query.type(), from);
         if (found.isEmpty()) {
             answer.add(Section.AUTHORITY, start(zone).toWireCanonical());
         } else {
@@ -146,14 +146,19 @@ public final class DnsServer implements DnsHandler {
         return node == DnsNode.Other.MISSING ? Rcode.NXDOMAIN : Rcode.NOERROR;
     }
 
-    private RecordSet records(DnsNode node, int type) {
+    private RecordSet records(DnsNode node, int type, InetAddress from) {
         if (node == DnsNode.Other.MISSING) {
             return RecordSet.EMPTY;
         } else if (type == Type.ANY) {
             // RFC 8482: all records of a name would be a long answer, which attackers like.
             return one(new HINFORecord(Name.root, DClass.IN, settings.ttlSeconds(), "RFC8482", ""));
         } else if (node instanceof DnsNode.Service service && ServiceRecords.TYPES.contains(type)) {
-            ServiceSnapshot snapshot = registry.snapshot(service.name());
+            ServiceSnapshot snapshot = registry.lists().query(service.name(), VIEW, from::getHostAddress);
+            ServiceSnapshot origin = snapshot.origin();
+            if (origin != null
+                    && settings.hiddenNamespaces().contains(origin.service().namespace())) {
+                return RecordSet.EMPTY;
+            }
             return snapshot.derived(VIEW)
                     .get(
                             new RecordsKey(type, service.isLocation()),

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.dns;
 
+import io.roster.server.core.model.Lineage;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.ServiceNamesListener;
@@ -12,6 +13,7 @@ import java.util.Locale;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,7 @@ final class ServiceIndex implements ServiceNamesListener {
             new ConcurrentSkipListSet<>(Comparator.comparing(Entry::key).thenComparing(Entry::service));
 
     private final Set<String> hiddenNamespaces;
+    private volatile Supplier<Lineage> lineage = () -> Lineage.NONE;
 
     /**
      * @param hiddenNamespaces their services are not found
@@ -46,6 +49,7 @@ final class ServiceIndex implements ServiceNamesListener {
 
     /** Adds the services of a registry, and from now on all later ones. */
     void follow(Registry registry) {
+        lineage = registry.inheritance()::lineage;
         registry.onServiceNames(this);
         Iterator<ServiceName> present = registry.names(null, null, null);
         while (present.hasNext()) {
@@ -87,12 +91,23 @@ final class ServiceIndex implements ServiceNamesListener {
         entries.remove(entry(service));
     }
 
-    /** The service with this name, or null. */
+    /** The service with this name, also an inherited one, or null. */
     @Nullable
     ServiceName find(String namespace, String group, String name) {
-        String key = key(namespace, group, name);
-        Entry found = entries.ceiling(new Entry(key, FIRST));
-        return found != null && found.key().equals(key) ? found.service() : null;
+        for (String each : withAncestors(namespace)) {
+            String key = key(each, group, name);
+            Entry found = entries.ceiling(new Entry(key, FIRST));
+            if (found != null && found.key().equals(key)) {
+                return found.service();
+            }
+        }
+        return null;
+    }
+
+    private List<String> withAncestors(String namespace) {
+        Lineage present = lineage.get();
+        String id = present.spelled(namespace);
+        return present.isEmpty() || hiddenNamespaces.contains(id) ? List.of(namespace) : present.withAncestors(id);
     }
 
     /**
@@ -101,8 +116,12 @@ final class ServiceIndex implements ServiceNamesListener {
      * @param labels at the end the namespace, before it the group, before it the end of the service's name
      */
     boolean hasAnyBelow(List<String> labels) {
-        StringBuilder start = new StringBuilder();
-        for (int i = labels.size() - 1; i >= 0; i--) {
+        return withAncestors(labels.get(labels.size() - 1)).stream().anyMatch(each -> hasAnyBelow(each, labels));
+    }
+
+    private boolean hasAnyBelow(String namespace, List<String> labels) {
+        StringBuilder start = new StringBuilder(namespace).append(END);
+        for (int i = labels.size() - 2; i >= 0; i--) {
             start.append(labels.get(i)).append(END);
         }
         String key = start.toString().toLowerCase(Locale.ROOT);

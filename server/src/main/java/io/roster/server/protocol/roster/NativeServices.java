@@ -3,7 +3,10 @@
 package io.roster.server.protocol.roster;
 
 import io.roster.proto.v1.GoAway;
+import io.roster.server.loop.Threads;
 import io.roster.server.move.Moves;
+import io.roster.server.operator.ServerState;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.protocol.roster.call.NativeDecoder;
 import io.roster.server.protocol.roster.call.OpenStreams;
@@ -12,6 +15,9 @@ import io.roster.server.protocol.roster.config.ConfigCalls;
 import io.roster.server.protocol.roster.operator.MoveCalls;
 import io.roster.server.protocol.roster.operator.OperatorCalls;
 import io.roster.server.protocol.roster.registry.RegistryCalls;
+import io.roster.server.protocol.roster.traffic.DiagnosisCalls;
+import io.roster.server.protocol.roster.traffic.DrainCalls;
+import io.roster.server.rollout.Rollouts;
 import io.roster.server.security.Permission;
 import io.roster.server.transport.grpc.ProtectedService;
 import io.roster.server.transport.grpc.StreamLimits;
@@ -32,9 +38,15 @@ public final class NativeServices {
     private static final Logger log = LoggerFactory.getLogger(NativeServices.class);
 
     private final RosterContext context;
+    private final Rollouts rollouts;
     private final int maxMessageBytes;
 
     private static final long STEP_MS = 50;
+
+    /** Calls of operators that wait at the same time, and those that wait for their turn. */
+    private static final int WAITING_THREADS = 8;
+
+    private static final int MAX_QUEUED = 100;
 
     /** The addresses that were sent to the clients; confined to the loop of {@link #announceServers}. */
     private final Set<String> announced = new HashSet<>();
@@ -50,8 +62,14 @@ public final class NativeServices {
                 new OpenStreams(),
                 limits,
                 new NativeDecoder(shared.registry().limits()),
-                maxGracePeriodMs);
-
+                maxGracePeriodMs,
+                Threads.pool("roster-operator", WAITING_THREADS, MAX_QUEUED, (task, full) -> {
+                    throw RegistryException.exhausted("calls of operators that wait", MAX_QUEUED, "try again later");
+                }));
+        this.rollouts = new Rollouts(
+                shared.registry(),
+                shared.operator().configs(),
+                () -> shared.operator().server().state().get() == ServerState.READY);
         this.maxMessageBytes = maxMessageBytes;
         shared.access().onChange(context.streams()::reauthorize);
     }
@@ -62,7 +80,9 @@ public final class NativeServices {
                 new ProtectedService(RegistryCalls.definition(context, maxMessageBytes), Permission.READ_ANY),
                 new ProtectedService(
                         OperatorCalls.definition(context.shared(), context.decoder()), Permission.OPERATE_ANY),
-                new ProtectedService(ConfigCalls.definition(context), Permission.READ_ANY),
+                new ProtectedService(DrainCalls.definition(context), Permission.OPERATE_ANY),
+                new ProtectedService(DiagnosisCalls.definition(context), Permission.OPERATE_ANY),
+                new ProtectedService(ConfigCalls.definition(context, rollouts), Permission.READ_ANY),
                 new ProtectedService(AuthCalls.definition(context.shared()), Permission.NONE));
     }
 
@@ -72,6 +92,11 @@ public final class NativeServices {
         all.add(new ProtectedService(
                 MoveCalls.definition(context.shared(), context.decoder(), moves), Permission.OPERATE_ANY));
         return all;
+    }
+
+    /** Ends the work in the background. */
+    public void close() {
+        rollouts.close();
     }
 
     /** Asks every stream to end. */

@@ -14,6 +14,7 @@ import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
+import io.roster.server.core.model.Zones;
 import io.roster.server.operator.DiscoveryClientView;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.OutboundStream;
@@ -94,7 +95,9 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
                 caller.authenticatedName(),
                 newNode.getCluster(),
                 (newNode.getUserAgentName() + ' ' + newNode.getUserAgentVersion()).strip(),
-                Map.of(),
+                newNode.getLocality().getZone().isEmpty()
+                        ? Map.of()
+                        : Map.of(Zones.KEY, newNode.getLocality().getZone()),
                 System.currentTimeMillis());
         String id = "xds/" + peer().address() + '/' + context.serial().incrementAndGet();
         ConnectionBasedClient opened = context.shared().openSubscriber(id, info);
@@ -130,7 +133,11 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
                     Text.shown(error.getMessage()));
         }
         try {
-            return subscription.answered(Long.parseLong(nonce), error);
+            boolean isLatest = subscription.answered(Long.parseLong(nonce), error);
+            if (outbox != null) {
+                outbox.onReceipt();
+            }
+            return isLatest;
         } catch (NumberFormatException notOurs) {
             return false;
         }

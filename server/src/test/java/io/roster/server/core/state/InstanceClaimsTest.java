@@ -13,6 +13,8 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.loop.EventLoop;
+import io.roster.server.loop.ManualLoops;
 import io.roster.server.property.Generator;
 import io.roster.server.property.Property;
 import java.util.ArrayList;
@@ -73,6 +75,12 @@ class InstanceClaimsTest {
     }
 
     private static final class IgnoredChanges implements ServiceObserver {
+
+        @Override
+        public EventLoop loop() {
+            return new ManualLoops(1).get(0);
+        }
+
         @Override
         public void onFirstChange(ServiceState service) {}
 

@@ -62,7 +62,7 @@ final class ConfigHandlers {
     private void query(Request request) {
         ConfigBody body = request.body().config;
         ConfigKey key = key(body);
-        ConfigEntry entry = configs.find(request.caller(), key, request.type());
+        ConfigEntry entry = configs.findOrInherit(request.caller(), key, request.type());
         ConfigVersion version = entry == null ? null : version(entry, request, body.tag);
         if (version == null) {
             request.response().refuse(CONFIG_NOT_FOUND, "config data not exist");

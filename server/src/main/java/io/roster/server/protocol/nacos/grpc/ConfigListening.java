@@ -242,7 +242,7 @@ final class ConfigListening implements ListeningClients.Waiter {
 
     /** The MD5 of the content that this client gets; empty if there is none. */
     private String md5(ConfigKey key) {
-        ConfigEntry entry = configs.all().find(key);
+        ConfigEntry entry = configs.all().findOrInherit(key);
         ConfigVersion version = entry == null ? null : versionFor(entry, clientIp);
         return version == null ? "" : version.digest().md5Text();
     }
@@ -254,7 +254,7 @@ final class ConfigListening implements ListeningClients.Waiter {
 
     @Override
     public ListeningClient describe(ConfigKey key, String md5) {
-        ConfigEntry entry = configs.all().find(key);
+        ConfigEntry entry = configs.all().findOrInherit(key);
         return ListeningClient.of(
                 address,
                 port,

@@ -3,13 +3,12 @@
 package io.roster.server.protocol.nacos.grpc;
 
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.core.state.ServiceNamesListener;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The fuzzy watches of all clients on one kind of names, by pattern. Thread: any. */
-final class FuzzyWatchIndex implements ServiceNamesListener {
+final class FuzzyWatchIndex {
 
     /** As many as a whole Nacos server takes. */
     static final int MAX_PATTERNS_PER_CLIENT = 20;
@@ -66,16 +65,6 @@ final class FuzzyWatchIndex implements ServiceNamesListener {
             watching.remove(watch);
             return watching.isEmpty() ? null : watching;
         });
-    }
-
-    @Override
-    public void onListed(ServiceName service) {
-        onChange(service);
-    }
-
-    @Override
-    public void onUnlisted(ServiceName service) {
-        onChange(service);
     }
 
     /** A name may have begun or ceased to exist. */

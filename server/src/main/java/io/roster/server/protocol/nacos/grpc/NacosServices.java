@@ -47,7 +47,7 @@ public final class NacosServices {
         Map<Fanout, SessionKeepAlive> keepAlives = new HashMap<>();
         shared.fanouts().all().forEach(fanout -> keepAlives.put(fanout, new SessionKeepAlive(fanout.loop())));
         FuzzyWatchIndex watches = new FuzzyWatchIndex(new WatchedNames.Services(shared));
-        shared.registry().onServiceNames(watches);
+        shared.registry().inheritance().onNames(watches::onChange);
 
         FuzzyWatchIndex configWatches =
                 new FuzzyWatchIndex(new WatchedNames.Configs(shared.operator().configs()));

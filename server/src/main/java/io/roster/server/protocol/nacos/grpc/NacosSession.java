@@ -134,7 +134,7 @@ final class NacosSession implements OutboundStream {
     void subscribe(
             ServiceName service, View view, String clusters, Caller caller, Consumer<EncodedServiceInfo> answer) {
         Subscription wanted = new Subscription(view, clusters, caller);
-        ServiceSnapshot now = context.shared().registry().snapshot(service);
+        ServiceSnapshot now = context.shared().registry().lists().query(service, view, client);
         EncodedServiceInfo list = context.lists().full(now, view);
         list.checkLength();
         long first = mayKeepEarlierList() ? Outbox.HAVE_EARLIER_EPOCH : Outbox.HAVE_NOTHING;
@@ -234,6 +234,7 @@ final class NacosSession implements OutboundStream {
     void onAck(PushAckBody ack) {
         if (ack.isSuccess()) {
             pendingAcks.remove(ack.requestId());
+            outbox.onReceipt();
         }
     }
 

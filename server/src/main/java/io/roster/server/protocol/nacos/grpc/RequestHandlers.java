@@ -3,6 +3,7 @@
 package io.roster.server.protocol.nacos.grpc;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.roster.server.client.Client;
 import io.roster.server.core.command.DurableCommand.DeregisterPersistentInstances;
 import io.roster.server.core.command.DurableCommand.RegisterPersistentInstances;
 import io.roster.server.core.command.EphemeralCommand.ReplaceInstances;
@@ -143,9 +144,18 @@ final class RequestHandlers {
         switch (request.body().type) {
             case REGISTER -> {
                 InstanceBody instance = request.body().instance == null ? new InstanceBody() : request.body().instance;
-                replace(request, service, context.decoder().instances(List.of(instance)), REGISTERED);
+                replace(
+                        request,
+                        service,
+                        context.decoder().instances(List.of(instance)),
+                        request.response().answering(REGISTERED));
             }
-            case DEREGISTER -> replace(request, service, List.of(), DEREGISTERED);
+            case DEREGISTER ->
+                replace(
+                        request,
+                        service,
+                        List.of(),
+                        confirming(request, service, request.response().answering(DEREGISTERED)));
             default -> request.response().send(unsupported(request.body().type));
         }
     }
@@ -167,7 +177,8 @@ final class RequestHandlers {
             }
             case DEREGISTER -> {
                 InstanceKey key = context.decoder().key(body.ip, body.port, body.cluster);
-                Ack<@Nullable Void> answer = request.response().answeringDurable(DEREGISTERED);
+                Ack<@Nullable Void> answer =
+                        confirming(request, service, request.response().answeringDurable(DEREGISTERED));
                 // As for ephemeral instances, it is no error if there is none.
                 context.shared()
                         .execute(
@@ -184,14 +195,30 @@ final class RequestHandlers {
 
     private void batch(Request request, ServiceName service) {
         if (request.body().type.equals(BATCH_REGISTER)) {
-            replace(request, service, context.decoder().instances(request.body().instances), BATCH_REGISTERED);
+            // Clients deregister some instances of a batch by registering the others.
+            Client client = request.session().client();
+            int before = client.registrationCount();
+            Ack<@Nullable Void> answer = request.response().answering(BATCH_REGISTERED);
+            replace(
+                    request,
+                    service,
+                    context.decoder().instances(request.body().instances),
+                    outcome -> (client.registrationCount() < before ? confirming(request, service, answer) : answer)
+                            .done(outcome));
         } else {
             request.response().send(unsupported(request.body().type));
         }
     }
 
+    private Ack<@Nullable Void> confirming(Request request, ServiceName service, Ack<@Nullable Void> answer) {
+        return context.shared()
+                .operator()
+                .deregistrations()
+                .confirming(service, request.session().client().id(), answer);
+    }
+
     /** A client has one registration in each service: a new one replaces all that it had registered there. */
-    private void replace(Request request, ServiceName service, List<Instance> instances, EncodedMessage success) {
+    private void replace(Request request, ServiceName service, List<Instance> instances, Ack<@Nullable Void> answer) {
         if (instances.stream().anyMatch(Instance::isPersistent)) {
             throw RegistryException.precondition(
                     "ephemeral: false (expected: true; persistent instances need a PersistentInstanceRequest)");
@@ -203,7 +230,7 @@ final class RequestHandlers {
                 .execute(
                         request.caller(),
                         new ReplaceInstances(service, request.session().client(), instances),
-                        request.response().answering(success));
+                        answer);
     }
 
     private static EncodedMessage unsupported(String type) {
@@ -230,8 +257,13 @@ final class RequestHandlers {
         context.shared().queries().overNacosGrpc().increment();
         String clusters = request.body().clusters;
         View view = context.decoder().view(clusters, request.body().healthyOnly);
-        EncodedServiceInfo list =
-                context.lists().full(context.shared().registry().snapshot(service), view);
+        EncodedServiceInfo list = context.lists()
+                .full(
+                        context.shared()
+                                .registry()
+                                .lists()
+                                .query(service, view, request.session().client()),
+                        view);
         list.checkLength();
         request.response().send(list.answer(request.response().type(), clusters));
     }
@@ -250,8 +282,13 @@ final class RequestHandlers {
                                     .send(list.answer(request.response().type(), clusters)));
         } else {
             request.session().unsubscribe(service, clusters);
-            EncodedServiceInfo list =
-                    context.lists().full(context.shared().registry().snapshot(service), view);
+            EncodedServiceInfo list = context.lists()
+                    .full(
+                            context.shared()
+                                    .registry()
+                                    .lists()
+                                    .query(service, view, request.session().client()),
+                            view);
             if (list.isTooLong()) {
                 // The client does not need it, and must be able to unsubscribe.
                 request.response().ok(json -> {});
@@ -271,7 +308,7 @@ final class RequestHandlers {
         request.session()
                 .loop()
                 .forEachInSlices(
-                        context.shared().registry().names(namespace, group, null),
+                        context.shared().registry().inheritance().names(namespace, group, null),
                         NAMES_SLICE,
                         name -> {
                             if (readable.test(name)) {

@@ -49,12 +49,12 @@ sealed interface WatchedNames {
 
         @Override
         public Iterator<ServiceName> candidates(FuzzyPattern pattern) {
-            return shared.registry().names(pattern.namespace(), pattern.onlyGroup(), null);
+            return shared.registry().inheritance().names(pattern.namespace(), pattern.onlyGroup(), null);
         }
 
         @Override
         public boolean exists(ServiceName name) {
-            return shared.registry().exists(name);
+            return shared.registry().inheritance().exists(name);
         }
 
         @Override
@@ -101,12 +101,12 @@ sealed interface WatchedNames {
         @Override
         public Iterator<ServiceName> candidates(FuzzyPattern pattern) {
             return Iterators.transform(
-                    configs.all().ofNamespace(pattern.namespace()).iterator(), entry -> name(entry.key()));
+                    configs.all().withInherited(pattern.namespace(), configs.all()::ofNamespace), Configs::name);
         }
 
         @Override
         public boolean exists(ServiceName name) {
-            ConfigEntry entry = configs.all().find(key(name));
+            ConfigEntry entry = configs.all().findOrInherit(key(name));
             return entry != null && entry.current() != null;
         }
 

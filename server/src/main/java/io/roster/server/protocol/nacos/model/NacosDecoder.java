@@ -91,7 +91,7 @@ public record NacosDecoder(Limits limits) {
         Instance instance =
                 limits.instance(key, weight(body.weight), body.enabled, body.healthy, metadata(body.metadata));
         limits.checkHeartbeats(instance);
-        limits.checkHealthCheck(instance);
+        limits.checkRules(instance);
         return body.ephemeral ? instance : instance.asPersistent();
     }
 
@@ -125,7 +125,7 @@ public record NacosDecoder(Limits limits) {
     }
 
     private Map<String, String> metadata(Map<String, String> metadata) {
-        limits.checkHealthCheck(metadata);
+        limits.checkRules(metadata);
         return checked(
                 () -> limits.metadata(metadata),
                 field -> illegal(field, "the param length should not exceed " + limits.metadataLength() + '.'));

@@ -61,7 +61,7 @@ final class UdpSubscription implements OutboundStream {
     void renew(long nowMs, long have) {
         renewedAtMs = nowMs;
         if (have >= sentRevision) {
-            receivedId = sentId;
+            onReceived();
         }
     }
 
@@ -113,8 +113,15 @@ final class UdpSubscription implements OutboundStream {
     }
 
     void acknowledged() {
-        receivedId = sentId;
+        onReceived();
         pending = null;
+    }
+
+    private void onReceived() {
+        receivedId = sentId;
+        if (outbox != null) {
+            outbox.onReceipt();
+        }
     }
 
     void repeatIfLost(long nowMs) {

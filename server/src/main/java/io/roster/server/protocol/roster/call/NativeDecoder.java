@@ -43,7 +43,7 @@ public final class NativeDecoder {
 
     /** Checks metadata that an operator sets. */
     public Map<String, String> metadata(Map<String, String> metadata) {
-        limits.checkHealthCheck(metadata);
+        limits.checkRules(metadata);
         return limits.metadata(metadata);
     }
 
@@ -64,7 +64,7 @@ public final class NativeDecoder {
                 !instance.hasHealthy() || instance.getHealthy(),
                 instance.getMetadataMap());
         limits.checkHeartbeats(decoded);
-        limits.checkHealthCheck(decoded);
+        limits.checkRules(decoded);
         return isPersistent(instance.hasEphemeral(), instance.getEphemeral()) ? decoded.asPersistent() : decoded;
     }
 
@@ -145,7 +145,9 @@ public final class NativeDecoder {
         if (namespace.getId().isEmpty()) {
             throw RegistryException.invalid("id", "", "the id of a namespace");
         }
-        return limits.namespace(namespace.getId(), namespace.getName(), namespace.getDescription());
+        String parent = namespace.getParent();
+        return limits.namespace(namespace.getId(), namespace.getName(), namespace.getDescription())
+                .withParent(parent.isEmpty() ? "" : within("parent", () -> limits.namespace(parent)));
     }
 
     /** Checks the number and the length of a client's labels. */

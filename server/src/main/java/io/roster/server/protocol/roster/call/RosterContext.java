@@ -9,6 +9,7 @@ import io.roster.server.push.Outbox;
 import io.roster.server.text.Text;
 import io.roster.server.transport.grpc.StreamLimits;
 import java.util.List;
+import java.util.concurrent.Executor;
 
 /**
  * The objects that all streams and calls of this protocol use.
@@ -17,13 +18,15 @@ import java.util.List;
  * @param streams the open streams of this protocol
  * @param limits the limits of the streams of all protocols
  * @param maxGracePeriodMs the longest grace period that a client gets
+ * @param waiting runs the calls of operators that wait for other threads or servers
  */
 public record RosterContext(
         ProtocolContext shared,
         OpenStreams streams,
         StreamLimits limits,
         NativeDecoder decoder,
-        long maxGracePeriodMs) {
+        long maxGracePeriodMs,
+        Executor waiting) {
 
     /** The addresses of the servers of the cluster to which a client can connect now.
      *

@@ -42,6 +42,10 @@ public final class ServiceSummaries {
                 .setProtectionThreshold(snapshot.protectionThreshold())
                 .setProtected(all.isProtected())
                 .setSelfPreservation(snapshot.isSelfPreserving());
+        ServiceSnapshot origin = snapshot.origin();
+        if (origin != null) {
+            summary.setInheritedFrom(origin.service().namespace());
+        }
         Map<String, int[]> clusters = new TreeMap<>();
         for (Instance instance : all.instances()) {
             int[] counts = clusters.computeIfAbsent(instance.key().cluster(), name -> new int[2]);

@@ -62,6 +62,11 @@ public final class UnaryMethods {
                         .thenComposeAsync(same -> body.apply(same, caller), threads));
     }
 
+    /** Adds a call that waits for other threads or servers. */
+    public <Q, R> void waiting(MethodDescriptor<Q, R> method, Executor threads, BiFunction<Q, Caller, R> body) {
+        slow(method, threads, (request, caller) -> CompletableFuture.completedFuture(body.apply(request, caller)));
+    }
+
     /** Adds a call whose response comes later. */
     public <Q, R> void later(MethodDescriptor<Q, R> method, BiFunction<Q, Caller, CompletableFuture<R>> body) {
         service.add(method, (call, headers) -> {

@@ -33,6 +33,7 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.roster.call.NativeDecoder;
 import io.roster.server.protocol.roster.call.RosterContext;
 import io.roster.server.protocol.roster.call.UnaryMethods;
+import io.roster.server.rollout.Rollouts;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
 import io.roster.server.text.Text;
@@ -58,7 +59,7 @@ public final class ConfigCalls {
     }
 
     /** The service with its calls and its stream. */
-    public static ServerServiceDefinition definition(RosterContext context) {
+    public static ServerServiceDefinition definition(RosterContext context, Rollouts rollouts) {
         ConfigOperations configs = context.shared().operator().configs();
         ConfigCalls calls = new ConfigCalls(configs, context.decoder());
         UnaryMethods methods = new UnaryMethods(context.shared(), ConfigGrpc.getServiceDescriptor());
@@ -69,6 +70,7 @@ public final class ConfigCalls {
         methods.now(ConfigGrpc.getHistoryMethod(), calls::history);
         methods.slow(ConfigGrpc.getListMethod(), configs.searches(), calls::list);
         new ConfigTransferCalls(configs, context.decoder()).addTo(methods);
+        new RolloutCalls(context, rollouts, calls::publish).addTo(methods);
         return methods.service()
                 .add(
                         OutboundMarshaller.of(ConfigGrpc.getWatchMethod()),
@@ -88,7 +90,9 @@ public final class ConfigCalls {
 
     private CompletableFuture<Configuration> get(GetConfigRequest request, Caller caller) {
         ConfigKey key = key(request.getKey(), decoder);
-        ConfigEntry entry = configs.find(caller, key, "Config.Get");
+        ConfigEntry entry = request.getRevision() == 0
+                ? configs.findOrInherit(caller, key, "Config.Get")
+                : configs.find(caller, key, "Config.Get");
         ConfigVersion version = null;
         if (entry != null && request.getRevision() != 0) {
             ConfigVersion earlier = entry.version(request.getRevision());

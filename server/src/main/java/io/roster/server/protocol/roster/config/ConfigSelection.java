@@ -3,7 +3,6 @@
 package io.roster.server.protocol.roster.config;
 
 import com.google.common.collect.Iterators;
-import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigState;
 import java.util.Collection;
@@ -55,13 +54,16 @@ final class ConfigSelection {
                 && key.dataId().startsWith(prefix.dataId());
     }
 
-    /** The selected configurations, found while they are visited. */
-    Iterator<ConfigEntry> in(ConfigState state) {
+    /** The keys of the selected configurations, found while they are visited. An inherited one may come twice. */
+    Iterator<ConfigKey> in(ConfigState state) {
         return Iterators.concat(Iterators.transform(
                 selectors.entrySet().iterator(),
-                each -> each.getValue()
-                        ? state.startingWith(each.getKey()).iterator()
-                        : Stream.ofNullable(state.find(each.getKey())).iterator()));
+                each -> state.withInherited(each.getKey().namespace(), namespace -> {
+                    ConfigKey key = each.getKey().in(namespace);
+                    return each.getValue()
+                            ? state.startingWith(key)
+                            : Stream.ofNullable(state.find(key)).toList();
+                })));
     }
 
     boolean hasPrefix() {

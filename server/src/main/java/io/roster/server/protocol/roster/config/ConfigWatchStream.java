@@ -6,6 +6,7 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.roster.proto.v1.ConfigEvent;
 import io.roster.proto.v1.ConfigSelector;
+import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.GoAway;
 import io.roster.proto.v1.WatchConfigsRequest;
 import io.roster.server.client.CloseReason;
@@ -133,8 +134,8 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         loop().forEachInSlices(
                         selected.in(configs.all()),
                         SLICE,
-                        entry -> {
-                            if (!hasEnded() && isNews(entry, wanted.getAfterRevision()) && changed.add(entry.key())) {
+                        key -> {
+                            if (!hasEnded() && isNews(key, wanted.getAfterRevision()) && changed.add(key)) {
                                 countUnsent();
                             }
                         },
@@ -169,8 +170,16 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     }
 
     /** Whether the caller needs the present version. One that has nothing needs no removals. */
-    private static boolean isNews(ConfigEntry entry, long afterRevision) {
-        return entry.history().get(0).revision() > afterRevision && (afterRevision > 0 || entry.current() != null);
+    private boolean isNews(ConfigKey key, long afterRevision) {
+        ConfigEntry entry = configs.all().findOrInherit(key);
+        return entry != null
+                && (entry.history().get(0).revision() > afterRevision || inherits(key))
+                && (afterRevision > 0 || entry.current() != null);
+    }
+
+    /** Then a lower revision can follow a higher one: when a namespace removes its own configuration, or gets another parent. */
+    private boolean inherits(ConfigKey key) {
+        return configs.all().lineage().parentOf(key.namespace()) != null;
     }
 
     private void authorize() {
@@ -189,7 +198,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
 
     @Override
     public ListeningClient describe(ConfigKey key, String md5) {
-        ConfigEntry entry = configs.all().find(key);
+        ConfigEntry entry = configs.all().findOrInherit(key);
         ConfigVersion wanted = entry == null ? null : entry.versionFor(peer().host(), labels);
         boolean isCurrent = entry == null || entry.history().get(0).revision() <= sent;
         return new ListeningClient(
@@ -247,8 +256,16 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     }
 
     private void send(ConfigKey key) {
-        ConfigEntry entry = configs.all().find(key);
-        if (entry == null || isOutdated(entry.history().get(0))) {
+        ConfigEntry entry = configs.all().findOrInherit(key);
+        boolean isBehind = request != null && configs.all().revision() < request.getAfterRevision();
+        if (entry == null) {
+            // Its namespace inherits it no more.
+            send(ConfigEvent.newBuilder()
+                    .setConfig(Configuration.newBuilder()
+                            .setKey(ConfigEncoder.key(key))
+                            .setRemoved(true)));
+            return;
+        } else if ((isBehind || !inherits(key)) && isOutdated(entry.history().get(0))) {
             return;
         }
         ConfigVersion version = entry.versionFor(peer().host(), labels);

@@ -18,6 +18,7 @@ import io.roster.server.operator.DiscoveryClientView;
 import io.roster.server.operator.OperatorService;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.protocol.roster.call.PageSize;
+import io.roster.server.protocol.roster.call.SharedCall;
 import io.roster.server.protocol.roster.call.UnaryMethods;
 import java.util.ArrayList;
 import java.util.Collection;

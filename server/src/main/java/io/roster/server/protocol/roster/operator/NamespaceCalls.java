@@ -13,6 +13,7 @@ import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.roster.call.NativeDecoder;
 import io.roster.server.protocol.roster.call.UnaryMethods;
+import io.roster.server.security.Caller;
 import org.jspecify.annotations.Nullable;
 
 /** The calls of the Operator service about namespaces. Thread: any. */
@@ -24,15 +25,20 @@ final class NamespaceCalls {
         methods.now(OperatorGrpc.getListNamespacesMethod(), (request, caller) -> {
             operator.authorize(caller, "ListNamespaces");
             return ListNamespacesResponse.newBuilder()
-                    .addAllNamespaces(Lists.transform(operator.namespaces(caller), OperatorEncoder::namespace))
+                    .addAllNamespaces(Lists.transform(operator.namespaces().list(caller), OperatorEncoder::namespace))
                     .build();
         });
         methods.later(OperatorGrpc.getSetNamespaceMethod(), (request, caller) -> {
             operator.authorize(caller, "SetNamespace");
             Namespace namespace = NativeDecoder.within("namespace", () -> decoder.namespace(request.getNamespace()));
-            NamespaceCommand put = new NamespaceCommand.Put(namespace, DeclareService.Condition.ALWAYS);
-            return Futures.<@Nullable Void>applied(ack -> operator.execute(caller, put, ack))
-                    .thenApply(done -> OperatorEncoder.namespace(namespace));
+            // Older servers know the command without the flag.
+            boolean removesParent = request.getNamespace().hasParent()
+                    && namespace.parent().isEmpty()
+                    && !parentOf(operator, caller, namespace).isEmpty();
+            NamespaceCommand put = new NamespaceCommand.Put(namespace, DeclareService.Condition.ALWAYS, removesParent);
+            return Futures.<@Nullable Void>applied(ack -> operator.namespaces().execute(caller, put, ack))
+                    .thenApply(done ->
+                            OperatorEncoder.namespace(namespace.withParent(parentOf(operator, caller, namespace))));
         });
         methods.empty(OperatorGrpc.getDeleteNamespaceMethod(), (request, caller) -> {
             operator.authorize(caller, "DeleteNamespace");
@@ -41,7 +47,16 @@ final class NamespaceCalls {
             }
             NamespaceCommand remove =
                     new NamespaceCommand.Remove(decoder.limits().namespace(request.getId()));
-            return Futures.<@Nullable Void>applied(ack -> operator.execute(caller, remove, ack));
+            return Futures.<@Nullable Void>applied(ack -> operator.namespaces().execute(caller, remove, ack));
         });
+    }
+
+    /** The parent that a namespace has now, or empty. */
+    private static String parentOf(OperatorService operator, Caller caller, Namespace namespace) {
+        return operator.namespaces().list(caller).stream()
+                .filter(each -> each.id().equals(namespace.id()))
+                .map(Namespace::parent)
+                .findAny()
+                .orElse("");
     }
 }

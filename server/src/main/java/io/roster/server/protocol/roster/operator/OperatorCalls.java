@@ -21,6 +21,7 @@ import io.roster.server.operator.OperatorService;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.protocol.roster.call.NativeDecoder;
+import io.roster.server.protocol.roster.call.SharedCall;
 import io.roster.server.protocol.roster.call.UnaryMethods;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -83,6 +84,9 @@ public final class OperatorCalls {
                 .setConnections(own.getConnections() + other.getConnections())
                 .setSubscriptions(own.getSubscriptions() + other.getSubscriptions())
                 .setHeartbeats(own.getHeartbeats() + other.getHeartbeats())
+                .setConfirmedDeregistrations(own.getConfirmedDeregistrations() + other.getConfirmedDeregistrations())
+                .setUnconfirmedDeregistrations(
+                        own.getUnconfirmedDeregistrations() + other.getUnconfirmedDeregistrations())
                 .setRejectedCommands(own.getRejectedCommands() + other.getRejectedCommands())
                 .setRejectedStreams(own.getRejectedStreams() + other.getRejectedStreams())
                 .setRejectedConnections(own.getRejectedConnections() + other.getRejectedConnections())

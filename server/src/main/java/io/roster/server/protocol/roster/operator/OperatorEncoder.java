@@ -24,6 +24,8 @@ import io.roster.server.client.PrincipalUsage;
 import io.roster.server.client.RemoteClient;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.Namespace;
+import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.core.model.TrafficRules;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.OverrideView;
 import io.roster.server.core.state.Registration;
@@ -83,6 +85,8 @@ final class OperatorEncoder {
                         stats.principals().stream().map(OperatorEncoder::usage).toList())
                 .putAllLimits(server.settings())
                 .addAllPlainTextClients(server.plainTextClients().get())
+                .setConfirmedDeregistrations(stats.confirmedDeregistrations())
+                .setUnconfirmedDeregistrations(stats.unconfirmedDeregistrations())
                 .setServers(1)
                 .build();
     }
@@ -161,7 +165,8 @@ final class OperatorEncoder {
                 .build();
     }
 
-    static Claim claim(ClaimView claim) {
+    /** @param listed the list of its service */
+    static Claim claim(ClaimView claim, ServiceSnapshot listed) {
         Instance registered = claim.registration().instance();
         Instance shown = registered.isPersistent() && claim.isFailing() ? registered.withHealthy(false) : registered;
         Claim.Builder message = Claim.newBuilder()
@@ -171,6 +176,7 @@ final class OperatorEncoder {
                 .setHeartbeatTimedOut(claim.isTimedOut())
                 .setCheckFails(claim.isFailing())
                 .setHeld(claim.isHeld())
+                .setSlowStartPercent(claim.isNewest() ? TrafficRules.startingPercent(listed.find(registered.key())) : 0)
                 .setRestored(claim.registration().isAwaitingReturn())
                 .setStamp(claim.registration().stamp());
         if (claim.registration().client() instanceof RemoteClient remote) {
@@ -228,11 +234,11 @@ final class OperatorEncoder {
     }
 
     static io.roster.proto.v1.Namespace namespace(Namespace namespace) {
-        return io.roster.proto.v1.Namespace.newBuilder()
+        var message = io.roster.proto.v1.Namespace.newBuilder()
                 .setId(namespace.id())
                 .setName(namespace.name())
-                .setDescription(namespace.description())
-                .build();
+                .setDescription(namespace.description());
+        return (namespace.parent().isEmpty() ? message : message.setParent(namespace.parent())).build();
     }
 
     static InstanceOverride override(OverrideView view) {

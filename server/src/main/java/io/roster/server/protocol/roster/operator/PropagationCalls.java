@@ -20,8 +20,6 @@ import io.roster.server.protocol.roster.call.UnaryMethods;
 /** The calls of the Operator service about the way of a change to the subscribers. Thread: any. */
 final class PropagationCalls {
 
-    private static final long DEFAULT_TIMEOUT_MS = 10_000;
-
     private PropagationCalls() {}
 
     /** @param epoch identifies this run of the server */
@@ -42,7 +40,11 @@ final class PropagationCalls {
                         "revision", Long.toUnsignedString(request.getRevision()), "a revision of the service");
             }
             return operations
-                    .await(caller, service, request.getRevision(), timeoutMs(request.getTimeoutMs()))
+                    .await(
+                            caller,
+                            service,
+                            request.getRevision(),
+                            PropagationOperations.timeoutMs(request.getTimeoutMs()))
                     .thenApply(PropagationCalls::message);
         });
         methods.later(OperatorGrpc.getDrainMethod(), (request, caller) -> {
@@ -50,19 +52,17 @@ final class PropagationCalls {
             operations.authorizeDrain(caller, service);
             InstanceKey key = decoder.instanceKey(request.getInstance());
             return operations
-                    .drain(caller, service, key, request.getKeepListed(), timeoutMs(request.getTimeoutMs()))
+                    .drain(
+                            caller,
+                            service,
+                            key,
+                            request.getKeepListed(),
+                            PropagationOperations.timeoutMs(request.getTimeoutMs()))
                     .thenApply(drained -> DrainResponse.newBuilder()
                             .setOverride(OperatorEncoder.override(new OverrideView(service, key, drained.override())))
                             .setPropagation(message(drained.report()))
                             .build());
         });
-    }
-
-    private static long timeoutMs(long requested) {
-        if (requested < 0 || requested > PropagationOperations.MAX_TIMEOUT_MS) {
-            throw RegistryException.invalid("timeout_ms", requested, "1 to " + PropagationOperations.MAX_TIMEOUT_MS);
-        }
-        return requested == 0 ? DEFAULT_TIMEOUT_MS : requested;
     }
 
     private static Propagation message(PropagationReport report) {

@@ -19,6 +19,7 @@ import io.roster.server.core.command.DurableCommand.SetHealth;
 import io.roster.server.core.command.DurableCommand.SetOverride;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
+import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.OverrideView;
 import io.roster.server.core.state.Registry;
@@ -67,7 +68,13 @@ record ServiceCalls(OperatorService operator, Registry registry, NativeDecoder d
             ServiceName service = decoder.service(request.getService());
             InstanceKey key = decoder.instanceKey(request.getInstance());
             return operator.health()
-                    .explain(caller, service, key, decoder.view(request.getView()), request.getUser())
+                    .explain(
+                            caller,
+                            service,
+                            key,
+                            decoder.view(request.getView()),
+                            request.getUser(),
+                            NativeDecoder.label("caller", request.getCaller(), Limits.IP_LENGTH))
                     .thenApply(OperatorEncoder::explanation);
         });
     }
@@ -85,7 +92,12 @@ record ServiceCalls(OperatorService operator, Registry registry, NativeDecoder d
                 OperatorGrpc.getListClaimsMethod(),
                 (request, caller) -> operator.claims(caller, decoder.service(request.getService()))
                         .thenApply(all -> ListClaimsResponse.newBuilder()
-                                .addAllClaims(Lists.transform(all, OperatorEncoder::claim))
+                                .addAllClaims(Lists.transform(
+                                        all,
+                                        claim -> OperatorEncoder.claim(
+                                                claim,
+                                                registry.snapshot(
+                                                        claim.registration().service()))))
                                 .build()));
         methods.later(
                 OperatorGrpc.getListOverridesMethod(),

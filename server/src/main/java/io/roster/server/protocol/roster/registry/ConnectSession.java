@@ -18,6 +18,7 @@ import io.roster.server.core.command.DurableCommand.RegisterPersistentInstances;
 import io.roster.server.core.command.EphemeralCommand.DeregisterInstances;
 import io.roster.server.core.command.EphemeralCommand.RegisterInstances;
 import io.roster.server.core.command.InstanceMatch;
+import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
@@ -31,6 +32,7 @@ import io.roster.server.push.Outbox;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Handles the messages of one client on its stream, from the handshake to the end. Confined to the stream's loop. */
 final class ConnectSession {
@@ -87,7 +89,10 @@ final class ConnectSession {
             case UNSUBSCRIBE -> within("unsubscribe", () -> unsubscribe(id, message.getUnsubscribe()));
             case QUERY -> within("query", () -> query(id, message.getQuery()));
             case RECEIPT ->
-                within("receipt", () -> receipts.onReceipt(message.getReceipt().getNumber()));
+                within("receipt", () -> {
+                    receipts.onReceipt(message.getReceipt().getNumber());
+                    outbox.onReceipt();
+                });
             case HELLO, BODY_NOT_SET ->
                 throw RegistryException.invalid(
                         "body", "none", "register, deregister, heartbeat, subscribe, unsubscribe, query or receipt");
@@ -141,14 +146,32 @@ final class ConnectSession {
                             new DeregisterPersistentInstances(service, keys, InstanceMatch.KEY),
                             Ack.keyed(
                                     NativeDecoder.requestKey(deregister.getRequestKey(), service.toString()),
-                                    replies.answering(id, () -> {})));
+                                    deregistered(id, service, level)));
             return;
         }
+        RegistryCommand<@Nullable Void> command = registrations.deregister(service, keys);
+        Ack<@Nullable Void> answer = deregistered(id, service, level);
+        // The stream takes note at once: its client may register the instance again before it has the answer.
+        replies.expect();
         context.shared()
                 .execute(
                         caller,
-                        registrations.deregister(service, keys),
-                        Ack.at(level, replies.answering(id, () -> registrations.onDeregistered(service, keys))));
+                        command,
+                        Ack.at(
+                                level,
+                                outcome -> replies.complete(() -> {
+                                    if (outcome.isApplied()) {
+                                        registrations.onDeregistered(service, keys);
+                                    }
+                                    answer.done(outcome);
+                                })));
+    }
+
+    private Ack<@Nullable Void> deregistered(long id, ServiceName service, Ack.Level level) {
+        Ack<@Nullable Void> answer = replies.answering(id, () -> {});
+        return level == Ack.Level.LOCAL
+                ? answer
+                : context.shared().operator().deregistrations().confirming(service, client.id(), answer);
     }
 
     /** Only the first such message of a stream can remove anything, and each would look at all its registrations. */
@@ -214,7 +237,7 @@ final class ConnectSession {
         ServiceName service = context.decoder().service(query.getService(), defaultNamespace);
         context.shared().access().authorize(caller, Role.READ, service, "query");
         View view = context.decoder().view(query.getView());
-        replies.sendIfRoom(encoder.reply(id, context.shared().registry().snapshot(service), view));
+        replies.sendIfRoom(encoder.reply(id, context.shared().registry().lists().query(service, view, client), view));
         context.shared().queries().overRoster().increment();
     }
 

@@ -18,6 +18,7 @@ import io.roster.proto.v1.RegistryGrpc;
 import io.roster.proto.v1.ServiceSummary;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientInfo;
+import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.DurableCommand.DeregisterPersistentInstances;
 import io.roster.server.core.command.DurableCommand.RegisterPersistentInstances;
 import io.roster.server.core.command.EphemeralCommand.DeregisterInstances;
@@ -46,6 +47,7 @@ import io.roster.server.protocol.roster.call.ServiceSummaries;
 import io.roster.server.protocol.roster.call.UnaryMethods;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import io.roster.server.text.Text;
 import io.roster.server.transport.grpc.OutboundMarshaller;
 import java.util.List;
 import java.util.Map;
@@ -104,7 +106,8 @@ public final class RegistryCalls {
         if (!request.hasInstance()) {
             throw RegistryException.invalid("instance", "none", "an instance");
         }
-        Instance instance = NativeDecoder.within("instance", () -> decoder.instance(request.getInstance()));
+        Instance instance = shared.corrected(
+                caller, service, NativeDecoder.within("instance", () -> decoder.instance(request.getInstance())));
         RegisterInstanceResponse.Builder response = RegisterInstanceResponse.newBuilder();
         RegistryCommand<@Nullable Void> command;
         if (instance.isPersistent()) {
@@ -135,19 +138,24 @@ public final class RegistryCalls {
         shared.commands().authorize(caller, DeregisterInstances.class, service);
         InstanceKey key = decoder.instanceKey(request.getInstance());
         boolean isPersistent = NativeDecoder.isPersistent(request.hasEphemeral(), request.getEphemeral());
+        ClaimKey claim = AddressClients.claim(service, shared.corrected(caller, service, key));
         RegistryCommand<@Nullable Void> command = isPersistent
                 ? new DeregisterPersistentInstances(service, List.of(key), InstanceMatch.KEY)
-                : new DeregisterInstances(service, List.of(AddressClients.claim(service, key)));
+                : new DeregisterInstances(service, List.of(claim));
         return execute(caller, command, level)
-                .thenApply(outcome -> DeregisterInstanceResponse.newBuilder()
-                        .setRevision(outcome.revision())
-                        .build());
+                .thenCompose(outcome -> (level == Ack.Level.LOCAL
+                                ? CompletableFuture.completedFuture(true)
+                                : shared.operator().deregistrations().await(service, claim.clientId()))
+                        .thenApply(isConfirmed -> DeregisterInstanceResponse.newBuilder()
+                                .setRevision(outcome.revision())
+                                .setUnconfirmed(!isConfirmed)
+                                .build()));
     }
 
     private CompletableFuture<HeartbeatResponse> heartbeat(HeartbeatRequest request, Caller caller) {
         ServiceName service = decoder.service(request.getService());
         shared.commands().authorize(caller, RecordHeartbeat.class, service);
-        InstanceKey key = decoder.instanceKey(request.getInstance());
+        InstanceKey key = shared.corrected(caller, service, decoder.instanceKey(request.getInstance()));
         if (!AddressClients.mayRenew(shared.clients(), service, key, caller.authenticatedName())) {
             throw RegistryException.notFound(
                     key + " of " + service + " was registered by another user, register again");
@@ -163,7 +171,7 @@ public final class RegistryCalls {
     private ServiceSummary getService(GetServiceRequest request, Caller caller) {
         ServiceName service = decoder.service(request.getService());
         shared.access().authorize(caller, Role.READ, service, "GetService");
-        if (!registry.exists(service)) {
+        if (!registry.inheritance().exists(service)) {
             throw RegistryException.notFound("service " + service + " does not exist");
         }
         return ServiceSummaries.of(registry, service);
@@ -185,6 +193,6 @@ public final class RegistryCalls {
         shared.access().authorize(caller, Role.READ, service, "ListInstances");
         View view = decoder.view(request.getView());
         shared.queries().overRoster().increment();
-        return NativeEncoder.list(registry.snapshot(service), view);
+        return NativeEncoder.list(registry.lists().query(service, view, () -> Text.host(caller.from())), view);
     }
 }

@@ -76,7 +76,7 @@ record ServiceQuery(
     CompletableFuture<Page> page(Registry registry, EventLoop loop, int size, Predicate<ServiceName> readable) {
         CompletableFuture<Page> result = new CompletableFuture<>();
         List<ServiceName> page = new ArrayList<>();
-        Iterator<ServiceName> names = registry.names(namespace, null, after);
+        Iterator<ServiceName> names = registry.inheritance().names(namespace, null, after);
         loop.run(() -> loop.forEachInSlices(
                 new Iterator<ServiceName>() {
                     @Override

@@ -33,6 +33,11 @@ final class StreamReceipts implements Receipts {
         return () -> received >= number;
     }
 
+    @Override
+    public boolean isUnasked() {
+        return false;
+    }
+
     /**
      * The client has answered.
      *

@@ -36,6 +36,7 @@ import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Namespace;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
+import io.roster.server.core.model.Zones;
 import io.roster.server.move.ClientSource;
 import io.roster.server.move.ConfigSource;
 import io.roster.server.move.Source;
@@ -95,6 +96,8 @@ public final class RosterSource implements Source, ClientSource {
                 .setHello(Hello.newBuilder()
                         .setClientKind(ClientKind.CLIENT_KIND_CONNECTION)
                         .setApp(SourceLoad.APP)
+                        // No instance is in this zone, so the mirror gets whole lists.
+                        .putLabels(Zones.KEY, "*")
                         .setAcceptsParts(true)));
     }
 

@@ -22,9 +22,7 @@ class ConfigSelectionTest {
 
     private List<String> found(ConfigSelection selection) {
         List<String> found = new ArrayList<>();
-        selection
-                .in(configs.configs())
-                .forEachRemaining(entry -> found.add(entry.key().dataId()));
+        selection.in(configs.configs()).forEachRemaining(key -> found.add(key.dataId()));
         return found;
     }
 

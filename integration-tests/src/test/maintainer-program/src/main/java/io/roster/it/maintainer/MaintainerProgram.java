@@ -144,11 +144,11 @@ public final class MaintainerProgram {
         unhealthy.setHealthy(false);
         server.updateInstanceHealthStatus(service, unhealthy);
         check("healthy", server.getInstanceDetail(service, unhealthy).isHealthy(), false);
-        checkHealthCheck();
+        checkRules();
     }
 
     /** The server connects to this machine, where no program listens at the check port of the cluster. */
-    private void checkHealthCheck() throws NacosException {
+    private void checkRules() throws NacosException {
         Instance checked = instance("127.0.0.1");
         server.registerInstance(service, checked);
         while (server.getInstanceDetail(service, checked).isHealthy()) {

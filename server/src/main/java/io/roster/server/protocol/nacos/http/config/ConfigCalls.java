@@ -67,7 +67,7 @@ final class ConfigCalls extends NacosCalls {
 
     /** The version for the caller, or null. With the parameter tag only the version of this tag. */
     private @Nullable ConfigVersion version(Exchange exchange, ConfigKey key) {
-        ConfigEntry entry = configs.find(exchange.caller(), key, exchange.action());
+        ConfigEntry entry = configs.findOrInherit(exchange.caller(), key, exchange.action());
         String tag = exchange.parameters().find("tag");
         if (entry == null || tag == null) {
             return entry == null ? null : entry.versionFor(exchange.host(), labels(exchange));
@@ -285,7 +285,7 @@ final class ConfigCalls extends NacosCalls {
     }
 
     private String md5(Exchange exchange, ConfigKey key) {
-        ConfigEntry entry = configs.all().find(key);
+        ConfigEntry entry = configs.all().findOrInherit(key);
         ConfigVersion version = entry == null ? null : entry.versionFor(exchange.host(), labels(exchange));
         return version == null ? "" : version.digest().md5Text();
     }

@@ -141,7 +141,7 @@ final class ConfigPolls {
         /** A change may be for other clients only. */
         @Override
         public void onChange(ConfigKey key) {
-            ConfigEntry entry = configs.all().find(key);
+            ConfigEntry entry = configs.all().findOrInherit(key);
             ConfigVersion wanted = entry == null ? null : entry.versionFor(address, labels);
             String md5 = wanted == null ? "" : wanted.digest().md5Text();
             if (!md5.equals(Objects.requireNonNull(listened.get(key)).md5())) {
@@ -166,7 +166,7 @@ final class ConfigPolls {
 
         @Override
         public @Nullable ListeningClient describe(ConfigKey key, String md5) {
-            ConfigEntry entry = configs.all().find(key);
+            ConfigEntry entry = configs.all().findOrInherit(key);
             return isOver()
                     ? null
                     : ListeningClient.of(

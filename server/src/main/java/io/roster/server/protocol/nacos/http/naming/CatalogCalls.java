@@ -52,8 +52,10 @@ final class CatalogCalls extends NacosCalls {
     }
 
     private void names(Exchange exchange, Page page, String field) {
-        List<ServiceName> all = readable(
-                        exchange, reader.namespace(exchange.parameters()), reader.group(exchange.parameters()))
+        // Programs ask this, so it has the inherited services, too.
+        List<ServiceName> all = Streams.stream(registry.inheritance()
+                        .names(reader.namespace(exchange.parameters()), reader.group(exchange.parameters()), null))
+                .filter(access.readable(exchange.caller()))
                 .toList();
         exchange.data(object().put("count", all.size())
                 .putPOJO(field, page.cut(all).stream().map(ServiceName::name).toList()));

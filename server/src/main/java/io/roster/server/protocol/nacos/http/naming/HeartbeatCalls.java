@@ -104,10 +104,11 @@ final class HeartbeatCalls extends NacosCalls {
     private void record(
             Exchange exchange,
             ServiceName service,
-            InstanceKey address,
+            InstanceKey given,
             @Nullable Instance full,
             boolean hasCluster,
             Consumer<@Nullable Long> answer) {
+        InstanceKey address = shared.corrected(exchange.caller(), service, given);
         Instance present = AddressClients.mayRenew(
                         shared.clients(), service, address, exchange.caller().authenticatedName())
                 ? search.registeredBy(service, address)

@@ -18,6 +18,8 @@ import io.roster.server.core.model.Lease;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.AddressClients;
 import io.roster.server.core.state.ClaimView;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
@@ -31,6 +33,7 @@ import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.Parameters;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Requests for one instance: registration by its application, and overrides by operators. Thread: any. */
 final class InstanceCalls extends NacosCalls {
@@ -58,7 +61,8 @@ final class InstanceCalls extends NacosCalls {
      * Registers an instance on behalf of its own address, with a new lease. It replaces the instance that the address has
      * in this service, so that another cluster moves the instance.
      */
-    void register(Exchange exchange, ServiceName service, Instance instance, Runnable done) {
+    void register(Exchange exchange, ServiceName service, Instance given, Runnable done) {
+        Instance instance = shared.corrected(exchange.caller(), service, given);
         kinds.check(service, false);
         Client client = client(exchange, service, instance.key());
         shared.execute(
@@ -90,16 +94,28 @@ final class InstanceCalls extends NacosCalls {
 
     /** Removes the instance that an address has registered for itself, whatever its cluster. */
     void deregister(Exchange exchange, ServiceName service) {
-        InstanceKey key = reader.key(exchange.parameters());
-        Runnable absent = () -> answerWithoutRemoval(exchange, service, key);
-        Client client = shared.clients().find(AddressClients.id(service, key.ip(), key.port()));
-        if (!exchange.parameters().flag("ephemeral", true)) {
-            var command = new DeregisterPersistentInstances(service, List.of(key), InstanceMatch.ADDRESS);
-            execute(exchange, command, Map.of(RegistryException.Code.NOT_FOUND, absent));
+        boolean isEphemeral = exchange.parameters().flag("ephemeral", true);
+        InstanceKey given = reader.key(exchange.parameters());
+        InstanceKey key = isEphemeral ? shared.corrected(exchange.caller(), service, given) : given;
+        String id = AddressClients.id(service, key.ip(), key.port());
+        Client client = shared.clients().find(id);
+        Ack<@Nullable Void> answer = operator.deregistrations().confirming(service, id, exchange.whenDone(outcome -> {
+            if (outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)) {
+                answerWithoutRemoval(exchange, service, key);
+            } else {
+                Futures.rethrow(outcome.refusal());
+                exchange.data("ok");
+            }
+        }));
+        if (!isEphemeral) {
+            shared.execute(
+                    exchange.caller(),
+                    new DeregisterPersistentInstances(service, List.of(key), InstanceMatch.ADDRESS),
+                    answer);
         } else if (client == null) {
-            absent.run();
+            answerWithoutRemoval(exchange, service, key);
         } else {
-            execute(exchange, new DeregisterAll(service, client), Map.of(RegistryException.Code.NOT_FOUND, absent));
+            shared.execute(exchange.caller(), new DeregisterAll(service, client), answer);
         }
     }
 

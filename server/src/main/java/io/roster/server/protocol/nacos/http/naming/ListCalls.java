@@ -70,7 +70,7 @@ final class ListCalls extends NacosCalls {
     private ServiceSnapshot answer(Exchange exchange, ServiceName service, String clusters, View view, boolean isBare) {
         shared.queries().overHttp().increment();
         long nowMs = System.currentTimeMillis();
-        ServiceSnapshot snapshot = registry.snapshot(service);
+        ServiceSnapshot snapshot = registry.lists().query(service, view, exchange::host);
         Key key = new Key(exchange.api(), isBare, clusters, view, switches.cacheMs());
         Supplier<byte[]> encode = () -> encode(snapshot, key);
         // Requests for several clusters are rarely equal: their answers are not cached.

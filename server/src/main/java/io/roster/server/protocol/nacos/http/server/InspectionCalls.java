@@ -40,7 +40,8 @@ final class InspectionCalls extends NacosCalls {
                                 service,
                                 reader.key(parameters),
                                 reader.view(parameters, parameters.text("clusters", "")),
-                                parameters.text("user", "")),
+                                parameters.text("user", ""),
+                                parameters.text("caller", "")),
                 explanation -> exchange.data(Answer.of(explanation)));
     }
 }

@@ -90,14 +90,14 @@ final class NamespaceCalls extends NacosCalls {
     }
 
     private List<Item> items(Exchange exchange, String publicId) {
-        return operator.namespaces(exchange.caller()).stream()
+        return operator.namespaces().list(exchange.caller()).stream()
                 .map(namespace -> item(namespace, publicId))
                 .toList();
     }
 
     private @Nullable Namespace find(Exchange exchange, String id) {
         String wanted = reader.namespaceId(id);
-        return operator.namespaces(exchange.caller()).stream()
+        return operator.namespaces().list(exchange.caller()).stream()
                 .filter(namespace -> namespace.id().equals(wanted))
                 .findAny()
                 .orElse(null);
@@ -167,7 +167,7 @@ final class NamespaceCalls extends NacosCalls {
 
     private void execute(Exchange exchange, NamespaceCommand command) {
         boolean isNew = command instanceof NamespaceCommand.Put put && put.condition() == DeclareService.Condition.NEW;
-        operator.execute(exchange.caller(), command, exchange.whenDone(outcome -> {
+        operator.namespaces().execute(exchange.caller(), command, exchange.whenDone(outcome -> {
             if (outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)) {
                 throw notFound(command.id());
             } else if (!isNew || !outcome.isRefusedWith(RegistryException.Code.FAILED_PRECONDITION)) {

@@ -1,6 +1,6 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-package io.roster.server.protocol.roster.operator;
+package io.roster.server.protocol.roster.call;
 
 import com.google.common.collect.Maps;
 import com.google.protobuf.Message;
@@ -13,10 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** A call that each server answers about itself, also to the others. Thread: any. */
-record SharedCall<Q, R>(OtherServers others, MethodDescriptor<Q, R> method) {
+public record SharedCall<Q, R>(OtherServers others, MethodDescriptor<Q, R> method) {
 
-    /** @param own the response of this server; its caller is authorized already */
-    static <Q, R> SharedCall<Q, R> of(
+    /** Lets this server answer the call with {@code own}, whose caller is authorized already. */
+    public static <Q, R> SharedCall<Q, R> of(
             OperatorService operator, MethodDescriptor<Q, R> method, Function<Q, CompletableFuture<R>> own) {
         OtherServers others = operator.server().members().others();
         others.answer(
@@ -31,7 +31,7 @@ record SharedCall<Q, R>(OtherServers others, MethodDescriptor<Q, R> method) {
     }
 
     /** The responses of the other servers by their names; none unless they are wanted. */
-    CompletableFuture<Map<String, R>> ask(Q request, boolean isWanted) {
+    public CompletableFuture<Map<String, R>> ask(Q request, boolean isWanted) {
         return isWanted
                 ? others.call(method.getFullMethodName(), bytes(request))
                         .thenApply(all -> Maps.transformValues(

@@ -1,10 +1,11 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-package io.roster.server.cli.client;
+package io.roster.server.text;
 
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Locale;
+import java.util.Optional;
 
 /** Finds the name that somebody has mistyped. Stateless; thread: any. */
 public final class Suggestion {
@@ -15,16 +16,21 @@ public final class Suggestion {
 
     /** A question to add to an error; empty if no name is similar. */
     public static String of(String typed, Collection<String> names) {
+        return nearest(typed, names)
+                .map(name -> " (did you mean: " + name + "?)")
+                .orElse("");
+    }
+
+    /** The most similar name, if one is similar. */
+    public static Optional<String> nearest(String typed, Collection<String> names) {
         if (typed.length() > MAX_LENGTH) {
-            return "";
+            return Optional.empty();
         }
         String word = typed.toLowerCase(Locale.ROOT).replace('_', '-');
         return names.stream()
                 .filter(name ->
                         distance(word, name) <= 1 + word.length() / 5 || (word.length() > 3 && name.startsWith(word)))
-                .min(Comparator.comparingInt(name -> distance(word, name)))
-                .map(name -> " (did you mean: " + name + "?)")
-                .orElse("");
+                .min(Comparator.comparingInt(name -> distance(word, name)));
     }
 
     /** How many letters must be added, removed, replaced or exchanged with their neighbours. */

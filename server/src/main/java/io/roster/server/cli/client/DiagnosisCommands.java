@@ -1,0 +1,265 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.client;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.roster.proto.v1.CheckAddressesRequest;
+import io.roster.proto.v1.CheckAddressesResponse;
+import io.roster.proto.v1.ClientVersion;
+import io.roster.proto.v1.ListCallersRequest;
+import io.roster.proto.v1.ListCallersResponse;
+import io.roster.proto.v1.ListClientVersionsRequest;
+import io.roster.proto.v1.ListClientVersionsResponse;
+import io.roster.proto.v1.ListUnusedRequest;
+import io.roster.proto.v1.ListUnusedResponse;
+import io.roster.proto.v1.ServiceCaller;
+import io.roster.proto.v1.ServiceRef;
+import io.roster.proto.v1.WhyRequest;
+import io.roster.proto.v1.WhyResponse;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands {@code why}, {@code callers}, {@code unused}, {@code addresses} and {@code versions}. */
+final class DiagnosisCommands {
+
+    private static final int MAX_NAMED = 10;
+
+    private DiagnosisCommands() {}
+
+    /** Who subscribes to a service, in one line; empty if no program does, or if the server is too old to answer. */
+    static String callersOf(Connection server, ServiceRef service) {
+        try {
+            return text(server.diagnosis()
+                    .listCallers(
+                            ListCallersRequest.newBuilder().setService(service).build())
+                    .getCallersList());
+        } catch (StatusRuntimeException refusal) {
+            if (refusal.getStatus().getCode() == Status.Code.UNIMPLEMENTED
+                    || refusal.getStatus().getCode() == Status.Code.NOT_FOUND) {
+                return "";
+            }
+            throw refusal;
+        }
+    }
+
+    private static String text(List<ServiceCaller> callers) {
+        return callers.stream()
+                        .limit(MAX_NAMED)
+                        .map(each -> each.getApp().isEmpty() ? each.getHost() : each.getApp() + " on " + each.getHost())
+                        .collect(Collectors.joining(", "))
+                + (callers.size() > MAX_NAMED ? " and " + (callers.size() - MAX_NAMED) + " more" : "");
+    }
+
+    @Command(
+            description =
+                    "Explains why a call may have failed: when the instance left the list, and when the caller got that list. The exit code is 3 if the servers no longer know.")
+    static final class Why extends ServerCommand {
+
+        @Parameters(
+                index = "0",
+                paramLabel = "CALLER",
+                description = "The IP address or the application of the calling program.")
+        private String caller = "";
+
+        @Parameters(index = "1", paramLabel = "INSTANCE", description = "The address that it has called, as IP:PORT.")
+        private String address = "";
+
+        @Option(
+                names = "--at",
+                paramLabel = "TIME",
+                description =
+                        "When, such as 14:03:12.250 or 2026-03-01T14:03:12, in the time zone of this machine. Default: now.")
+        private String time = "";
+
+        @Option(names = "--service", paramLabel = "SERVICE", description = "The service, if several have this address.")
+        private String service = "";
+
+        @Mixin
+        private final GroupOptions group = new GroupOptions();
+
+        @Override
+        void run(Connection server, PrintWriter out) {
+            WhyRequest.Builder request = WhyRequest.newBuilder()
+                    .setCaller(caller)
+                    .setInstance(InstanceArgument.key(address, ""))
+                    .setAtMs(time.isEmpty() ? 0 : epochMs(time, ZonedDateTime.now(ZoneId.systemDefault())));
+            WhyResponse answer = server.diagnosis()
+                    .why((service.isEmpty() ? request : request.setService(group.service(service))).build());
+            List<WhyResponse.Step> steps = new ArrayList<>(answer.getChangesList());
+            steps.addAll(answer.getDeliveriesList());
+            steps.add(WhyResponse.Step.newBuilder()
+                    .setAtMs(answer.getAtMs())
+                    .setText("the call")
+                    .build());
+            steps.sort(Comparator.comparingLong(WhyResponse.Step::getAtMs));
+            Table table = new Table("TIME", address + " OF " + ServiceArgument.text(answer.getService()));
+            DateTimeFormatter format =
+                    DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT).withZone(ZoneId.systemDefault());
+            steps.forEach(each -> table.row(format.format(Instant.ofEpochMilli(each.getAtMs())), each.getText()));
+            print(answer, table, out);
+            if (!isJson()) {
+                out.println(Table.printable(answer.getText()));
+            }
+            requireComplete(answer.getProblem());
+            if (answer.getVerdict() == WhyResponse.Verdict.VERDICT_UNSPECIFIED) {
+                throw CommandException.found("the cause is not known");
+            }
+        }
+
+        /** A time of day is the last one that was. */
+        static long epochMs(String text, ZonedDateTime now) {
+            try {
+                if (!text.contains("-")) {
+                    ZonedDateTime today = now.with(LocalTime.parse(text.indexOf(':') == 1 ? '0' + text : text));
+                    return (today.isAfter(now.plusMinutes(1)) ? today.minusDays(1) : today)
+                            .toInstant()
+                            .toEpochMilli();
+                }
+                return DateTimeFormatter.ISO_DATE_TIME
+                        .withZone(now.getZone())
+                        .parse(text.replace(' ', 'T'), Instant::from)
+                        .toEpochMilli();
+            } catch (DateTimeParseException malformed) {
+                throw new CommandException(
+                        "--at: " + text + " (expected: a time such as 14:03:12 or 2026-03-01T14:03:12)");
+            }
+        }
+    }
+
+    @Command(description = "Lists the applications that subscribe to a service: those that would notice its end.")
+    static final class Callers extends ServerCommand {
+
+        @Mixin
+        private final ServiceArgument service = new ServiceArgument();
+
+        @Override
+        void run(Connection server, PrintWriter out) {
+            ListCallersResponse answer = server.diagnosis()
+                    .listCallers(ListCallersRequest.newBuilder()
+                            .setService(service.ref())
+                            .build());
+            if (answer.getCallersCount() == 0) {
+                service.requireIn(server);
+            }
+            Table table = new Table("APP", "HOST", "CLIENTS", "NAMESPACE", "SERVER");
+            answer.getCallersList()
+                    .forEach(each -> table.row(
+                            orDash(each.getApp()),
+                            each.getHost(),
+                            each.getClients(),
+                            each.getNamespace(),
+                            orDash(each.getServer())));
+            print(answer, table, out);
+            requireComplete(answer.getProblem());
+        }
+    }
+
+    private static String orDash(String text) {
+        return text.isEmpty() ? "-" : text;
+    }
+
+    @Command(
+            description =
+                    "Lists subscriptions to services that have never existed, and services that no program uses. The exit code is 3 if there are any.")
+    static final class Unused extends ServerCommand {
+
+        @Option(
+                names = "--for",
+                paramLabel = "TIME",
+                description = "For how long a service has had no subscriber and no query, such as 12h. Default: 30d.")
+        private String time = "30d";
+
+        @Override
+        void run(Connection server, PrintWriter out) {
+            long ms = millis("--for", time);
+            ListUnusedResponse answer = server.diagnosis()
+                    .listUnused(ListUnusedRequest.newBuilder().setUnusedMs(ms).build());
+            Table table = new Table("SERVICE", "FINDING");
+            answer.getMissingList()
+                    .forEach(each -> table.row(
+                            ServiceArgument.text(each.getService()),
+                            "has never existed; subscribed by " + text(each.getCallersList())
+                                    + (each.hasSimilar()
+                                            ? " (did you mean: " + ServiceArgument.text(each.getSimilar()) + "?)"
+                                            : "")));
+            String since = answer.getUnusedMs() < ms
+                    ? "since the start of a server " + Table.duration(answer.getUnusedMs()) + " ago"
+                    : "for " + time;
+            answer.getUnusedList()
+                    .forEach(each -> table.row(ServiceArgument.text(each), "no subscriber and no query " + since));
+            print(answer, table, out);
+            requireComplete(answer.getProblem());
+            if (answer.getMissingCount() + answer.getUnusedCount() > 0) {
+                throw CommandException.found(
+                        answer.getMissingCount() + " missing, " + answer.getUnusedCount() + " unused");
+            }
+        }
+    }
+
+    @Command(
+            description =
+                    "Lists registered addresses that accept no connections, or differ from those of their clients. The exit code is 3 if there are any.")
+    static final class Addresses extends ServerCommand {
+
+        @Override
+        void run(Connection server, PrintWriter out) {
+            CheckAddressesResponse answer =
+                    server.diagnosis().checkAddresses(CheckAddressesRequest.getDefaultInstance());
+            Table table = new Table("SERVICE", "INSTANCE", "PROBLEM");
+            answer.getAddressesList()
+                    .forEach(each -> table.row(
+                            ServiceArgument.text(each.getService()),
+                            Table.address(each.getInstance()),
+                            each.getText()));
+            print(answer, table, out);
+            requireComplete(answer.getProblem());
+            if (answer.getAddressesCount() > 0) {
+                throw CommandException.found(
+                        "to correct an address: roster service set SERVICE --addresses IP=connection");
+            }
+        }
+    }
+
+    @Command(description = "Lists the libraries of all clients. The exit code is 3 if one has a known fault.")
+    static final class Versions extends ServerCommand {
+
+        @Override
+        void run(Connection server, PrintWriter out) {
+            ListClientVersionsResponse answer =
+                    server.diagnosis().listClientVersions(ListClientVersionsRequest.getDefaultInstance());
+            Table table = new Table("LIBRARY", "LANGUAGE", "CLIENTS", "APPS");
+            answer.getVersionsList()
+                    .forEach(each -> table.row(
+                            orDash(each.getLibrary()),
+                            orDash(each.getLanguage()),
+                            each.getClients(),
+                            orDash(String.join(",", each.getAppsList()))));
+            print(answer, table, out);
+            for (ClientVersion version : isJson() ? List.<ClientVersion>of() : answer.getVersionsList()) {
+                version.getFaultsList().forEach(fault -> {
+                    out.println(Table.printable(version.getLibrary() + ": " + fault.getText()));
+                    out.println(Table.printable("  fixed in " + fault.getFixedIn() + "; " + fault.getSource()));
+                });
+            }
+            requireComplete(answer.getProblem());
+            if (answer.getVersionsList().stream().anyMatch(each -> each.getFaultsCount() > 0)) {
+                throw CommandException.found("some clients have known faults");
+            }
+        }
+    }
+}

@@ -1,0 +1,125 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.client;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.roster.proto.v1.DeleteServiceRequest;
+import io.roster.proto.v1.GetServiceRequest;
+import io.roster.proto.v1.ServiceDeclaration;
+import io.roster.proto.v1.ServiceSummary;
+import io.roster.proto.v1.SetServiceRequest;
+import io.roster.server.core.model.TrafficRules;
+import java.io.PrintWriter;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The commands {@code service ...}. */
+final class ServiceCommands {
+
+    private ServiceCommands() {}
+
+    @Command(
+            description = "Sets the rules of a service about its traffic, or shows them. The value off removes a rule.")
+    static final class SetRules extends ServerCommand {
+
+        @Mixin
+        private final ServiceArgument service = new ServiceArgument();
+
+        @Option(
+                names = "--slow-start",
+                paramLabel = "TIME",
+                description = "How long the weight of a new instance rises, such as 60s.")
+        private @Nullable String slowStart;
+
+        @Option(
+                names = "--same-zone",
+                paramLabel = "COUNT",
+                description = "Callers get only the instances of their zone while so many of these are healthy.")
+        private @Nullable String sameZone;
+
+        @Option(
+                names = "--addresses",
+                paramLabel = "RULES",
+                description = "Replaces wrong addresses, such as 172.17.0.0/16=connection or 10.0.0.7=10.1.0.7.")
+        private @Nullable String addresses;
+
+        @Override
+        void run(Connection server, PrintWriter out) {
+            Map<String, @Nullable String> rules = new LinkedHashMap<>();
+            rules.put(TrafficRules.SLOW_START, slowStart);
+            rules.put(TrafficRules.SAME_ZONE, sameZone);
+            rules.put(TrafficRules.ADDRESSES, addresses);
+            if (rules.values().stream().allMatch(Objects::isNull)) {
+                service.requireIn(server);
+            }
+            ServiceSummary summary = present(server);
+            ServiceDeclaration.Builder declaration = summary.getDeclaration().toBuilder();
+            rules.forEach((key, value) -> {
+                if ("off".equals(value)) {
+                    declaration.removeMetadata(key);
+                } else if (value != null) {
+                    declaration.putMetadata(key, value);
+                }
+            });
+            if (!declaration.build().equals(summary.getDeclaration())) {
+                summary = server.operator()
+                        .setService(SetServiceRequest.newBuilder()
+                                .setService(service.ref())
+                                .setDeclaration(declaration)
+                                .setExpectedRevision(summary.getSettingsRevision())
+                                .build());
+            }
+            Table table = new Table("RULE", "VALUE");
+            rules.keySet()
+                    .forEach(key -> table.row(
+                            key.substring(key.indexOf('.') + 1), declaration.getMetadataOrDefault(key, "off")));
+            print(summary, table, out);
+        }
+
+        /** Rules can be set before the first instance is registered. */
+        private ServiceSummary present(Connection server) {
+            try {
+                return server.registry()
+                        .getService(GetServiceRequest.newBuilder()
+                                .setService(service.ref())
+                                .build());
+            } catch (StatusRuntimeException refusal) {
+                if (refusal.getStatus().getCode() != Status.Code.NOT_FOUND) {
+                    throw refusal;
+                }
+                return ServiceSummary.getDefaultInstance();
+            }
+        }
+    }
+
+    @Command(description = "Removes a service without instances, with its settings.")
+    static final class Delete extends ServerCommand {
+
+        @Mixin
+        private final ServiceArgument service = new ServiceArgument();
+
+        @Option(names = "--force", description = "Remove it even if programs subscribe to it.")
+        private boolean isForced;
+
+        @Override
+        void run(Connection server, PrintWriter out) {
+            String callers = isForced ? "" : DiagnosisCommands.callersOf(server, service.ref());
+            if (!callers.isEmpty()) {
+                throw new CommandException("these programs would notice: " + callers + " (expected: none, or --force)");
+            }
+            print(
+                    server.operator()
+                            .deleteService(DeleteServiceRequest.newBuilder()
+                                    .setService(service.ref())
+                                    .build()),
+                    "Deleted.",
+                    out);
+        }
+    }
+}

@@ -1,0 +1,82 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.core.model;
+
+import io.roster.server.text.Text;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Corrects the addresses that programs register, for example that of a container which other machines cannot reach. The rule
+ * {@code 172.17.0.0/16=connection} replaces each address of this network by the one from which its client connects; a rule can
+ * also name an address. Immutable.
+ *
+ * @param ofServer the rules for all services; those of a service come first
+ */
+public record AddressRules(NetworkMap ofServer) {
+
+    /** The key in the metadata of a corrected instance that has its registered address. */
+    public static final String REGISTERED = "roster.registered-ip";
+
+    public static final String EXPECTED = "comma-separated rules such as 172.17.0.0/16=connection,10.0.0.7=10.1.0.7";
+
+    private static final String CONNECTION = "connection";
+
+    /** Reads rules; null if they are not valid. */
+    public static @Nullable NetworkMap parse(String text) {
+        return NetworkMap.parse(text, value -> value.equals(CONNECTION) || IpNetwork.literal(value) != null);
+    }
+
+    /** Whether there is a rule for a service. */
+    public boolean applyTo(ServiceSettings settings) {
+        return !ofServer.isEmpty() || !TrafficRules.addresses(settings).isEmpty();
+    }
+
+    /**
+     * The key that the rules make of a registered one.
+     *
+     * @param from the address of the client, {@code ip:port}
+     */
+    public InstanceKey corrected(ServiceSettings settings, InstanceKey key, String from) {
+        if (!applyTo(settings)) {
+            return key;
+        }
+        NetworkMap own = parse(TrafficRules.addresses(settings));
+        String value = own == null ? "" : own.valueOf(key.ip());
+        value = value.isEmpty() ? ofServer.valueOf(key.ip()) : value;
+        String ip = value.equals(CONNECTION) ? Text.host(from) : value;
+        return ip.isEmpty() || ip.equals(key.ip()) ? key : new InstanceKey(ip, key.port(), key.cluster());
+    }
+
+    /** The same for an ephemeral instance. One that is corrected already, and a copy, stay as they are. */
+    public Instance corrected(ServiceSettings settings, Instance instance, String from) {
+        if (!applyTo(settings)
+                || instance.isPersistent()
+                || instance.metadata().containsKey(REGISTERED)
+                || Copies.isCopy(instance)) {
+            return instance;
+        }
+        InstanceKey key = corrected(settings, instance.key(), from);
+        if (key.equals(instance.key())) {
+            return instance;
+        }
+        Map<String, String> metadata = new HashMap<>(instance.metadata());
+        metadata.put(REGISTERED, instance.key().ip());
+        return new Instance(key, instance.weight(), instance.isEnabled(), instance.isHealthy(), metadata);
+    }
+
+    /** An instance as its program has registered it. */
+    public static Instance registered(Instance instance) {
+        String ip = instance.metadata().get(REGISTERED);
+        // Clients can write this key, too.
+        if (ip == null || IpNetwork.literal(ip) == null) {
+            return instance;
+        }
+        Map<String, String> metadata = new HashMap<>(instance.metadata());
+        metadata.remove(REGISTERED);
+        InstanceKey key =
+                new InstanceKey(ip, instance.key().port(), instance.key().cluster());
+        return new Instance(key, instance.weight(), instance.isEnabled(), instance.isHealthy(), metadata);
+    }
+}

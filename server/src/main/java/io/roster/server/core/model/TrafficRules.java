@@ -1,0 +1,99 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.core.model;
+
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.Text;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules about traffic in the metadata of a service or an instance. A request with an invalid rule is refused. A stored one has
+ * no effect, because an earlier version may have accepted it. Stateless; thread: any.
+ */
+public final class TrafficRules {
+
+    /** How long the weight of a new instance rises, such as {@code 60s}. The value of an instance comes before that of its service. */
+    public static final String SLOW_START = "roster.slow-start";
+
+    /** Of a service: how many healthy instances a zone needs, so that its callers get no others. */
+    public static final String SAME_ZONE = "roster.same-zone";
+
+    /** Of a service: see {@link AddressRules}. */
+    public static final String ADDRESSES = "roster.addresses";
+
+    /** Consumers see this key during a slow start, with the share of the weight, such as {@code 40%}. */
+    public static final String STARTING = "roster.starting";
+
+    /** The same as {@link #SLOW_START} in milliseconds, like Nacos's keys for heartbeats. */
+    private static final String SLOW_START_MS = "preserved.slow.start";
+
+    private static final long MAX_SLOW_START_MS = 86_400_000;
+    private static final Pattern COUNT = Pattern.compile("[1-9][0-9]{0,5}");
+
+    private TrafficRules() {}
+
+    /** Checks the rules in the metadata of a request. */
+    static void check(Map<String, String> metadata) {
+        if (metadata.isEmpty()) {
+            return;
+        }
+        String time = metadata.get(SLOW_START);
+        if (time != null && (Text.millis(time) < 0 || Text.millis(time) > MAX_SLOW_START_MS)) {
+            throw invalid(SLOW_START, time, "a time such as 60s or 5m, at most 1d");
+        }
+        String count = metadata.get(SAME_ZONE);
+        if (count != null && !COUNT.matcher(count).matches()) {
+            throw invalid(SAME_ZONE, count, "the number of healthy instances that a zone needs, at least 1");
+        }
+        String rules = metadata.get(ADDRESSES);
+        if (rules != null && AddressRules.parse(rules) == null) {
+            throw invalid(ADDRESSES, rules, AddressRules.EXPECTED);
+        }
+    }
+
+    private static RegistryException invalid(String key, String value, String expected) {
+        return RegistryException.invalid("metadata[" + key + "]", value, expected);
+    }
+
+    /** How long the weight of a new instance rises; 0 if it has its whole weight at once. */
+    public static long slowStartMs(ServiceSettings settings, Instance instance) {
+        long own = slowStartMs(instance.metadata());
+        return Math.min(MAX_SLOW_START_MS, Math.max(0, own >= 0 ? own : slowStartMs(of(settings))));
+    }
+
+    private static long slowStartMs(Map<String, String> metadata) {
+        if (metadata.isEmpty()) {
+            return -1;
+        }
+        String time = metadata.get(SLOW_START);
+        if (time != null) {
+            return Text.millis(time);
+        }
+        String ms = metadata.get(SLOW_START_MS);
+        return ms == null ? -1 : Text.millis(ms + "ms");
+    }
+
+    /** The share of its weight in percent that a listed instance has during its slow start; else 0. */
+    public static int startingPercent(@Nullable Instance listed) {
+        String share = listed == null ? "" : listed.metadata().getOrDefault(STARTING, "");
+        return share.matches("[0-9]{2}%") ? Integer.parseInt(share.substring(0, 2)) : 0;
+    }
+
+    /** The value of {@link #SAME_ZONE}; 0 if all callers get all instances. */
+    public static int sameZone(ServiceSettings settings) {
+        String count = settings.declared() == null ? null : of(settings).get(SAME_ZONE);
+        return count != null && COUNT.matcher(count).matches() ? Integer.parseInt(count) : 0;
+    }
+
+    /** The value of {@link #ADDRESSES}, or empty. */
+    public static String addresses(ServiceSettings settings) {
+        return settings.declared() == null ? "" : of(settings).getOrDefault(ADDRESSES, "");
+    }
+
+    private static Map<String, String> of(ServiceSettings settings) {
+        Map<String, String> declared = settings.declared();
+        return declared == null ? Map.of() : declared;
+    }
+}

@@ -1,0 +1,87 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.core.state;
+
+import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceOverride;
+import io.roster.server.core.model.ServiceName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One service during a look at all services. Only valid within the visit, on the loop of its shard. */
+public final class ScannedService {
+
+    /** Services and registrations in one slice: about a millisecond. */
+    private static final int SLICE = 4_000;
+
+    private final RegistryShard shard;
+    private final ServiceState service;
+
+    private ScannedService(RegistryShard shard, ServiceState service) {
+        this.shard = shard;
+        this.service = service;
+    }
+
+    /**
+     * Visits all services in slices, also those that only have subscribers. Any thread.
+     *
+     * @param visitor may pass on results; shards call it at the same time
+     */
+    public static <T> CompletableFuture<List<T>> scan(
+            Registry registry, BiConsumer<ScannedService, Consumer<T>> visitor) {
+        return RegistryShard.copyAll(registry.shards(), (shard, done) -> {
+            List<T> found = new ArrayList<>();
+            shard.loop()
+                    .inSlices(
+                            shard.services().all().iterator(),
+                            SLICE,
+                            0,
+                            service -> {
+                                visitor.accept(new ScannedService(shard, service), found::add);
+                                return 1 + service.claimCount();
+                            },
+                            () -> done.accept(found));
+        });
+    }
+
+    public ServiceName name() {
+        return service.name();
+    }
+
+    public boolean exists() {
+        return service.exists();
+    }
+
+    /** The newest registration of each instance, in no order. */
+    public List<Registration> claims() {
+        return service.instances().newest();
+    }
+
+    /** What consumers see of a registration, or null. */
+    public @Nullable Instance listed(Registration claim) {
+        return service.visible(claim.instance().key());
+    }
+
+    public @Nullable InstanceOverride override(Registration claim) {
+        return service.override(claim.instance().key());
+    }
+
+    public boolean isSubscribed() {
+        return !service.list().listeners().isEmpty();
+    }
+
+    /** Whether it has had a subscriber or a query on this server within the last time. */
+    public boolean wasUsedWithin(long ms) {
+        long sinceMs = shard.loop().nowMs() - ms;
+        return service.list().isSubscribedSince(sinceMs) || service.list().queriedAtMs > sinceMs;
+    }
+
+    /** Whether it has had an instance, as far as the server remembers. */
+    public boolean hadInstances() {
+        return service.history != null || !shard.history().of(name()).changes().isEmpty();
+    }
+}

@@ -1,0 +1,30 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.health.probe;
+
+import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.text.Text;
+
+/**
+ * A registered address that is probably wrong.
+ *
+ * @param isUnreachable whether it has accepted no connection; otherwise it only differs from {@code connectedFrom}
+ * @param connectedFrom the IP address from which its client connects
+ * @param likely the address that is probably the right one, or empty
+ */
+public record AddressProblem(
+        ServiceName service, InstanceKey instance, boolean isUnreachable, String connectedFrom, String likely) {
+
+    /** A sentence for people. */
+    public String text() {
+        if (!isUnreachable) {
+            return "its client connects from " + connectedFrom + "; if callers cannot reach " + instance.ip()
+                    + ", that is the likely address";
+        }
+        return "it accepts no connection"
+                + (likely.isEmpty()
+                        ? ""
+                        : ", but " + Text.address(likely, instance.port()) + " does, from where its client connects");
+    }
+}

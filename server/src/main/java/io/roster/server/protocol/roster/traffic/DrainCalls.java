@@ -1,0 +1,271 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.roster.traffic;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import io.grpc.ServerServiceDefinition;
+import io.roster.proto.v1.DrainAllRequest;
+import io.roster.proto.v1.DrainEffect;
+import io.roster.proto.v1.DrainsGrpc;
+import io.roster.proto.v1.InstanceSelector;
+import io.roster.proto.v1.ListDrainsResponse;
+import io.roster.proto.v1.ServiceEffect;
+import io.roster.proto.v1.ServiceEffect.Loss;
+import io.roster.proto.v1.UndrainRequest;
+import io.roster.server.core.command.DurableCommand.ReplaceOverrides;
+import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.InstanceOverride;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.core.state.OverrideView;
+import io.roster.server.core.state.Registration;
+import io.roster.server.core.state.Registry;
+import io.roster.server.core.state.ScannedService;
+import io.roster.server.operator.OperatorService;
+import io.roster.server.operator.PropagationOperations;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.roster.call.NativeEncoder;
+import io.roster.server.protocol.roster.call.RosterContext;
+import io.roster.server.protocol.roster.call.UnaryMethods;
+import io.roster.server.security.Caller;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** The Drains service. Its calls run on threads that may wait. */
+public final class DrainCalls {
+
+    private static final int MAX_SERVICES = 1_000;
+    private static final int MAX_WITH_CALLERS = 100;
+    private static final int MAX_NAMED = 10;
+
+    /** Services that are changed or waited for at the same time. */
+    private static final int AT_ONCE = 50;
+
+    /** The overrides of one command: each may have a kilobyte of metadata. */
+    private static final int MAX_OVERRIDES = 200;
+
+    /** When the time is over, subscribers of the remaining services still get this long to confirm their lists. */
+    private static final long LEAST_WAIT_MS = 100;
+
+    private final OperatorService operator;
+    private final Registry registry;
+    private final Callers callers;
+
+    /**
+     * The selected instances of one service.
+     *
+     * @param overrides for each of them its present override, or an empty one
+     * @param healthy how many instances of the service take calls
+     * @param left how many of these are not selected
+     */
+    private record Selected(
+            ServiceName service, Map<InstanceKey, Optional<InstanceOverride>> overrides, int healthy, int left) {
+
+        Loss loss() {
+            return healthy > 0 && left == 0
+                    ? Loss.LOSS_ALL
+                    : 2 * left < healthy ? Loss.LOSS_MORE_THAN_HALF : Loss.LOSS_UNSPECIFIED;
+        }
+
+        ServiceEffect.Builder effect() {
+            return ServiceEffect.newBuilder()
+                    .setService(NativeEncoder.ref(service))
+                    .setInstances(overrides.size())
+                    .setHealthyBefore(healthy)
+                    .setHealthyAfter(left)
+                    .setLoss(loss());
+        }
+    }
+
+    private DrainCalls(RosterContext context) {
+        this.operator = context.shared().operator();
+        this.registry = context.shared().registry();
+        this.callers = new Callers(context);
+    }
+
+    /** The service with all its calls. */
+    public static ServerServiceDefinition definition(RosterContext context) {
+        DrainCalls calls = new DrainCalls(context);
+        UnaryMethods methods = new UnaryMethods(context.shared(), DrainsGrpc.getServiceDescriptor());
+        methods.waiting(DrainsGrpc.getRehearseMethod(), context.waiting(), (request, caller) -> {
+            List<Selected> all = calls.find(calls.selection(caller, request.getSelector(), "Rehearse"));
+            return calls.effect(all.stream().map(Selected::effect).toList()).build();
+        });
+        methods.waiting(DrainsGrpc.getDrainMethod(), context.waiting(), calls::drain);
+        methods.waiting(DrainsGrpc.getUndrainMethod(), context.waiting(), calls::undrain);
+        methods.waiting(DrainsGrpc.getListDrainsMethod(), context.waiting(), (request, caller) -> calls.list(caller));
+        return methods.service().build();
+    }
+
+    private Selection selection(Caller caller, InstanceSelector selector, String action) {
+        operator.authorize(caller, action);
+        return Selection.of(selector, registry.traffic().zones());
+    }
+
+    /** The services with selected instances, those with the greatest loss first. */
+    private List<Selected> find(Selection selection) {
+        List<Selected> all = ScannedService.<Selected>scan(registry, (service, found) -> {
+                    Map<InstanceKey, Optional<InstanceOverride>> overrides = new HashMap<>();
+                    int healthy = 0;
+                    int left = 0;
+                    for (Registration claim : service.claims()) {
+                        Instance listed = service.listed(claim);
+                        int calls = listed != null && listed.takesCalls() ? 1 : 0;
+                        healthy += calls;
+                        if (selection.has(claim, service.override(claim))) {
+                            overrides.put(claim.instance().key(), Optional.ofNullable(service.override(claim)));
+                        } else {
+                            left += calls;
+                        }
+                    }
+                    if (!overrides.isEmpty()) {
+                        found.accept(new Selected(service.name(), overrides, healthy, left));
+                    }
+                })
+                .join();
+        if (all.isEmpty()) {
+            throw RegistryException.notFound("no instance has the " + selection);
+        }
+        return all.stream()
+                .sorted(Comparator.comparing(Selected::loss).reversed().thenComparing(Selected::service))
+                .toList();
+    }
+
+    private DrainEffect drain(DrainAllRequest request, Caller caller) {
+        Selection selection = selection(caller, request.getSelector(), "Drain");
+        long deadlineMs = registry.nowMs() + PropagationOperations.timeoutMs(request.getTimeoutMs());
+        List<Selected> all = find(selection);
+        List<String> emptied = all.stream()
+                .filter(each -> each.loss() == Loss.LOSS_ALL)
+                .map(each -> each.service().toString())
+                .toList();
+        if (!emptied.isEmpty() && !request.getForce()) {
+            throw RegistryException.precondition("no healthy instance would be left in "
+                    + String.join(", ", emptied.subList(0, Math.min(MAX_NAMED, emptied.size())))
+                    + (emptied.size() > MAX_NAMED ? " and " + (emptied.size() - MAX_NAMED) + " more" : "")
+                    + "; nothing was drained (expected: force)");
+        }
+        forEach(all, each -> {
+            Map<InstanceKey, Optional<InstanceOverride>> changed = new HashMap<>();
+            each.overrides().forEach((key, present) -> {
+                InstanceOverride drained = selection.drained(present.orElse(null));
+                if (drained != null && !drained.equals(present.orElse(null))) {
+                    changed.put(key, Optional.of(drained));
+                }
+            });
+            return replace(caller, each.service(), changed);
+        });
+        List<ServiceEffect.Builder> effects = forEach(
+                all,
+                each -> operator.propagation()
+                        .await(caller, each.service(), 0, Math.max(LEAST_WAIT_MS, deadlineMs - registry.nowMs()))
+                        .thenApply(report -> each.effect()
+                                .setBehind(report.subscribers().behind())
+                                .setProblem(report.subscribers().problem())));
+        return effect(effects)
+                .setComplete(effects.stream()
+                        .allMatch(each ->
+                                each.getBehind() == 0 && each.getProblem().isEmpty()))
+                .build();
+    }
+
+    private DrainEffect undrain(UndrainRequest request, Caller caller) {
+        Selection selection = selection(caller, request.getSelector(), "Undrain");
+        Map<ServiceName, Map<InstanceKey, Optional<InstanceOverride>>> changed = new TreeMap<>();
+        for (OverrideView each : registry.overrides().join()) {
+            if (selection.hasDrained(each.override())) {
+                changed.computeIfAbsent(each.service(), first -> new HashMap<>())
+                        .put(each.key(), Optional.ofNullable(selection.undrained(each.override())));
+            }
+        }
+        if (changed.isEmpty()) {
+            throw RegistryException.notFound("no drain of the " + selection + " is in force");
+        }
+        return effect(forEach(List.copyOf(changed.entrySet()), each -> {
+                    int before = healthy(each.getKey());
+                    return replace(caller, each.getKey(), each.getValue())
+                            .thenApply(done -> new Selected(each.getKey(), each.getValue(), before, before)
+                                    .effect()
+                                    .setHealthyAfter(healthy(each.getKey())));
+                }))
+                .build();
+    }
+
+    private int healthy(ServiceName service) {
+        ServiceSnapshot list = registry.snapshot(service);
+        return list.origin() != null
+                ? 0
+                : (int) list.all().instances().stream()
+                        .filter(Instance::takesCalls)
+                        .count();
+    }
+
+    private ListDrainsResponse list(Caller caller) {
+        ListDrainsResponse.Builder answer = ListDrainsResponse.newBuilder();
+        operator.overrides(caller, null).join().stream()
+                .flatMap(each -> Selection.drainsOf(each.override()))
+                .collect(Collectors.groupingBy(
+                        each -> each,
+                        () -> new TreeMap<>(Comparator.comparing(InstanceSelector::toString)),
+                        Collectors.counting()))
+                .forEach((selector, count) ->
+                        answer.addDrainsBuilder().setSelector(selector).setInstances(count.intValue()));
+        return answer.build();
+    }
+
+    /** Sets overrides of one service, and removes the empty ones. */
+    private CompletableFuture<?> replace(
+            Caller caller, ServiceName service, Map<InstanceKey, Optional<InstanceOverride>> overrides) {
+        CompletableFuture<?> done = CompletableFuture.completedFuture(true);
+        for (var part : Iterables.partition(overrides.entrySet(), MAX_OVERRIDES)) {
+            Map<InstanceKey, InstanceOverride> set = new HashMap<>();
+            Set<InstanceKey> removed = new HashSet<>();
+            part.forEach(each -> each.getValue()
+                    .ifPresentOrElse(value -> set.put(each.getKey(), value), () -> removed.add(each.getKey())));
+            done = done.thenCompose(before -> operator.execute(caller, new ReplaceOverrides(service, set, removed)));
+        }
+        return done;
+    }
+
+    /** Does something for many services, some at a time, and waits for the results. */
+    private static <T, R> List<R> forEach(List<T> all, Function<T, CompletableFuture<? extends R>> work) {
+        List<R> results = new ArrayList<>();
+        for (List<T> part : Lists.partition(all, AT_ONCE)) {
+            part.stream().map(work).toList().forEach(result -> results.add(result.join()));
+        }
+        return results;
+    }
+
+    private DrainEffect.Builder effect(List<ServiceEffect.Builder> services) {
+        forEach(
+                services.subList(0, Math.min(MAX_WITH_CALLERS, services.size())),
+                each -> callers.of(new ServiceName(
+                                each.getService().getNamespace(),
+                                each.getService().getGroup(),
+                                each.getService().getName()))
+                        .thenApply(found -> each.addAllCallers(found.getCallersList().stream()
+                                .map(one -> one.getApp().isEmpty() ? one.getHost() : one.getApp())
+                                .distinct()
+                                .limit(MAX_NAMED)
+                                .toList())));
+        DrainEffect.Builder effect = DrainEffect.newBuilder()
+                .setTotal(services.size())
+                .setInstances(services.stream()
+                        .mapToInt(ServiceEffect.Builder::getInstances)
+                        .sum());
+        services.stream().limit(MAX_SERVICES).forEach(effect::addServices);
+        return effect;
+    }
+}

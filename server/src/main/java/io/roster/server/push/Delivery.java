@@ -1,0 +1,36 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.push;
+import io.roster.proto.v1.Receipt;
+
+import io.roster.server.client.ClientInfo;
+import io.roster.server.core.model.ServiceName;
+import org.jspecify.annotations.Nullable;
+
+/** A list that has taken an instance out of traffic, on its way to one subscriber. Confined to the push loop. */
+final class Delivery {
+
+    final ServiceName service;
+    final long revision;
+    final String address;
+    final String app;
+    final long sentMs;
+
+    /** -1 until the client confirms the list. */
+    int confirmedAfterMs = -1;
+
+    /** Null if the client was not asked for it, and when it has come. */
+    Receipts.@Nullable Receipt receipt;
+
+    /** The delivery to the same stream before this one that is not confirmed yet. */
+    @Nullable
+    Delivery earlier;
+
+    Delivery(ServiceName service, long revision, ClientInfo client, long sentMs) {
+        this.service = service;
+        this.revision = revision;
+        this.address = client.address();
+        this.app = client.app();
+        this.sentMs = sentMs;
+    }
+}
