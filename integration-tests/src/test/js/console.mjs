@@ -5,8 +5,10 @@
 // Screenshots are kept in the folder. The exit code is 0 if everything was as expected.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { createServer } from 'node:net';
 import { chromium } from 'playwright-core';
 
 const [scenario, base, executablePath, folder] = process.argv.slice(2);
@@ -105,7 +107,7 @@ const scenarios = {
     await publish('orders.yaml', 'limit: 5');
     const pages = ['', 'services', 'service/public/DEFAULT_GROUP/orders', 'clients', 'client/10.0.0.1%3A8080%23true', 'held',
       'configs', 'config/public/DEFAULT_GROUP/orders.yaml',
-      'namespaces', 'cluster', 'move', 'settings', 'access', 'audit'];
+      'deployments', 'diagnosis', 'namespaces', 'cluster', 'move', 'settings', 'access', 'audit'];
     for (const theme of ['light', 'dark']) {
       for (const path of pages) {
         await open(path);
@@ -133,13 +135,98 @@ const scenarios = {
     assert.doesNotMatch((await page.getByRole('dialog').innerText()).replace('#true', ''), /[a-z]{2}/);
   },
 
+  /** A person sets rules, rehearses and drains a zone, corrects an address, asks why, and rolls a configuration out. */
+  async traffic() {
+    const list = async (query) => JSON.parse(await http('GET', `/nacos/v1/ns/instance/list?${query}`)).hosts.map((each) => each.ip);
+    await register('orders', '10.0.0.1', { zone: 'a' });
+    await register('billing', '127.0.0.9', { zone: 'b' });
+    await open('service/public/DEFAULT_GROUP/orders');
+    await page.getByText('Rules for its traffic').click();
+    await page.getByLabel('Time of the slow start').fill('soon');
+    await click('Apply the rules');
+    await see('a time such as 60s');
+    await page.getByLabel('Time of the slow start').fill('1h');
+    await page.getByLabel('Same zone first').fill('1');
+    await click('Apply the rules');
+    await page.getByRole('alert').waitFor({ state: 'detached' });
+    await register('orders', '10.0.0.2', { zone: 'b' });
+    await see('starting: 20 %');
+    await page.getByRole('button', { name: 'Explain' }).last().click();
+    await page.getByLabel('Zone or IP address of the consumer').fill('a');
+    await page.getByRole('dialog').getByRole('button', { name: 'Explain' }).click();
+    await see('so its consumers get no others');
+    await shot('rules');
+    await click('Close');
+
+    await open('deployments');
+    await page.getByLabel('Kind').selectOption('zone');
+    await page.getByLabel('Value').fill('b');
+    await click('Rehearse');
+    await see('no healthy instance left');
+    await checkAccessibility('a rehearsal');
+    assert.deepEqual(await list('serviceName=billing'), ['127.0.0.9']);
+    await confirm('Drain', 'Drain');
+    await see('Let running requests finish');
+    assert.deepEqual(await list('serviceName=billing'), []);
+    await page.getByRole('button', { name: 'Bring b back' }).waitFor();
+    await shot('deployments');
+
+    await open('diagnosis');
+    await page.getByLabel('Caller: IP address').fill('10.9.9.9');
+    await page.getByLabel('Called instance').fill('10.0.0.2:8080');
+    await click('Explain');
+    await see('the instance left traffic: changed by an operator');
+    await see('the caller had no subscription');
+    // It registers another address than the one at which it listens.
+    const program = createServer((socket) => socket.on('error', () => {})).listen(0, '127.0.0.1');
+    await once(program, 'listening');
+    const { port } = program.address();
+    await http('POST', '/nacos/v1/ns/instance', { serviceName: 'mail', ip: '127.0.0.8', port, metadata: '{"preserved.ip.delete.timeout":"3600000"}' });
+    const hint = page.getByText(`it accepts no connection, but 127.0.0.1:${port} does`);
+    for (const end = Date.now() + EVENT; !await hint.count() && Date.now() < end; await page.waitForTimeout(200)) {
+      await click('Check again: Addresses that may be wrong');
+    }
+    await checkAccessibility('the diagnosis');
+    await shot('diagnosis');
+    await confirm(`Correct 127.0.0.8:${port}`, 'Correct');
+    await hint.waitFor({ state: 'detached' });
+    assert.deepEqual(await list('serviceName=mail'), ['127.0.0.1']);
+    program.close();
+
+    await open('deployments');
+    await click('Bring b back');
+    await page.getByRole('button', { name: 'Bring b back' }).waitFor({ state: 'detached' });
+    assert.deepEqual(await list('serviceName=billing'), ['127.0.0.9']);
+
+    await open('namespaces');
+    await page.getByLabel('Id', { exact: true }).fill('pr-7');
+    await page.getByLabel('Inherits from').selectOption('public');
+    await click('Save');
+    await page.getByRole('cell', { name: 'pr-7' }).first().waitFor();
+    assert.deepEqual(await list('serviceName=billing&namespaceId=pr-7'), ['127.0.0.9']);
+    await open('service/pr-7/DEFAULT_GROUP/billing');
+    await see('Consumers get the instances of the namespace public.');
+
+    await publish('orders.yaml', 'limit: 5');
+    await open('config/public/DEFAULT_GROUP/orders.yaml');
+    await page.getByRole('textbox', { name: 'Content' }).fill('limit: 6');
+    await page.getByText('Publish it in steps').click();
+    await click('Start the rollout');
+    await see('no program has it yet');
+    await checkAccessibility('a rollout');
+    await shot('rollout');
+    await confirm('Publish for all', 'Publish for all');
+    await see('Published for all; finished by an operator.');
+    assert.equal(await read('orders.yaml'), 'limit: 6');
+  },
+
   /** Each command that a page prints works as printed. */
   async commands() {
     await register("o'rders", '10.0.0.1');
     await publish('orders.yaml', 'limit: 5');
     const printed = new Set();
     for (const path of ['', 'services?search=rde', "service/public/DEFAULT_GROUP/o'rders", 'clients', 'held', 'configs',
-      'config/public/DEFAULT_GROUP/orders.yaml', 'settings', 'audit']) {
+      'config/public/DEFAULT_GROUP/orders.yaml', 'settings', 'audit', 'deployments']) {
       await open(path);
       await page.locator('details pre', { hasText: 'curl' }).waitFor({ state: 'attached' });
       await page.waitForTimeout(300);

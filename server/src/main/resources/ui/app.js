@@ -14,6 +14,8 @@ import { Config, Configs, keepDraftsOf } from './configs.js';
 import { Cluster, HeldRemovals, Namespaces, Settings } from './server.js';
 import { Access, Audit } from './access.js';
 import { Move } from './move.js';
+import { Deployments } from './deployments.js';
+import { Diagnosis } from './diagnosis.js';
 
 const dark = matchMedia('(prefers-color-scheme: dark)');
 const themeNow = () => localStorage.getItem('theme') ?? (dark.matches ? 'dark' : 'light');
@@ -25,6 +27,8 @@ const pages = {
   services: [t('Services'), Services, false],
   configs: [t('Configurations'), Configs, false],
   clients: [t('Clients'), Clients, true],
+  deployments: [t('Deployments'), Deployments, true],
+  diagnosis: [t('Diagnosis'), Diagnosis, true],
   held: [t('Held removals'), HeldRemovals, true],
   namespaces: [t('Namespaces'), Namespaces, true],
   cluster: [t('Cluster'), Cluster, true],

@@ -5,6 +5,7 @@
 import { html, useEffect, useState } from './preact.js';
 import { call, useCall } from './api.js';
 import { Action, address, Dialog, Failure, Form, NamespaceField, Pages, Table, useFilter } from './parts.js';
+import { isRollout, Rollout, StartRollout } from './rollout.js';
 import { clock, count, number, t } from './text.js';
 
 const PAGE = 100;
@@ -220,6 +221,7 @@ function Editor({ id, current }) {
       <button type="button" class="main" disabled=${isBehind} onClick=${publish(false)}>${t('Publish')}</button>
       ${error?.message.includes('force') && html`<button type="button" onClick=${publish(true)}>${t('Publish nevertheless')}</button>`}
     </div><${Failure} error=${error} />${note}
+    <${StartRollout} publish=${{ ...request, message }} onStarted=${discard} />
     <${Gray} published=${request} /></section>`;
 }
 
@@ -328,7 +330,8 @@ export function Config({ path }) {
         question=${t('Programs that listen to it learn that it does not exist any more. The history stays for a while.')}>${t('Delete')}<//>`}</div>
     <${Failure} error=${error} />
     ${data && html`<${Editor} id=${id} current=${current} />
-      <${Grays} id=${id} grays=${data.grays ?? []} current=${current} />
+      ${data.versions?.some(isRollout) && html`<${Rollout} id=${id} />`}
+      <${Grays} id=${id} grays=${(data.grays ?? []).filter((each) => !isRollout(each))} current=${current} />
       <${Listeners} id=${id} />
       <${History} id=${id} versions=${data.versions ?? []} current=${current} />`}`;
 }

@@ -3,7 +3,7 @@
 
 // What several pages use.
 import { html, useEffect, useLayoutEffect, useRef, useState } from './preact.js';
-import { calls, onEvent, useCall } from './api.js';
+import { call, calls, onEvent, useCall } from './api.js';
 import { fromServer, t } from './text.js';
 
 /** The roles of the user: what the pages offer. The server checks every call anyway. */
@@ -27,6 +27,15 @@ export function ServiceLink({ service }) {
 }
 
 export const address = ({ ip, port }) => `${ip.includes(':') ? `[${ip}]` : ip}:${port ?? 0}`;
+
+/** Who subscribes, in one line. */
+export const callerNames = (callers = []) => [...new Set(callers.map((each) => each.app ?? each.host))].join(', ');
+
+/** Changes entries in the metadata of a service. An empty value removes its entry. */
+export function setRules({ service, declaration, settingsRevision }, rules) {
+  const metadata = Object.fromEntries(Object.entries({ ...declaration?.metadata, ...rules }).filter(([key, value]) => value || !(key in rules)));
+  return call('Operator/SetService', { service, declaration: { ...declaration, metadata }, expectedRevision: settingsRevision ?? 0 });
+}
 
 /** A table whose columns are [title, cell of a row, class]. On a narrow screen each row is a card. */
 export function Table({ caption, columns, rows, empty }) {
@@ -150,6 +159,8 @@ const ofService = (command) => ({ service, instance }) => !service.name.startsWi
   ...(instance ? [address(instance), '--cluster', instance.cluster] : []), ...inGroup(service)];
 const ofConfig = (command) => ({ key, rule }) => !rule && !key.dataId.startsWith('-') && ['config', command, key.dataId, ...inGroup(key)];
 
+const selecting = (selector) => Object.entries(selector).map(([by, value]) => `--${by}=${value}`);
+
 /** The words of the command for a call. Other calls need `roster call`. */
 const commands = {
   'Operator/GetServer': ({ allServers }) => allServers && ['status'],
@@ -163,6 +174,13 @@ const commands = {
   'Operator/GetPropagation': ofService('subscribers'),
   'Operator/ListChanges': ofService('changes'),
   'Operator/Drain': ofService('drain'),
+  'Diagnosis/ListCallers': ofService('callers'),
+  'Diagnosis/CheckAddresses': () => ['addresses'],
+  'Diagnosis/ListClientVersions': () => ['versions'],
+  'Drains/ListDrains': () => ['undrain'],
+  'Drains/Rehearse': ({ selector }) => ['rehearse', 'stop', ...selecting(selector)],
+  'Drains/Drain': ({ selector, force }) => ['drain', ...selecting(selector), ...(force ? ['--force'] : [])],
+  'Drains/Undrain': ({ selector }) => ['undrain', ...selecting(selector)],
   'Registry/Search': ({ text, problems, ...rest }) => !/(^| )-/.test(text) && ['search', ...text.split(' ').filter(Boolean), ...(problems ? ['--problems'] : []), ...inGroup(rest)],
   'Config/List': ({ dataIdPrefix, ...rest }) => !dataIdPrefix && ['config', 'list', ...inGroup(rest)],
   'Config/History': ofConfig('history'),

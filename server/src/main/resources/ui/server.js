@@ -39,12 +39,15 @@ export function Namespaces() {
       [t('Id'), (row) => row.id],
       [t('Name'), (row) => row.name],
       [t('Description'), (row) => row.description],
+      [t('Inherits from'), (row) => row.parent],
       ['', (row) => row.id !== 'public' && html`<${Action} label=${t('Delete {0}', row.id)} question=${t('This cannot be undone.')} run=${change('Operator/DeleteNamespace', { id: row.id })}>${t('Delete')}<//>`, 'actions'],
     ]} />`}
-    <${Form} submit=${(namespace) => change('Operator/SetNamespace', { namespace })()} button=${t('Save')}>
+    <${Form} submit=${({ parent, ...namespace }) => change('Operator/SetNamespace', { namespace: parent === 'keep it' ? namespace : { ...namespace, parent } })()} button=${t('Save')}>
       <label>${t('Id')}<input name="id" required maxlength="64" /></label>
       <label>${t('Name')}<input name="name" /></label>
       <label>${t('Description')}<input name="description" /></label>
+      <label>${t('Inherits from')}<select name="parent"><option value="keep it">${t('as before')}</option><option value="">${t('no parent')}</option>
+        ${rows.map((row) => html`<option value=${row.id}>${row.id}</option>`)}</select></label>
     <//></section>`;
 }
 

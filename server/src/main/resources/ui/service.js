@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { html, useState } from './preact.js';
 import { call, useCall } from './api.js';
-import { Action, address, Dialog, Failure, Form, may, Table } from './parts.js';
+import { Action, address, callerNames, Dialog, Failure, Form, may, setRules, Table } from './parts.js';
 import { clock, count, duration, fromServer, number, t } from './text.js';
 
 const keyOf = ({ ip, port, cluster }) => ({ ip, port, cluster });
@@ -21,11 +21,14 @@ function inForce({ instance, override = {}, heartbeatTimedOut }) {
 const Metadata = ({ entries }) => html`<span class="meta mono">${Object.entries(entries).map(([key, value]) => `${key}=${value}`).join('  ')}</span>`;
 
 function Explanation({ service, instance, onClose }) {
-  const { data, error } = useCall('Operator/Explain', { service, instance, view: { healthyOnly: true } });
+  const [caller, setCaller] = useState('');
+  const { data, error } = useCall('Operator/Explain', { service, instance, view: { healthyOnly: true }, caller });
   return html`<${Dialog} title=${t('Why do consumers get {0}, or not?', address(instance))} onClose=${onClose}>
     <${Failure} error=${error} />
     ${data && html`<p>${data.listed ? t('Consumers that ask only for healthy instances get it.') : t('Consumers that ask only for healthy instances do not get it.')}</p>
       <ul class="plain">${(data.facts ?? []).map((fact) => html`<li class=${fact.reason ? 'bad' : ''}>${fromServer(fact.text)}</li>`)}</ul>`}
+    ${data?.facts.some((fact) => fact.topic === 'ZONE') && html`<${Form} submit=${(fields) => setCaller(fields.caller.trim())} button=${t('Explain')}>
+      <label>${t('Zone or IP address of the consumer')}<input name="caller" maxlength="128" /></label><//>`}
   <//>`;
 }
 
@@ -40,11 +43,18 @@ const states = {
 
 const isBehind = (state) => !['STATE_CONFIRMED', 'STATE_SENT'].includes(state);
 
+/** Who would notice, in one sentence. */
+function Noticed({ service }) {
+  const { data } = useCall('Diagnosis/ListCallers', { service }, 'never');
+  return data && html`<span>${data.callers ? t('These would notice: {0}.', callerNames(data.callers)) : t('Nobody is subscribed.')} ${data.problem}</span>`;
+}
+
 function Drain({ service, instance, onClose }) {
   const [propagation, setPropagation] = useState(null);
   const run = async () => setPropagation((await call('Operator/Drain', { service, instance })).propagation);
   return html`<${Dialog} title=${t('Drain {0}', address(instance))} onClose=${onClose}>
     <p>${t('Disables the instance and waits until every subscriber has the new list. Then its program can be stopped without failed requests.')}</p>
+    <p><${Noticed} service=${service} /></p>
     ${propagation?.complete
       ? html`<p class="good" role="status">${t('All subscribers have the new list. Let running requests finish, then stop the program.')} ${t('Enable brings it back.')}</p>`
       : html`<${Action} main run=${run}>${propagation ? t('Wait again') : t('Drain')}<//>`}
@@ -90,6 +100,8 @@ function Instances({ service }) {
     <${Action} label=${t('{0}: {1}', row.enabled ? t('Disable') : t('Enable'), address(row.instance))} question=${row.enabled && t('Consumers stop calling it at once.')} run=${set(row, !row.enabled)}>${row.enabled ? t('Disable') : t('Enable')}<//>
     ${' '}<button type="button" onClick=${() => setDialog({ Content: Drain, instance: keyOf(row.instance) })}>${t('Drain')}</button>
     ${' '}<button type="button" onClick=${() => setDialog({ Content: Override, claim: row })}>${t('Change')}</button>
+    ${(row.instance.ephemeral === false || row.sinceHeartbeatMs) && html` <${Action} label=${t('{0}: {1}', t('Deregister'), address(row.instance))}
+      question=${t('Consumers stop calling it at once.')} run=${() => call('Registry/DeregisterInstance', { service, instance: keyOf(row.instance), ephemeral: row.instance.ephemeral })}>${t('Deregister')}<//>`}
     ${row.isOverridden && html` <${Action} run=${() => call('Operator/RemoveOverride', { service, instance: keyOf(row.instance) })}>${t('Remove override')}<//>`}
     ${' '}<button type="button" onClick=${() => setDialog({ Content: Explanation, instance: keyOf(row.instance) })}>${t('Explain')}</button>`;
   return html`<section class="card"><h2>${t('Instances')}</h2><${Failure} error=${error} />
@@ -98,7 +110,7 @@ function Instances({ service }) {
       [t('Cluster'), (row) => row.instance.cluster],
       [t('Health'), (row) => html`<span class=${row.healthy ? 'good' : 'bad'}>${row.healthy ? t('healthy') : t('unhealthy')}</span>${row.held && html`<br />${t('client lost, removal held back')}`}`],
       [t('Consumers'), (row) => (row.enabled ? t('get it') : html`<span class="bad">${t('disabled')}</span>`)],
-      [t('Weight'), (row) => row.weight, 'number'],
+      [t('Weight'), (row) => html`${row.weight}${row.slowStartPercent && html`<span class="meta">${t('starting: {0} %', row.slowStartPercent)}</span>`}`, 'number'],
       [t('Client'), (row) => html`<a class="mono" href=${`#/client/${encodeURIComponent(row.clientId)}`}>${row.clientId}</a>`],
       ['', actions, 'actions'],
     ]} />`}
@@ -133,6 +145,19 @@ function Subscribers({ service }) {
     ]} />`}</section>`;
 }
 
+function Callers({ service }) {
+  const { data, error } = useCall('Diagnosis/ListCallers', { service }, 'tick');
+  const rows = (data?.callers ?? []).map((each, key) => ({ ...each, key }));
+  return (error || rows.length > 0) && html`<section class="card"><h2>${t('Who would notice')}</h2><${Failure} error=${error} />
+    <${Table} caption=${t('Who would notice')} rows=${rows} empty="" columns=${[
+      [t('Application'), (row) => row.app ?? '-'],
+      [t('Address'), (row) => html`<span class="mono">${row.host}</span>`],
+      [t('Clients'), (row) => count(row.clients), 'number'],
+      [t('Namespace'), (row) => row.namespace],
+      [t('Server'), (row) => row.server ?? t('this server')],
+    ]} /></section>`;
+}
+
 const reasons = {
   REASON_REGISTERED: t('registered by its client'),
   REASON_DEREGISTERED: t('deregistered'),
@@ -146,6 +171,7 @@ const reasons = {
   REASON_CHECK_FAILED: t('its health check fails'),
   REASON_CHECK_PASSED: t('its health check passes'),
   REASON_OVERRIDDEN: t('changed by an operator'),
+  REASON_SLOW_START: t('next step of its slow start'),
 };
 
 function Changes({ service }) {
@@ -175,22 +201,39 @@ function EarlierList({ service }) {
     ${list && html`<p role="status">${t('{0} instances at {1}:', count(list.instances.length), clock(list.atMs))} <span class="mono">${list.instances.map(address).join('  ')}</span></p>`}`;
 }
 
+function Rules({ summary }) {
+  const rules = summary.declaration?.metadata ?? {};
+  const field = (key, title, example) => html`<label>${title}<input name=${key} defaultValue=${rules[key]} placeholder=${example} /></label>`;
+  return html`<details class="card" open=${Object.keys(rules).some((key) => key.startsWith('roster.'))}><summary>${t('Rules for its traffic')}</summary>
+    <${Form} key=${summary.settingsRevision} submit=${(fields) => setRules(summary, fields)} button=${t('Apply the rules')}>
+      ${field('roster.slow-start', t('Time of the slow start'), '60s')}
+      ${field('roster.same-zone', t('Same zone first: healthy instances that a zone needs'), '2')}
+      ${field('roster.addresses', t('Rules for addresses'), '172.17.0.0/16=connection')}
+    <//></details>`;
+}
+
 function Summary({ service }) {
   const { data, error } = useCall('Registry/GetService', { service });
   const isOperator = may('operate', service);
   const threshold = data?.protectionThreshold ?? 0;
   const save = ({ value }) => call('Operator/SetService', { service, protectionThreshold: Number(value), expectedRevision: data.settingsRevision ?? 0 });
+  const remove = async () => {
+    await call('Operator/DeleteService', { service, expectedRevision: data.settingsRevision ?? 0 });
+    location.hash = '#/services';
+  };
   // A service without instances may have subscribers and changes.
   if (error?.code === 'not_found') return null;
   if (!data) return html`<${Failure} error=${error} />`;
   return html`${data.selfPreservation && html`<div class="notice" role="status"><span>${t('Many instances were lost at once. Self-preservation keeps some of them listed.')}</span><a href="#/held">${t('Decide')}</a></div>`}
     ${data.protected && html`<div class="notice" role="status">${t('So few instances are healthy that consumers get the unhealthy ones, too.')}</div>`}
+    ${data.inheritedFrom && html`<div class="notice" role="status">${t('Consumers get the instances of the namespace {0}.', data.inheritedFrom)}</div>`}
     <section class="card row">
       <dl><dt>${t('Instances')}</dt><dd>${t('{0}, {1} healthy', count(data.instances), count(data.healthyInstances))}</dd>
         <dt>${t('Revision')}</dt><dd>${count(data.revision)}</dd></dl>
       ${isOperator && html`<${Form} key=${threshold} submit=${save} button=${t('Save')}>
         <label>${t('Protection threshold')}<input name="value" type="number" min="0" max="1" step="any" defaultValue=${threshold} required /></label><//>`}
-    </section>`;
+      ${isOperator && data.declaration && !data.instances && html`<${Action} label=${t('Delete {0}', service.name)} question=${html`<${Noticed} service=${service} />`} run=${remove}>${t('Delete')}<//>`}
+    </section>${isOperator && html`<${Rules} summary=${data} />`}`;
 }
 
 export function Service({ service }) {
@@ -198,6 +241,6 @@ export function Service({ service }) {
   return html`<div class="head"><h1>${service.name}</h1><span class="soft">${t('Group {0}, namespace {1}', service.group, service.namespace)}</span></div>
     <${Summary} service=${service} />
     ${isOperator
-      ? html`<${Instances} service=${service} /><${Subscribers} service=${service} /><${Changes} service=${service} />`
+      ? html`<${Instances} service=${service} /><${Callers} service=${service} /><${Subscribers} service=${service} /><${Changes} service=${service} />`
       : html`<${ReadOnlyInstances} service=${service} />`}`;
 }

@@ -73,7 +73,7 @@ class ConsoleIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"pages", "commands", "configs", "live", "hostile", "held"})
+    @ValueSource(strings = {"pages", "commands", "configs", "live", "hostile", "held", "traffic"})
     void aPersonUsesTheConsole(String scenario) throws Exception {
         try (RosterProcess server = RosterProcess.start("--startup-grace", "0")) {
             run(scenario, server.port());

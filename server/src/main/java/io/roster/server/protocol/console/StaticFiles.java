@@ -45,6 +45,9 @@ final class StaticFiles {
             own("server.js", SCRIPT),
             own("access.js", SCRIPT),
             own("move.js", SCRIPT),
+            own("deployments.js", SCRIPT),
+            own("diagnosis.js", SCRIPT),
+            own("rollout.js", SCRIPT),
             Map.entry(
                     "preact.js",
                     new Source("/META-INF/resources/_static/htm/3.1.1/preact/standalone.module.js", SCRIPT)),

@@ -1,0 +1,79 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// The page about deployments: deregistrations, and drains of machines, zones and applications.
+import { html, useState } from './preact.js';
+import { call, useCall } from './api.js';
+import { Action, Failure, Form, ServiceLink, Table } from './parts.js';
+import { count, duration, t } from './text.js';
+
+const kinds = { ip: t('Machine (IP address)'), zone: t('Zone'), app: t('Application') };
+const losses = { LOSS_ALL: t('no healthy instance left'), LOSS_MORE_THAN_HALF: t('loses more than half') };
+
+function Effect({ effect }) {
+  const rows = (effect.services ?? []).map((each) => ({ ...each, key: JSON.stringify(each.service) }));
+  const note = (row) => row.problem ?? (row.behind ? t('Not complete yet. Subscribers behind: {0}.', row.behind) : losses[row.loss]);
+  return html`<${Table} caption=${t('Effect')} rows=${rows} empty="" columns=${[
+    [t('Service'), (row) => html`<${ServiceLink} service=${row.service} />`],
+    [t('Namespace'), (row) => row.service.namespace],
+    [t('Instances'), (row) => count(row.instances), 'number'],
+    [t('Healthy'), (row) => count(row.healthyBefore), 'number'],
+    [t('Afterwards'), (row) => count(row.healthyAfter), 'number'],
+    [t('Who would notice'), (row) => (row.callers ?? []).join(', ')],
+    [t('Problem'), (row) => html`<span class="bad">${note(row)}</span>`],
+  ]} />`;
+}
+
+/** A drain is always rehearsed first. */
+function Rehearsal({ onDrained }) {
+  const [shown, setShown] = useState(null);
+  const rehearse = async ({ by, value }) => {
+    setShown(null);
+    const selector = { [by]: value.trim() };
+    setShown({ selector, effect: await call('Drains/Rehearse', { selector }) });
+  };
+  const force = shown?.effect.services[0].loss === 'LOSS_ALL';
+  const drain = async () => {
+    setShown({ ...shown, isDrained: true, effect: await call('Drains/Drain', { selector: shown.selector, force }) });
+    onDrained();
+  };
+  return html`<section class="card"><h2>${t('Take out a machine, a zone or an application')}</h2>
+    <${Form} submit=${rehearse} button=${t('Rehearse')}>
+      <label>${t('Kind')}<select name="by">${Object.entries(kinds).map(([by, name]) => html`<option value=${by}>${name}</option>`)}</select></label>
+      <label>${t('Value')}<input name="value" maxlength="128" required /></label>
+    <//>
+    ${shown && html`<${Effect} effect=${shown.effect} /><p>${shown.effect.complete
+      ? html`<span class="good" role="status">${t('All subscribers have the new list. Let running requests finish, then stop the program.')}</span>`
+      : html`<${Action} main run=${drain} question=${!shown.isDrained && (force ? t('Some services will have no healthy instance.') : t('Consumers lose {0} instances at once.', count(shown.effect.instances)))}>${shown.isDrained ? t('Wait again') : t('Drain')}<//>`}</p>`}
+  </section>`;
+}
+
+function Deregistrations() {
+  const { data } = useCall('Operator/GetServer', { allServers: true }, 'tick');
+  return data && html`<section class="card"><h2>${t('Deregistrations')}</h2>
+    <p class="soft">${t('A deregistration is answered when all subscribers have the new list, after {0} at the latest.', duration(data.limits['deregistration-wait']))}</p>
+    <dl><dt>${t('Confirmed by all subscribers')}</dt><dd>${count(data.confirmedDeregistrations)}</dd>
+      <dt>${t('Answered before that')}</dt><dd class=${data.unconfirmedDeregistrations ? 'bad' : ''}>${count(data.unconfirmedDeregistrations)}</dd></dl></section>`;
+}
+
+export function Deployments() {
+  const { data, error, reload } = useCall('Drains/ListDrains');
+  const rows = (data?.drains ?? []).map((each) => {
+    const [[by, value]] = Object.entries(each.selector);
+    return { ...each, by, value, key: `${by} ${value}` };
+  });
+  const undrain = ({ selector }) => async () => {
+    await call('Drains/Undrain', { selector });
+    reload();
+  };
+  return html`<div class="head"><h1>${t('Deployments')}</h1></div>
+    <${Rehearsal} onDrained=${() => reload?.()} />
+    <section class="card"><h2>${t('Drains in force')}</h2><${Failure} error=${error} />
+      ${data && html`<${Table} caption=${t('Drains in force')} rows=${rows} empty=${t('None.')} columns=${[
+        [t('Kind'), (row) => kinds[row.by]],
+        [t('Value'), (row) => row.value],
+        [t('Instances'), (row) => count(row.instances), 'number'],
+        ['', (row) => html`<${Action} label=${t('Bring {0} back', row.value)} run=${undrain(row)}>${t('Bring back')}<//>`, 'actions'],
+      ]} />`}</section>
+    <${Deregistrations} />`;
+}
