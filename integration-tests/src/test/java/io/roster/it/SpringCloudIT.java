@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Execution(ExecutionMode.CONCURRENT)
 class SpringCloudIT {
 
-    private static final String SPRING_BOOT_4 = "spring-program";
+    static final String SPRING_BOOT_4 = "spring-program";
 
     static final String[] CONSUMER = {"--server.port=0", "--spring.cloud.nacos.discovery.register-enabled=false"};
 
@@ -115,7 +115,13 @@ class SpringCloudIT {
 
     private static ExternalProgram application(
             String program, List<String> options, String address, String name, String... more) {
-        List<String> arguments = new ArrayList<>(List.of(more));
+        return application(program, "io.roster.it.spring.SpringProgram", options, address, name, List.of(more));
+    }
+
+    /** Starts an application with any main class of the program. */
+    static ExternalProgram application(
+            String program, String main, List<String> options, String address, String name, List<String> more) {
+        List<String> arguments = new ArrayList<>(more);
         Document.propertiesForNacosClients("spring.")
                 .forEach((key, value) -> arguments.add("--" + key + '='
                         + value.replace("127.0.0.1:8848", address).replace("orders", name)));
@@ -126,11 +132,7 @@ class SpringCloudIT {
             arguments.add("--spring.cloud.nacos.config.import-check.enabled=false");
         }
         return ExternalProgram.java(
-                options,
-                program + "/classes",
-                program + "/libs",
-                "io.roster.it.spring.SpringProgram",
-                arguments.toArray(new String[0]));
+                options, program + "/classes", program + "/libs", main, arguments.toArray(new String[0]));
     }
 
     /** Asks until the application finds exactly these instances, and the service in the list of all services. */

@@ -10,6 +10,9 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 
 /**
  * A proxy between a client and a server. On request it stops forwarding without closing connections, or resets them.
@@ -20,6 +23,7 @@ final class StallingProxy implements AutoCloseable {
     private final int target;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private volatile boolean stalled;
+    private volatile long delayMs;
 
     StallingProxy(int target) throws IOException {
         this.target = target;
@@ -29,6 +33,11 @@ final class StallingProxy implements AutoCloseable {
 
     int port() {
         return listener.getLocalPort();
+    }
+
+    /** Holds back for a time what the server sends, as a long way or a busy client does. */
+    void delay(long ms) {
+        delayMs = ms;
     }
 
     /** Stops forwarding, as if the cable had been pulled. */
@@ -59,20 +68,21 @@ final class StallingProxy implements AutoCloseable {
                 Socket server = new Socket(InetAddress.getLoopbackAddress(), target);
                 sockets.add(client);
                 sockets.add(server);
-                daemon(() -> pass(client, server));
-                daemon(() -> pass(server, client));
+                daemon(() -> pass(client, server, () -> 0));
+                daemon(() -> pass(server, client, () -> delayMs));
             } catch (IOException closed) {
                 return;
             }
         }
     }
 
-    private void pass(Socket from, Socket to) {
+    private void pass(Socket from, Socket to, LongSupplier delay) {
         byte[] buffer = new byte[8_192];
         try {
             InputStream input = from.getInputStream();
             OutputStream output = to.getOutputStream();
             for (int count = input.read(buffer); count >= 0; count = input.read(buffer)) {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(delay.getAsLong()));
                 if (!stalled) {
                     output.write(buffer, 0, count);
                     output.flush();
