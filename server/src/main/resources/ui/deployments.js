@@ -5,7 +5,7 @@
 import { html, useState } from './preact.js';
 import { call, useCall } from './api.js';
 import { Action, Failure, Form, ServiceLink, Table } from './parts.js';
-import { count, duration, t } from './text.js';
+import { count, t } from './text.js';
 
 const kinds = { ip: t('Machine (IP address)'), zone: t('Zone'), app: t('Application') };
 const losses = { LOSS_ALL: t('no healthy instance left'), LOSS_MORE_THAN_HALF: t('loses more than half') };
@@ -51,7 +51,7 @@ function Rehearsal({ onDrained }) {
 function Deregistrations() {
   const { data } = useCall('Operator/GetServer', { allServers: true }, 'tick');
   return data && html`<section class="card"><h2>${t('Deregistrations')}</h2>
-    <p class="soft">${t('A deregistration is answered when all subscribers have the new list, after {0} at the latest.', duration(data.limits['deregistration-wait']))}</p>
+    <p class="soft">${t('A deregistration is answered when all subscribers have the new list, after {0} at the latest.', t('{0} s', data.limits['deregistration-wait'] / 1000))}</p>
     <dl><dt>${t('Confirmed by all subscribers')}</dt><dd>${count(data.confirmedDeregistrations)}</dd>
       <dt>${t('Answered before that')}</dt><dd class=${data.unconfirmedDeregistrations ? 'bad' : ''}>${count(data.unconfirmedDeregistrations)}</dd></dl></section>`;
 }

@@ -217,8 +217,9 @@ public final class Cluster implements Members, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<SubscriberReport> awaitSubscribers(ServiceName service, long timeoutMs) {
-        return subscribers.ofOthers(service, timeoutMs);
+    public CompletableFuture<SubscriberReport> awaitSubscribers(
+            ServiceName service, long timeoutMs, boolean isOwnChange) {
+        return subscribers.ofOthers(service, timeoutMs, isOwnChange);
     }
 
     @Override

@@ -151,7 +151,7 @@ public final class Deregistrations {
         var unused = propagation
                 .awaitUnlimited(service, registry.snapshot(service).revision(), waitMs)
                 .thenCombine(
-                        members.awaitSubscribers(service, waitMs),
+                        members.awaitSubscribers(service, waitMs, /* isOwnChange= */ true),
                         (own, others) -> own.isComplete() && others.isComplete())
                 .whenComplete((isComplete, failure) -> {
                     served.forEach(each -> each.complete(failure == null && isComplete));

@@ -27,8 +27,10 @@ public interface Members {
      * Waits until the subscribers of all other servers have a list that contains every change that this server lists now.
      *
      * @param timeoutMs when the report is made at the latest
+     * @param isOwnChange whether only the changes matter that were made through this server
      */
-    default CompletableFuture<SubscriberReport> awaitSubscribers(ServiceName service, long timeoutMs) {
+    default CompletableFuture<SubscriberReport> awaitSubscribers(
+            ServiceName service, long timeoutMs, boolean isOwnChange) {
         return CompletableFuture.completedFuture(SubscriberReport.EMPTY);
     }
 

@@ -72,7 +72,7 @@ public final class PropagationOperations {
     private CompletableFuture<PropagationReport> await(ServiceName service, long revision, long timeoutMs) {
         return propagation
                 .await(service, revision, timeoutMs)
-                .thenCombine(members.awaitSubscribers(service, timeoutMs), (own, others) -> {
+                .thenCombine(members.awaitSubscribers(service, timeoutMs, /* isOwnChange= */ false), (own, others) -> {
                     long published = registry.snapshot(service).revision();
                     SubscriberReport missing = published >= revision
                             ? SubscriberReport.EMPTY

@@ -1,7 +1,6 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.push;
-import io.roster.proto.v1.Receipt;
 
 import io.roster.server.client.ClientInfo;
 import io.roster.server.core.model.ServiceName;

@@ -236,6 +236,6 @@ final class RolloutWatch {
                 entry.key(), gray.name(), new ConfigCommand.Condition(version.revision(), null), why));
         configs.execute(new ConfigCommand.Batch(commands)).join();
         log.atLevel(isFinished ? Level.INFO : Level.WARN)
-                .log("the rollout of {} {}{}", entry.key(), isFinished ? "has " : "is withdrawn: ", why.message());
+                .log("the rollout of {} {}{}", entry.key(), isFinished ? "is " : "is withdrawn: ", why.message());
     }
 }

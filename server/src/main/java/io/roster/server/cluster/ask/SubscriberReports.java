@@ -67,7 +67,7 @@ public final class SubscriberReports {
     }
 
     /** Waits for the subscribers of all other members; see {@link io.roster.server.operator.Members#awaitSubscribers}. */
-    public CompletableFuture<SubscriberReport> ofOthers(ServiceName service, long timeoutMs) {
+    public CompletableFuture<SubscriberReport> ofOthers(ServiceName service, long timeoutMs, boolean isOwnChange) {
         long startMs = loop.nowMs();
         long index = log.committed();
         List<String> connected = new ArrayList<>();
@@ -85,12 +85,13 @@ public final class SubscriberReports {
         ConfirmChangesRequest confirm = ConfirmChangesRequest.newBuilder()
                 .setService(StoredMapper.name(service))
                 .build();
+        List<String> senders = isOwnChange ? List.of() : connected;
         CompletableFuture<String> confirmed = membership
                 .confirmed(service)
                 .completeOnTimeout(
                         "not all servers have confirmed the changes in time", timeoutMs, TimeUnit.MILLISECONDS)
                 .thenCombine(
-                        calls.ask(connected, ClusterGrpc.getConfirmChangesMethod(), confirm, timeoutMs + CALL_MS),
+                        calls.ask(senders, ClusterGrpc.getConfirmChangesMethod(), confirm, timeoutMs + CALL_MS),
                         SubscriberReports::problem);
         for (String name : connected) {
             reports.add(confirmed

@@ -68,10 +68,14 @@ public final class CallerLists {
     }
 
     private ServiceSnapshot query(ServiceName service) {
-        ServiceSnapshot list = registry.snapshot(service);
+        ServiceState state = registry.shardOf(service).find(service);
+        ServiceSnapshot list = state == null
+                ? registry.snapshot(service)
+                : registry.inheritance().orInherited(state.list().snapshot());
         ServiceSnapshot origin = list.origin();
-        ServiceName used = origin == null ? service : origin.service();
-        ServiceState state = registry.shardOf(used).find(used);
+        if (origin != null) {
+            state = registry.shardOf(origin.service()).find(origin.service());
+        }
         long nowMs = registry.nowMs();
         if (state != null && state.list().queriedAtMs < nowMs - QUERY_PRECISION_MS) {
             state.list().queriedAtMs = nowMs;
