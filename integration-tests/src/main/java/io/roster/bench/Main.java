@@ -116,6 +116,8 @@ public final class Main implements Callable<Integer> {
     public static void main(String[] arguments) {
         LogLevel.warningsOnly();
         System.setProperty("java.awt.headless", "true");
+        // Netty would search for a hardware address, and warn in a network namespace that has none.
+        System.setProperty("io.grpc.netty.shaded.io.netty.machineId", "02:00:00:00:00:02");
         System.exit(new CommandLine(new Main())
                 .setExecutionExceptionHandler((failure, commandLine, parsed) -> {
                     commandLine.getErr().println("roster-bench: " + explain(failure));

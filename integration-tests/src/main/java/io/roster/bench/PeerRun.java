@@ -3,12 +3,10 @@
 package io.roster.bench;
 
 import io.roster.bench.load.BenchException;
-import io.roster.bench.peer.EtcdPeer;
-import io.roster.bench.peer.EurekaPeer;
 import io.roster.bench.peer.Peer;
 import io.roster.bench.peer.PeerTable;
 import io.roster.bench.peer.PeerWork;
-import io.roster.bench.peer.ZookeeperPeer;
+import io.roster.bench.process.ServerProcess;
 import io.roster.bench.result.Result;
 import io.roster.bench.result.Series;
 import io.roster.bench.wire.ClientLoops;
@@ -17,60 +15,92 @@ import io.roster.bench.wire.NativeProtocol;
 import io.roster.bench.wire.Security;
 import io.roster.bench.wire.WireProtocol;
 import io.roster.bench.workload.AlternatingRounds;
+import io.roster.bench.workload.Launcher;
 import io.roster.bench.workload.MeasuredServer;
 import io.roster.bench.workload.Plan;
 import io.roster.bench.workload.Workload;
 import io.roster.bench.workload.Workloads;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
-/**
- * {@code roster-bench peers}: the same work on Roster, on the registries that a user could choose instead, and on the Nacos
- * server of {@code --target}. Used by one thread.
- */
+/** {@code roster-bench peers}: the same work on Roster and on the registries that a user could choose instead. Used by one thread. */
 final class PeerRun {
 
     static final String NAME = "peers";
 
-    private static final String ROSTER = "roster";
+    /** The server of {@code --target} takes the place of this registry. */
     private static final String NACOS = "nacos";
 
     /** The grace period for which Roster's client library asks. */
     private static final long GRACE_PERIOD_MS = 5_000;
 
-    private static final List<Peer> PEERS = List.of(new EtcdPeer(), new ZookeeperPeer(), new EurekaPeer());
-
     @Option(
             names = "--work",
-            paramLabel = "WORKLOAD",
+            paramLabel = "WORK",
             split = ",",
-            description = "Compare only these workloads (peers only). Default: register,fanout,idle,kill,startup.")
+            description = "Compare only this work (peers only): register, fresh-register, query, fanout, idle, kill,"
+                    + " startup, durable or cluster. Default: all.")
     private List<String> work = List.of();
 
     @Option(
             names = "--without",
             paramLabel = "PEER",
             split = ",",
-            description = "Leave out these registries (peers only): etcd, zookeeper or eureka. Default: none.")
+            description = "Leave out these columns (peers only): roster-nacos, nacos, r-nacos, etcd, consul, zookeeper"
+                    + " or eureka. Default: none.")
     private List<String> without = List.of();
+
+    @Option(
+            names = "--program",
+            paramLabel = "PEER=FILE",
+            description = "The program of nacos (nacos-server.jar), r-nacos, etcd or consul (peers only). Repeatable."
+                    + " Default: the one on the PATH.")
+    private Map<String, Path> programs = Map.of();
+
+    /** Roster with the clients of one protocol. */
+    private record Roster(String name, WireProtocol wire, Servers servers) implements Peer {
+
+        @Override
+        public String missing() {
+            return "";
+        }
+
+        @Override
+        public List<ServerProcess> launch(int nodes) {
+            return servers.launch(wire, nodes);
+        }
+    }
 
     /** Does all work and prints the table. Returns false if a registry did not finish its work. */
     boolean run(Plan plan, Servers servers, int clientLoops, Consumer<Result> afterTable) {
-        List<Peer> peers = installed();
-        PeerTable table = new PeerTable(columns(peers, servers));
+        Collection<List<PeerWork>> chosen = chosenWork();
+        List<Peer> peers = installed(servers);
+        PeerTable table = new PeerTable(peers.stream().map(Peer::name).toList());
         List<Result> results = new ArrayList<>();
         boolean isComplete = true;
-        for (PeerWork each : chosenWork()) {
+        for (List<PeerWork> steps : chosen) {
+            // New servers, so that the memory left by earlier work has no effect.
             try (ClientLoops loops = new ClientLoops(clientLoops)) {
-                List<Result> measured = run(each, plan.orElse(each.sizes()), peers, servers, loops);
-                table.add(each, measured.stream().map(Result::server).toList(), substitutes(each, peers));
-                results.addAll(measured);
+                List<MeasuredServer> started = start(steps, peers, servers, loops);
+                for (PeerWork step : steps) {
+                    Map<String, String> substitutes = peers.stream()
+                            .collect(Collectors.toMap(Peer::name, peer -> peer.substitute(step.workload())));
+                    List<MeasuredServer> working = started.stream()
+                            .filter(server -> "".equals(substitutes.get(server.name())))
+                            .toList();
+                    List<Result> measured = run(workload(step), plan.orElse(step.sizes()), working);
+                    table.add(step, measured.stream().map(Result::server).toList(), substitutes);
+                    results.addAll(measured);
+                }
             } catch (BenchException failure) {
-                System.err.println(each.workload() + " is not compared: " + failure.getMessage());
+                System.err.println(steps.get(0).name() + " is not compared: " + failure.getMessage());
                 isComplete = false;
             } finally {
                 servers.stop();
@@ -81,75 +111,84 @@ final class PeerRun {
         return isComplete;
     }
 
-    private List<PeerWork> chosenWork() {
-        List<String> known = PeerWork.all().stream().map(PeerWork::workload).toList();
-        if (!known.containsAll(work)) {
-            throw new BenchException("--work: " + work + " (expected: some of " + known + ')');
+    /** The steps of each work. */
+    private Collection<List<PeerWork>> chosenWork() {
+        Map<String, List<PeerWork>> all = PeerWork.all().stream()
+                .collect(Collectors.groupingBy(PeerWork::name, LinkedHashMap::new, Collectors.toList()));
+        checkKnown("--work", work, all.keySet());
+        if (!work.isEmpty()) {
+            all.keySet().retainAll(work);
         }
-        return PeerWork.all().stream()
-                .filter(each -> work.isEmpty() || work.contains(each.workload()))
-                .toList();
+        return all.values();
     }
 
-    private List<Peer> installed() {
+    private static void checkKnown(String option, Collection<String> given, Collection<String> known) {
+        if (!known.containsAll(given)) {
+            throw new BenchException(option + ": " + given + " (expected: some of " + known + ')');
+        }
+    }
+
+    private List<Peer> installed(Servers servers) {
+        List<Peer> all = new ArrayList<>(List.of(
+                new Roster("roster", new NativeProtocol(Security.NONE, GRACE_PERIOD_MS), servers),
+                new Roster("roster-nacos", new NacosProtocol(Security.NONE), servers)));
+        all.addAll(Peer.others(programs));
+        List<String> names = all.stream().map(Peer::name).toList();
+        checkKnown("--without", without, names);
+        checkKnown("--program", programs.keySet(), names);
         List<Peer> installed = new ArrayList<>();
-        for (Peer peer : PEERS) {
-            String name = peer.wire().name();
-            if (without.contains(name)) {
+        for (Peer peer : all) {
+            if (without.contains(peer.name())) {
                 continue;
             }
-            if (peer.missing().isEmpty()) {
+            if (isTarget(peer, servers) || peer.missing().isEmpty()) {
                 installed.add(peer);
             } else {
-                System.err.println(name + " is not compared: " + peer.missing());
+                System.err.println(peer.name() + " is not compared: " + peer.missing());
             }
         }
         return installed;
     }
 
-    private static List<String> columns(List<Peer> peers, Servers servers) {
-        List<String> columns = new ArrayList<>(List.of(ROSTER));
-        peers.forEach(peer -> columns.add(peer.wire().name()));
-        if (!servers.areLaunched()) {
-            columns.add(NACOS);
-        }
-        return columns;
+    private static boolean isTarget(Peer peer, Servers servers) {
+        return !servers.areLaunched() && peer.name().equals(NACOS);
     }
 
-    private static Map<String, String> substitutes(PeerWork each, List<Peer> peers) {
-        return peers.stream()
-                .collect(Collectors.toMap(peer -> peer.wire().name(), peer -> peer.substitute(each.workload())));
+    private static Workload workload(PeerWork step) {
+        return Workloads.named(step.workload()).orElseThrow();
     }
 
-    /** Each workload gets new servers, so that the memory left by one does not affect the next. */
-    private static List<Result> run(PeerWork each, Plan plan, List<Peer> peers, Servers servers, ClientLoops loops) {
+    private static List<Result> run(Workload workload, Plan plan, List<MeasuredServer> servers) {
         long startedNs = System.nanoTime();
-        Workload workload = Workloads.named(each.workload()).orElseThrow();
-        List<MeasuredServer> measured = start(workload, peers, servers, loops);
-        List<Series> series = new AlternatingRounds(Main.progress(workload.name())).run(workload, plan, measured);
+        List<Series> series = new AlternatingRounds(Main.progress(workload.name())).run(workload, plan, servers);
         double seconds = (System.nanoTime() - startedNs) / 1e9;
         List<Result> results = new ArrayList<>();
         for (int i = 0; i < series.size(); i++) {
-            String wire = measured.get(i).wire().name();
+            String wire = servers.get(i).wire().name();
             results.add(new Result(NAME + ' ' + workload.name(), wire, plan.used(), series.get(i), null, seconds));
         }
         return results;
     }
 
-    /** Starts the servers that offer the work. */
-    private static List<MeasuredServer> start(Workload workload, List<Peer> peers, Servers servers, ClientLoops loops) {
+    /** Starts the servers that do any of the steps, one registry after the other, so that no election suffers. */
+    private static List<MeasuredServer> start(
+            List<PeerWork> steps, List<Peer> peers, Servers servers, ClientLoops loops) {
+        int nodes = steps.get(0).nodes();
         List<MeasuredServer> started = new ArrayList<>();
-        WireProtocol wire = new NativeProtocol(Security.NONE, GRACE_PERIOD_MS);
-        started.add(servers.started(ROSTER, wire, loops, servers.launcher(wire)));
         for (Peer peer : peers) {
-            if (peer.substitute(workload.name()).isEmpty()) {
-                started.add(servers.started(peer.wire().name(), peer.wire(), loops, peer::launch));
+            if (steps.stream()
+                    .noneMatch(step -> workload(step).runsOver(peer.wire())
+                            && peer.substitute(step.workload()).isEmpty())) {
+                continue;
+            }
+            if (!isTarget(peer, servers)) {
+                Launcher another = () -> peer.launch(1).get(0);
+                started.add(servers.started(peer.name(), peer.wire(), loops, another, peer.launch(nodes)));
+                servers.awaitListening();
+            } else if (nodes == 1 && !workload(steps.get(0)).needsLauncher()) {
+                started.add(servers.target(NACOS, peer.wire(), loops));
             }
         }
-        if (!servers.areLaunched() && !workload.needsLauncher()) {
-            started.add(servers.target(NACOS, new NacosProtocol(Security.NONE), loops));
-        }
-        servers.awaitListening();
         return started;
     }
 }

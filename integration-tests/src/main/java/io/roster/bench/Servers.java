@@ -151,37 +151,42 @@ final class Servers {
     /** The server of {@code --target}, which is already running. */
     MeasuredServer target(String name, WireProtocol wire, ClientLoops loops) {
         InetSocketAddress address = address(String.valueOf(target));
-        return new MeasuredServer(name, wire, address, address, loops, targetPid, null);
+        return new MeasuredServer(name, wire, address, address, loops, targetPid, null, List.of());
     }
 
     /** Starts servers of this build. */
-    Launcher launcher(WireProtocol wire) {
+    private Launcher launcher(WireProtocol wire) {
         return () -> launchServer(isOnMainPort ? 0 : wire.portOffset(), jar(), profilerArguments(), serverArguments);
     }
 
-    /** Starts a cluster whose first server is measured. Subscribers connect to the second one. */
-    private MeasuredServer cluster(String name, Path jar, List<String> profiler, WireProtocol wire, ClientLoops loops) {
-        List<Integer> clusterPorts = new ArrayList<>();
-        for (int i = 0; i < nodes; i++) {
-            clusterPorts.add(FreePort.withNeighbour(0));
-        }
-        String members = clusterPorts.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
-        List<ServerProcess> processes = new ArrayList<>();
-        for (int port : clusterPorts) {
-            processes.add(launchServer(
-                    wire.portOffset(), jar, processes.isEmpty() ? profiler : List.of(), member(members, port)));
-        }
-        started.addAll(processes);
-        ServerProcess first = processes.get(0);
-        Launcher replaceLast = () -> {
-            processes.get(nodes - 1).close();
-            return launchServer(wire.portOffset(), jar, List.of(), member(members, clusterPorts.get(nodes - 1)));
-        };
-        return new MeasuredServer(
-                name, wire, first.address(), processes.get(1).address(), loops, first.pid(), replaceLast);
+    /** Starts one server of this build, or a cluster. The caller must stop them. */
+    List<ServerProcess> launch(WireProtocol wire, int count) {
+        return count == 1
+                ? List.of(launcher(wire).launch())
+                : launchCluster(jar(), List.of(), wire, FreePort.several(count));
     }
 
-    private List<String> member(String members, int port) {
+    private List<ServerProcess> launchCluster(Path jar, List<String> profiler, WireProtocol wire, List<Integer> ports) {
+        List<ServerProcess> processes = new ArrayList<>();
+        for (int port : ports) {
+            processes.add(launchServer(
+                    wire.portOffset(), jar, processes.isEmpty() ? profiler : List.of(), member(ports, port)));
+        }
+        return processes;
+    }
+
+    private MeasuredServer cluster(String name, Path jar, List<String> profiler, WireProtocol wire, ClientLoops loops) {
+        List<Integer> ports = FreePort.several(nodes);
+        List<ServerProcess> processes = launchCluster(jar, profiler, wire, ports);
+        Launcher replaceLast = () -> {
+            processes.get(nodes - 1).close();
+            return launchServer(wire.portOffset(), jar, List.of(), member(ports, ports.get(nodes - 1)));
+        };
+        return started(name, wire, loops, replaceLast, processes);
+    }
+
+    private List<String> member(List<Integer> ports, int port) {
+        String members = ports.stream().map(each -> "127.0.0.1:" + each).collect(Collectors.joining(","));
         List<String> arguments = new ArrayList<>(serverArguments);
         arguments.add("--cluster-members=" + members);
         arguments.add("--cluster-port=" + port);
@@ -237,10 +242,17 @@ final class Servers {
     }
 
     /** Starts a server that {@link #stop} will end. */
-    MeasuredServer started(String name, WireProtocol wire, ClientLoops loops, Launcher launcher) {
-        ServerProcess process = launcher.launch();
-        started.add(process);
-        return new MeasuredServer(name, wire, process.address(), process.address(), loops, process.pid(), launcher);
+    private MeasuredServer started(String name, WireProtocol wire, ClientLoops loops, Launcher launcher) {
+        return started(name, wire, loops, launcher, List.of(launcher.launch()));
+    }
+
+    /** Takes over servers that {@link #stop} will end. The first is measured; subscribers connect to the second one. */
+    MeasuredServer started(
+            String name, WireProtocol wire, ClientLoops loops, Launcher launcher, List<ServerProcess> members) {
+        started.addAll(members);
+        ServerProcess first = members.get(0);
+        ServerProcess second = members.get(Math.min(1, members.size() - 1));
+        return new MeasuredServer(name, wire, first.address(), second.address(), loops, first.pid(), launcher, members);
     }
 
     private ServerProcess launchServer(

@@ -84,15 +84,26 @@ class BenchIT {
     @Timeout(value = 2, unit = TimeUnit.MINUTES)
     void theComparisonRunsWithoutOtherRegistries() throws IOException, InterruptedException {
         Path output = directory.resolve("output");
-        List<String> arguments =
-                new ArrayList<>(List.of("peers", "--work=register,fanout", "--without=etcd,zookeeper,eureka"));
+        List<String> arguments = new ArrayList<>(List.of(
+                "peers",
+                "--work=register,fanout,durable,cluster",
+                "--without=nacos,r-nacos,etcd,consul,zookeeper,eureka"));
         arguments.addAll(SMALL);
 
         List<JsonNode> results = BenchProgram.run(output, arguments);
 
-        assertThat(output).content().contains("|  | roster |", "| register: new instances, 1/s | ");
+        assertThat(output)
+                .content()
+                .contains("|  | roster | roster-nacos |", "| register: new instances, 1/s | ")
+                .contains("| durable: configurations, 64 at a time, 1/s | ", "| cluster: no writes after a kill")
+                .doesNotContain("| - |");
         assertThat(results)
                 .extracting(result -> result.path("workload").asText())
-                .containsExactly("peers register", "peers fanout");
+                .containsOnly(
+                        "peers register",
+                        "peers fanout",
+                        "peers durable",
+                        "peers config-publishes",
+                        "peers durable-failover");
     }
 }

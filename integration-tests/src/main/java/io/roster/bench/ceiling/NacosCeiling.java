@@ -34,10 +34,10 @@ final class NacosCeiling extends ServerTransportFilter {
      * The response to a server check. It is not recorded, because a client sends the check before it exists for the
      * recorder.
      */
-    private static final PreparedMessage CHECK_RESPONSE = PreparedMessage.of(
-            NacosProtocol.payload(
-                    "ServerCheckResponse",
-                    "{\"resultCode\":200,\"errorCode\":0,\"connectionId\":\"1700000000000_127.0.0.1_10000\",\"success\":true}"));
+    private static final PreparedMessage CHECK_RESPONSE = PreparedMessage.of(NacosProtocol.payload(
+            "ServerCheckResponse",
+            "{\"resultCode\":200,\"errorCode\":0,\"connectionId\":\"1700000000000_127.0.0.1_10000\","
+                    + "\"supportAbilityNegotiation\":true,\"success\":true}"));
 
     private static final byte[] REGISTERS = "\"registerInstance\"".getBytes(StandardCharsets.US_ASCII);
 

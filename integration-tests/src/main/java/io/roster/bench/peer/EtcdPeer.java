@@ -6,22 +6,16 @@ import io.roster.bench.process.FreePort;
 import io.roster.bench.process.ServerData;
 import io.roster.bench.process.ServerProcess;
 import io.roster.bench.wire.WireProtocol;
-import java.io.File;
 import java.net.Socket;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /**
- * An etcd server with its default settings and the automatic compaction that etcd's maintenance guide advises.
+ * Servers of etcd with their default settings and the automatic compaction that etcd's maintenance guide advises.
  * {@link EtcdProtocol} says how the clients register.
  */
-public final class EtcdPeer implements Peer {
-
-    private static final String PROGRAM = "etcd";
+record EtcdPeer(PeerProgram program) implements Peer {
 
     @Override
     public WireProtocol wire() {
@@ -30,38 +24,36 @@ public final class EtcdPeer implements Peer {
 
     @Override
     public String missing() {
-        return program().isPresent()
-                ? ""
-                : "there is no program etcd on the PATH (Debian: apt-get install etcd-server)";
-    }
-
-    private static Optional<Path> program() {
-        return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
-                .map(directory -> Path.of(directory, PROGRAM))
-                .filter(Files::isExecutable)
-                .findFirst();
+        return program.missing();
     }
 
     @Override
-    public ServerProcess launch() {
-        Path program = program().orElse(Path.of(PROGRAM));
-        int port = FreePort.withNeighbour(1);
-        String clients = "http://127.0.0.1:" + port;
-        String members = "http://127.0.0.1:" + (port + 1);
+    public List<ServerProcess> launch(int nodes) {
+        List<Integer> ports = FreePort.several(nodes, 1);
+        String members = ports.stream().map(port -> port + "=" + url(port + 1)).collect(Collectors.joining(","));
+        return ports.stream().map(port -> launch(port, members)).toList();
+    }
+
+    private ServerProcess launch(int port, String members) {
         return ServerProcess.launchCommand(
                 List.of(
-                        program.toString(),
+                        program.path().toString(),
+                        "--name=" + port,
                         "--data-dir=" + ServerData.of(port),
-                        "--listen-client-urls=" + clients,
-                        "--advertise-client-urls=" + clients,
-                        "--listen-peer-urls=" + members,
-                        "--initial-advertise-peer-urls=" + members,
-                        "--initial-cluster=default=" + members,
+                        "--listen-client-urls=" + url(port),
+                        "--advertise-client-urls=" + url(port),
+                        "--listen-peer-urls=" + url(port + 1),
+                        "--initial-advertise-peer-urls=" + url(port + 1),
+                        "--initial-cluster=" + members,
                         "--auto-compaction-retention=1",
                         "--logger=zap"),
                 Map.of(),
                 port,
-                program,
+                program.path(),
                 Socket::isConnected);
+    }
+
+    private static String url(int port) {
+        return "http://127.0.0.1:" + port;
     }
 }

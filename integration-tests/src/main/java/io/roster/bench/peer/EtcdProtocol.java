@@ -60,12 +60,31 @@ public final class EtcdProtocol implements PeerProtocol {
 
     @Override
     public byte[] register(String service, Address instance, String version) {
-        return EtcdRequest.PUT.encode(EtcdMessage.EMPTY
+        return EtcdRequest.PUT.encode(put(service, instance, version));
+    }
+
+    @Override
+    public boolean hasDurableWrites() {
+        return true;
+    }
+
+    @Override
+    public byte[] registerPersistent(String service, Address instance, String version) {
+        return EtcdRequest.KEEP.encode(put(service, instance, version));
+    }
+
+    @Override
+    public byte[] publish(String name, String content) {
+        return EtcdRequest.KEEP.encode(EtcdMessage.EMPTY.with(REQUEST_KEY, name).with(PUT_VALUE, content));
+    }
+
+    private static EtcdMessage put(String service, Address instance, String version) {
+        return EtcdMessage.EMPTY
                 .with(REQUEST_KEY, key(service, instance))
                 .with(
                         PUT_VALUE,
                         "{\"Op\":0,\"Addr\":\"" + text(instance) + "\",\"Metadata\":{\"" + Listed.VERSION + "\":\""
-                                + version + "\"}}"));
+                                + version + "\"}}");
     }
 
     @Override

@@ -10,6 +10,8 @@ enum EtcdRequest {
     GRANT('G'),
     /** Registers an instance. The message is a PutRequest without a lease. */
     PUT('P'),
+    /** Writes a key that stays. The message is a PutRequest. */
+    KEEP('K'),
     /** Deregisters an instance. The message is a DeleteRangeRequest. */
     DELETE('D'),
     /** Queries a list. The message is a RangeRequest. */

@@ -82,6 +82,7 @@ final class EtcdTransport implements ClientTransport {
                     listener.onReply(slot, response);
                 });
             case PUT -> call(PUT, joined(message, leaseField), response -> listener.onReply(slot, response));
+            case KEEP -> call(PUT, message, response -> listener.onReply(slot, response));
             case DELETE -> call(DELETE, message, response -> listener.onReply(slot, response));
             case RANGE -> call(RANGE, message, response -> listener.onReply(slot, response));
             case WATCH ->

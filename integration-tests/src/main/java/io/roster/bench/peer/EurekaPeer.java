@@ -13,15 +13,16 @@ import java.util.Map;
  * A Eureka server in the standalone mode of Spring Cloud's documentation. Tomcat keeps the connections of the clients
  * open, so that no time is spent on new ones.
  */
-public final class EurekaPeer implements Peer {
+final class EurekaPeer implements Peer {
 
     private static final PeerJars JARS = new PeerJars("eureka");
 
     /** The intervals are the defaults of Eureka's client and server. */
     private static final Map<String, String> SUBSTITUTES = Map.of(
-            "fanout", "no push: clients poll every 30 s, and the server renews its responses every 30 s",
-            "idle", "no subscriptions: clients poll",
-            "kill", "no push: the lease ends after 90 s, then clients poll");
+            "query", "from a cache that is up to 30 s old",
+            "fanout", "clients poll every 30 s",
+            "idle", "clients poll",
+            "kill", "after a lease of 90 s");
 
     @Override
     public WireProtocol wire() {
@@ -39,7 +40,11 @@ public final class EurekaPeer implements Peer {
     }
 
     @Override
-    public ServerProcess launch() {
+    public List<ServerProcess> launch(int nodes) {
+        return List.of(launch());
+    }
+
+    private static ServerProcess launch() {
         int port = FreePort.withNeighbour(0);
         return ServerProcess.launch(
                 List.of(

@@ -11,7 +11,6 @@ import io.roster.bench.wire.ListUpdate;
 import io.roster.bench.wire.Listed;
 import io.roster.bench.wire.Security;
 import io.roster.bench.wire.TransportListener;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,9 +82,7 @@ public final class EurekaProtocol implements PeerProtocol {
     }
 
     private static byte[] request(String method, String path, String body) {
-        return (method + ' ' + APPLICATIONS + path + " HTTP/1.1\r\nHost: localhost\r\nAccept: application/json\r\n"
-                        + "Content-Type: application/json\r\nContent-Length: " + body.length() + "\r\n\r\n" + body)
-                .getBytes(StandardCharsets.US_ASCII);
+        return HttpTransport.request(method, APPLICATIONS + path, body);
     }
 
     @Override

@@ -4,23 +4,48 @@ package io.roster.bench.peer;
 
 import io.roster.bench.process.ServerProcess;
 import io.roster.bench.wire.WireProtocol;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 
-/** A registry that a user could choose instead of Roster. Thread: any. */
+/** A registry in the comparison. Thread: any. */
 public interface Peer {
 
-    /** The protocol of its clients, which has the name of the registry. */
+    /**
+     * The registries that a user could choose instead of Roster.
+     *
+     * @param programs the files of programs by the names of their registries; the others are looked for on the PATH
+     */
+    static List<Peer> others(Map<String, Path> programs) {
+        return List.of(
+                new NacosPeer(new PeerProgram("nacos", "nacos-server.jar", programs)),
+                new RnacosPeer(new PeerProgram("r-nacos", "rnacos", programs)),
+                new EtcdPeer(new PeerProgram("etcd", "etcd", programs)),
+                new ConsulPeer(new PeerProgram("consul", "consul", programs)),
+                new ZookeeperPeer(),
+                new EurekaPeer());
+    }
+
+    /** The name of its column. */
+    default String name() {
+        return wire().name();
+    }
+
+    /** The protocol of its clients. */
     WireProtocol wire();
 
     /** How to install the registry if it is missing, or an empty text. */
     String missing();
 
     /**
-     * Starts a server with an empty data directory, without waiting until it listens. The caller must stop it. Its
-     * settings are those that its documentation advises for the registration of services.
+     * Starts servers with empty data directories, without waiting until they listen. The caller must stop them. Their
+     * settings are those that the documentation advises for the registration of services.
+     *
+     * @param nodes how many form a cluster; 1 unless the registry offers durable work
      */
-    ServerProcess launch();
+    List<ServerProcess> launch(int nodes);
 
-    /** What happens instead if the registry does not offer the work of a workload, or an empty text if it does. */
+    /** What happens instead if the registry does not do the work of a workload, or an empty text if it does. */
     default String substitute(String workload) {
         return "";
     }

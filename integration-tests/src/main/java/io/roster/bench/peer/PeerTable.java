@@ -44,7 +44,7 @@ public final class PeerTable {
                 String substitute = isFirst ? substitutes.getOrDefault(registry, "") : "";
                 cells.add(spread == null ? text(substitute) : Table.text(spread.times(row.scale())));
             }
-            rows.put(work.workload() + ": " + row.label(), cells);
+            rows.put(work.name() + ": " + row.label(), cells);
         }
     }
 

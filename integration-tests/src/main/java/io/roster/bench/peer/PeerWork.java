@@ -9,11 +9,13 @@ import java.util.List;
 /**
  * Work that all registries do in the comparison.
  *
+ * @param name the name for {@code --work}; all work with one name is done by the same servers
+ * @param nodes the servers of each registry
  * @param workload the name of the workload
  * @param sizes the sizes if the command line gives none; the slowest registry handles them in seconds
  * @param figures the rows of the table
  */
-public record PeerWork(String workload, Plan sizes, List<PeerFigure> figures) {
+public record PeerWork(String name, int nodes, String workload, Plan sizes, List<PeerFigure> figures) {
 
     private static final double US_TO_MS = 1e-3;
     private static final double US_TO_S = 1e-6;
@@ -22,13 +24,68 @@ public record PeerWork(String workload, Plan sizes, List<PeerFigure> figures) {
 
     /** All work, in the order of the table. */
     public static List<PeerWork> all() {
-        return List.of(register(), fanout(), idle(), kill(), startup());
+        return List.of(
+                register(),
+                freshRegister(),
+                query(),
+                fanout(),
+                idle(),
+                kill(),
+                startup(),
+                writes(1, "durable", "persistent instances", 1),
+                writes(1, "durable", "persistent instances", 64),
+                writes(1, "config-publishes", "configurations", 1),
+                writes(1, "config-publishes", "configurations", 64),
+                writes(3, "config-publishes", "configurations", 1),
+                writes(3, "config-publishes", "configurations", 64),
+                writes(3, "durable", "persistent instances", 1),
+                writes(3, "durable", "persistent instances", 64),
+                durableFailover());
+    }
+
+    /** Work for a server of its own. */
+    public PeerWork(String workload, Plan sizes, List<PeerFigure> figures) {
+        this(workload, 1, workload, sizes, figures);
+    }
+
+    private static PeerWork writes(int nodes, String workload, String what, int clients) {
+        return new PeerWork(
+                nodes == 1 ? "durable" : "cluster",
+                nodes,
+                workload,
+                Plan.of(clients, 1, 1, 1, 2, 5, 1).oneAtATime(),
+                List.of(new PeerFigure(what + ", " + clients + " at a time, 1/s", Figure.RATE, 1)));
+    }
+
+    private static PeerWork durableFailover() {
+        return new PeerWork(
+                "cluster",
+                3,
+                "durable-failover",
+                Plan.of(1, 1, 1, 1, 0, 1, 1),
+                List.of(new PeerFigure("no writes after a kill of the leader, ms", Figure.TIME, 1)));
+    }
+
+    private static PeerWork freshRegister() {
+        return new PeerWork(
+                "fresh-register",
+                Plan.of(100, 1_000, 20_000, 0, 0, 3, 1),
+                List.of(
+                        new PeerFigure("the first 20,000, 1/s", Figure.RATE, 1),
+                        new PeerFigure("RSS with them, MiB", Figure.RSS_AFTER, 1)));
+    }
+
+    private static PeerWork query() {
+        return new PeerWork(
+                "query",
+                Plan.of(10, 10, 100, 0, 3, 5, 1),
+                List.of(new PeerFigure("lists of 100 instances, 1/s", Figure.RATE, 1)));
     }
 
     private static PeerWork register() {
         return new PeerWork(
                 "register",
-                Plan.of(100, 1_000, 5_000, 0, 3, 3, 1),
+                Plan.of(100, 1_000, 5_000, 0, 3, 5, 1),
                 List.of(
                         new PeerFigure("new instances, 1/s", Figure.RATE, 1),
                         new PeerFigure("server CPU for each, us", Figure.SERVER_CPU_PER_OPERATION, 1),
@@ -38,7 +95,7 @@ public record PeerWork(String workload, Plan sizes, List<PeerFigure> figures) {
     private static PeerWork fanout() {
         return new PeerWork(
                 "fanout",
-                Plan.of(1, 1, 100, 1_000, 2, 3, 2),
+                Plan.of(1, 1, 100, 1_000, 2, 5, 1),
                 List.of(
                         new PeerFigure("until the last subscriber has a change, p50, ms", Figure.LAST_P50, US_TO_MS),
                         new PeerFigure("the same, p99, ms", Figure.LAST_P99, US_TO_MS),

@@ -21,7 +21,7 @@ import java.util.Map;
  * purge that its administrator's guide advises. Any number of clients may connect from one address.
  * {@link ZookeeperProtocol} says how the clients register.
  */
-public final class ZookeeperPeer implements Peer {
+final class ZookeeperPeer implements Peer {
 
     private static final PeerJars JARS = new PeerJars("zookeeper");
 
@@ -39,7 +39,11 @@ public final class ZookeeperPeer implements Peer {
     }
 
     @Override
-    public ServerProcess launch() {
+    public List<ServerProcess> launch(int nodes) {
+        return List.of(launch());
+    }
+
+    private static ServerProcess launch() {
         int port = FreePort.withNeighbour(0);
         Path configuration = ServerData.of(port).resolve("zoo.cfg");
         try {

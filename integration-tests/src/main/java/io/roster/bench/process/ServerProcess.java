@@ -5,9 +5,14 @@ package io.roster.bench.process;
 import io.roster.bench.load.BenchException;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,6 +26,7 @@ public final class ServerProcess implements AutoCloseable {
 
     private static final long START_TIMEOUT_MS = 120_000;
     private static final long STOP_TIMEOUT_S = 8;
+    private static final int PAGE_TIMEOUT_MS = 5_000;
     private static final int LOG_TAIL_LINES = 20;
 
     private final Process process;
@@ -35,6 +41,18 @@ public final class ServerProcess implements AutoCloseable {
     @FunctionalInterface
     public interface Readiness {
         boolean of(Socket connection) throws IOException;
+
+        /** The server is ready when a page on one of its ports contains a text. */
+        static Readiness whenPageHas(int port, String path, String text) {
+            return unused -> {
+                URLConnection page =
+                        URI.create("http://127.0.0.1:" + port + path).toURL().openConnection(Proxy.NO_PROXY);
+                page.setReadTimeout(PAGE_TIMEOUT_MS);
+                try (InputStream body = page.getInputStream()) {
+                    return new String(body.readAllBytes(), StandardCharsets.UTF_8).contains(text);
+                }
+            };
+        }
     }
 
     private ServerProcess(
@@ -203,6 +221,12 @@ public final class ServerProcess implements AutoCloseable {
         }
         onStopping.run();
         process.onExit().join();
+    }
+
+    /** Ends the process at once, like a crash. */
+    public void kill() {
+        process.destroyForcibly();
+        close();
     }
 
     /** Requests that the process stops, without waiting. */

@@ -17,14 +17,14 @@ public final class HttpTransport extends TcpTransport<FullHttpResponse> {
     private static final int MAX_BODY_BYTES = 64 << 20;
 
     private final TcpConnection connection;
-    private final boolean isRecording;
+    private final boolean keepsHeaders;
     private final TransportListener listener;
     private int slot;
 
-    private HttpTransport(TcpConnection connection, boolean isRecording, TransportListener listener) {
+    private HttpTransport(TcpConnection connection, boolean keepsHeaders, TransportListener listener) {
         super(connection, listener);
         this.connection = connection;
-        this.isRecording = isRecording;
+        this.keepsHeaders = keepsHeaders;
         this.listener = listener;
     }
 
@@ -36,14 +36,21 @@ public final class HttpTransport extends TcpTransport<FullHttpResponse> {
     /**
      * Opens a connection.
      *
-     * @param isRecording whether replies contain the headers
+     * @param keepsHeaders whether replies contain the headers
      */
-    static HttpTransport connect(
-            ConnectionFactory factory, Security security, boolean isRecording, TransportListener listener) {
+    public static HttpTransport connect(
+            ConnectionFactory factory, Security security, boolean keepsHeaders, TransportListener listener) {
         TcpConnection connection = factory.tcpConnection(security);
-        HttpTransport transport = new HttpTransport(connection, isRecording, listener);
+        HttpTransport transport = new HttpTransport(connection, keepsHeaders, listener);
         connection.connect(listener, new HttpResponseDecoder(), new HttpObjectAggregator(MAX_BODY_BYTES), transport);
         return transport;
+    }
+
+    /** Encodes a request with a body of JSON. */
+    public static byte[] request(String method, String path, String body) {
+        return (method + ' ' + path + " HTTP/1.1\r\nHost: localhost\r\nAccept: application/json\r\n"
+                        + "Content-Type: application/json\r\nContent-Length: " + body.length() + "\r\n\r\n" + body)
+                .getBytes(StandardCharsets.US_ASCII);
     }
 
     @Override
@@ -55,7 +62,7 @@ public final class HttpTransport extends TcpTransport<FullHttpResponse> {
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpResponse response) {
         String status = response.status().codeAsText().toString();
-        byte[] head = (isRecording ? head(response) : status).getBytes(StandardCharsets.US_ASCII);
+        byte[] head = (keepsHeaders ? head(response) : status).getBytes(StandardCharsets.US_ASCII);
         int bodyLength = response.content().readableBytes();
         byte[] reply = new byte[head.length + bodyLength];
         System.arraycopy(head, 0, reply, 0, head.length);

@@ -102,6 +102,27 @@ public final class NacosProtocol implements WireProtocol {
     }
 
     @Override
+    public boolean hasDurableWrites() {
+        return true;
+    }
+
+    @Override
+    public byte[] registerPersistent(String service, Address instance, String version) {
+        String persistent = json(instance, version).replace("\"ephemeral\":true", "\"ephemeral\":false");
+        return request(
+                "PersistentInstanceRequest",
+                '{' + SERVICE + service + "\",\"type\":\"registerInstance\",\"instance\":" + persistent + '}');
+    }
+
+    @Override
+    public byte[] publish(String name, String content) {
+        return request(
+                "ConfigPublishRequest",
+                "{\"headers\":{},\"module\":\"config\",\"tenant\":\"\",\"group\":\"DEFAULT_GROUP\",\"dataId\":\"" + name
+                        + "\",\"content\":\"" + content + "\",\"additionMap\":{\"type\":\"text\"}}");
+    }
+
+    @Override
     public byte[] deregister(String service, Address instance) {
         return request(
                 "InstanceRequest",

@@ -26,6 +26,8 @@ final class NacosTransport implements ClientTransport {
     private static final byte[] SUBSCRIBED = type("SubscribeServiceResponse");
     private static final byte[] DETECTION = type("ClientDetectionRequest");
 
+    private static final byte[] WILL_ACKNOWLEDGE = type("\"supportAbilityNegotiation\":true");
+
     private final GrpcConnection connection;
     private final TransportListener listener;
     private int helloSlot;
@@ -49,10 +51,26 @@ final class NacosTransport implements ClientTransport {
         if (NacosFrame.is(request, SETUP)) {
             helloSlot = slot;
             byte[] check = NacosProtocol.payload("ServerCheckRequest", "{\"headers\":{},\"module\":\"internal\"}");
-            connection.request(REQUEST, check, listener, response -> open(request));
+            connection.request(REQUEST, check, listener, response -> {
+                open(request);
+                if (!NacosFrame.contains(response, WILL_ACKNOWLEDGE)) {
+                    askUntilKnown();
+                }
+            });
         } else {
             connection.request(REQUEST, request, listener, response -> replied(slot, response));
         }
+    }
+
+    /** A server that does not acknowledge the setup refuses requests until it has read it. */
+    private void askUntilKnown() {
+        connection.request(REQUEST, NacosProtocol.payload("HealthCheckRequest", "{}"), listener, response -> {
+            if (NacosFrame.isSuccess(response)) {
+                listener.onReply(helloSlot, response);
+            } else {
+                askUntilKnown();
+            }
+        });
     }
 
     private void replied(int slot, byte[] response) {

@@ -5,12 +5,14 @@ package io.roster.bench.wire;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.roster.proto.v1.ClientKind;
 import io.roster.proto.v1.ClientMessage;
+import io.roster.proto.v1.ConfigKey;
 import io.roster.proto.v1.Deregister;
 import io.roster.proto.v1.Have;
 import io.roster.proto.v1.Heartbeat;
 import io.roster.proto.v1.Hello;
 import io.roster.proto.v1.Instance;
 import io.roster.proto.v1.InstanceKey;
+import io.roster.proto.v1.PublishConfigRequest;
 import io.roster.proto.v1.Query;
 import io.roster.proto.v1.Register;
 import io.roster.proto.v1.ServerMessage;
@@ -122,8 +124,21 @@ public final class NativeProtocol implements WireProtocol {
         return request().setRegister(register).build().toByteArray();
     }
 
-    /** A request that registers a persistent instance. */
-    public static byte[] registerPersistent(String service, Address instance, String version) {
+    @Override
+    public boolean hasDurableWrites() {
+        return true;
+    }
+
+    @Override
+    public byte[] publish(String name, String content) {
+        return NativeTransport.publishing(PublishConfigRequest.newBuilder()
+                .setKey(ConfigKey.newBuilder().setDataId(name))
+                .setContent(content)
+                .build());
+    }
+
+    @Override
+    public byte[] registerPersistent(String service, Address instance, String version) {
         return request()
                 .setRegister(Register.newBuilder()
                         .setService(service(service))

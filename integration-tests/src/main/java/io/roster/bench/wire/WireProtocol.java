@@ -68,6 +68,25 @@ public interface WireProtocol {
     /** Registers many instances of one service, with a single request if the protocol supports it. */
     List<byte[]> registerAll(String service, List<Address> instances, String version);
 
+    /** Whether the clients can use {@link #registerPersistent} and {@link #publish}. */
+    default boolean hasDurableWrites() {
+        return false;
+    }
+
+    /** Registers an instance that stays when its client is gone. */
+    default byte[] registerPersistent(String service, Address instance, String version) {
+        throw new UnsupportedOperationException("no persistent instances with " + name());
+    }
+
+    /**
+     * Publishes a configuration.
+     *
+     * @param content letters and digits
+     */
+    default byte[] publish(String name, String content) {
+        throw new UnsupportedOperationException("no configurations with " + name());
+    }
+
     /** Deregisters one instance. */
     byte[] deregister(String service, Address instance);
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.bench.workload;
 
+import com.google.common.base.Strings;
 import io.roster.bench.load.BenchClient;
 import io.roster.bench.load.BenchException;
 import io.roster.bench.load.ClientGroup;
@@ -12,7 +13,6 @@ import io.roster.bench.result.Measurement;
 import io.roster.bench.result.Round;
 import io.roster.bench.wire.Address;
 import io.roster.bench.wire.Lifetime;
-import io.roster.bench.wire.NativeProtocol;
 import io.roster.bench.wire.WireProtocol;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,26 +20,45 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Registers persistent instances, each of which is on the disk before its answer. Each round also measures how often the same
- * disk can force a small write, as the limit for one request at a time.
+ * Changes durable data, which is on the disk before the answer. Each round also measures how often the same disk can force a
+ * small write, as the limit for one request at a time.
+ *
+ * @param depth the default number of outstanding requests of a client
  */
-final class DurableWorkload implements Workload {
+record DurableWorkload(String name, int depth, Change change) implements Workload {
 
-    /** Requests in one pass; a pass is repeated until the round is long enough. */
-    private static final int REQUESTS = 500;
+    /** So many things are changed, one after the other. */
+    private static final int THINGS = 512;
 
-    @Override
-    public String name() {
-        return "durable";
+    private static final int CONTENT_LENGTH = 1_024;
+    private static final double DISK_SECONDS = 0.1;
+
+    /** Registers persistent instances, each time with other metadata. */
+    static final DurableWorkload INSTANCES = new DurableWorkload(
+            "durable",
+            1,
+            (wire, thing, version) -> wire.registerPersistent(Names.service(thing / 8), Address.local(thing), version));
+
+    /** Publishes configurations, each time with another content. */
+    static final DurableWorkload CONFIGURATIONS = new DurableWorkload(
+            "config-publishes",
+            64,
+            (wire, thing, version) -> wire.publish("bench-" + thing, Strings.padEnd(version, CONTENT_LENGTH, 'x')));
+
+    /** Encodes a request. */
+    @FunctionalInterface
+    interface Change {
+        byte[] of(WireProtocol wire, int thing, String version);
     }
 
     @Override
     public boolean runsOver(WireProtocol wire) {
-        return wire instanceof NativeProtocol;
+        return wire.hasDurableWrites();
     }
 
     @Override
@@ -49,43 +68,34 @@ final class DurableWorkload implements Workload {
 
     @Override
     public Trial prepare(MeasuredServer server, Plan plan) {
+        DurableProbe.awaitAll(server);
         ClientGroup group = server.newClientGroup();
-        int clientCount = plan.clients(1);
-        int depth = plan.depth(1, group.wire());
-        double seconds = plan.seconds(1);
-        List<BenchClient> clients = group.connect(clientCount, Lifetime.CONNECTION);
-        List<List<byte[]>> requests = new ArrayList<>();
-        for (int client = 0; client < clientCount; client++) {
-            List<byte[]> registrations = new ArrayList<>(REQUESTS);
-            for (int i = 0; i < REQUESTS; i++) {
-                registrations.add(NativeProtocol.registerPersistent(
-                        Names.service(client), Address.of(client * REQUESTS + i), Names.version(i)));
-            }
-            requests.add(registrations);
-        }
-        return new DurableTrial(server, group, clients, requests, depth, seconds);
+        List<BenchClient> clients = group.connect(plan.clients(1), Lifetime.CONNECTION);
+        return new DurableTrial(server, group, clients, change, plan.depth(depth, group.wire()), plan.seconds(1));
     }
 
     private record DurableTrial(
             MeasuredServer server,
             ClientGroup group,
             List<BenchClient> clients,
-            List<List<byte[]>> requests,
+            Change change,
             int depth,
             double seconds)
             implements Trial {
 
         @Override
         public Round run() {
-            double syncs = syncsPerSecond(seconds / 2);
+            double syncs = syncsPerSecond(DISK_SECONDS);
             RequestStats stats = new RequestStats(group.wire());
             Measurement measurement = server.measurement(group);
-            do {
-                measurement.start();
-                group.runClosedLoop(
-                        clients, requests.stream().map(RequestSequence::of).toList(), depth, stats);
-                measurement.stop();
-            } while (measurement.seconds() < seconds);
+            long untilNs = System.nanoTime() + (long) (seconds * 1e9);
+            AtomicInteger sent = new AtomicInteger();
+            RequestSequence changes = nowNs -> sent.get() == 0 || nowNs - untilNs < 0
+                    ? change.of(group.wire(), sent.getAndIncrement() % THINGS, Names.newVersion())
+                    : null;
+            measurement.start();
+            group.runClosedLoop(clients, Collections.nCopies(clients.size(), changes), depth, stats);
+            measurement.stop();
             Round round = measurement.round(stats);
             return round.with(Figure.DISK_SYNCS, syncs)
                     .with(Figure.PER_DISK_SYNC, round.figures().getOrDefault(Figure.RATE, 0.0) / syncs);

@@ -9,6 +9,7 @@ import io.roster.bench.result.Measurement;
 import io.roster.bench.wire.ClientLoops;
 import io.roster.bench.wire.WireProtocol;
 import java.net.InetSocketAddress;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *     cluster, or the same address
  * @param launcher starts another server with the same options; in a cluster, in place of the last member. Null if the harness
  *     did not start this one.
+ * @param members the servers of its cluster, or only itself; empty if the harness did not start it
  */
 public record MeasuredServer(
         String name,
@@ -28,7 +30,8 @@ public record MeasuredServer(
         InetSocketAddress forSubscribers,
         ClientLoops loops,
         long pid,
-        @Nullable Launcher launcher) {
+        @Nullable Launcher launcher,
+        List<ServerProcess> members) {
 
     /** The name of the server that only returns recorded responses. */
     public static final String CEILING = "ceiling";
@@ -45,7 +48,8 @@ public record MeasuredServer(
 
     /** The same kind of server in another process. */
     MeasuredServer in(ServerProcess process) {
-        return new MeasuredServer(name, wire, process.address(), process.address(), loops, process.pid(), launcher);
+        return new MeasuredServer(
+                name, wire, process.address(), process.address(), loops, process.pid(), launcher, List.of(process));
     }
 
     /** Starts another server with the same options, and waits until it listens. The caller must stop it. */

@@ -4,6 +4,7 @@ package io.roster.bench.workload;
 
 import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The names of services and versions. All names of a kind have the same length, so that messages have the same
@@ -15,6 +16,8 @@ final class Names {
     /** Four hexadecimal digits that differ from run to run. */
     private static final String RUN =
             String.format(Locale.ROOT, "%04x", ThreadLocalRandom.current().nextInt(0x10000));
+
+    private static final AtomicInteger LAST_VERSION = new AtomicInteger();
 
     private Names() {}
 
@@ -36,6 +39,11 @@ final class Names {
     /** A version of 23 characters: with its key, 30 bytes of metadata. */
     static String longVersion(int number) {
         return String.format(Locale.ROOT, "release-%015d", number);
+    }
+
+    /** A version that no earlier call has returned. */
+    static String newVersion() {
+        return version(LAST_VERSION.incrementAndGet());
     }
 
     static String version(int number) {

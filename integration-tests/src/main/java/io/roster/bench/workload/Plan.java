@@ -99,6 +99,13 @@ public final class Plan {
         return plan;
     }
 
+    /** This plan with one outstanding request for each client. */
+    public Plan oneAtATime() {
+        Plan plan = orElse(this);
+        plan.depth = 1;
+        return plan;
+    }
+
     /** This plan with the values of another one where the command line gives none. */
     public Plan orElse(Plan defaults) {
         Plan plan = new Plan();

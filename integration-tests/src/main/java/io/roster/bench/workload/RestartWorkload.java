@@ -49,8 +49,8 @@ record RestartWorkload(Data data) implements Workload {
             void fill(MeasuredServer server, ClientGroup group, int count) {
                 List<BenchClient> client = group.connect(1, Lifetime.CONNECTION);
                 List<byte[]> requests = IntStream.range(0, count)
-                        .mapToObj(i -> NativeProtocol.registerPersistent(
-                                Names.service(i / EACH), Address.of(i), Names.version(i)))
+                        .mapToObj(i -> group.wire()
+                                .registerPersistent(Names.service(i / EACH), Address.of(i), Names.version(i)))
                         .toList();
                 group.runClosedLoop(
                         client, List.of(RequestSequence.of(requests)), DEPTH, new RequestStats(group.wire()));

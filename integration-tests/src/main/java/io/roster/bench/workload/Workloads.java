@@ -27,14 +27,15 @@ public final class Workloads {
             new RestartWorkload(RestartWorkload.Data.SAVED),
             new RestartWorkload(RestartWorkload.Data.PERSISTENT),
             new RestartWorkload(RestartWorkload.Data.CONFIGURATIONS),
-            new DurableWorkload(),
+            DurableWorkload.INSTANCES,
             new ConfigsWorkload(),
-            ConfigCallsWorkload.reads(),
-            ConfigCallsWorkload.publishes(),
+            new ConfigReadsWorkload(),
+            DurableWorkload.CONFIGURATIONS,
             new PollsWorkload(),
             new ChecksWorkload(),
             new MillionWorkload(),
             new FailoverWorkload(),
+            new DurableFailoverWorkload(),
             new JoinWorkload());
 
     private Workloads() {}

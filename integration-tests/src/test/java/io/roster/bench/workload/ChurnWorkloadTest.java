@@ -11,6 +11,7 @@ import io.roster.bench.wire.NativeProtocol;
 import io.roster.bench.wire.Security;
 import io.roster.server.RosterServer;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -67,6 +68,13 @@ class ChurnWorkloadTest {
 
     private static MeasuredServer server(FaultyProxy server, ClientLoops loops) {
         return new MeasuredServer(
-                "faulty", new NativeProtocol(Security.NONE), server.address(), server.address(), loops, 0, null);
+                "faulty",
+                new NativeProtocol(Security.NONE),
+                server.address(),
+                server.address(),
+                loops,
+                0,
+                null,
+                List.of());
     }
 }

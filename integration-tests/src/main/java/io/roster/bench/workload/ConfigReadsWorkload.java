@@ -16,36 +16,19 @@ import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.GetConfigRequest;
 import io.roster.proto.v1.ListInstancesRequest;
 import io.roster.proto.v1.PublishConfigRequest;
-import io.roster.proto.v1.PublishConfigResponse;
 import io.roster.proto.v1.RegistryGrpc;
 import io.roster.proto.v1.ServiceRef;
 import io.roster.proto.v1.Snapshot;
 
-/** Reads or publishes configurations with unary calls, several at a time. */
-final class ConfigCallsWorkload implements Workload {
+/** Reads a configuration that is as long as a list of instances, and then that list, with several unary calls at a time. */
+final class ConfigReadsWorkload implements Workload {
 
-    private static final int CONTENT_LENGTH = 2_048;
-    private static final int CONFIGURATIONS = 100;
-
-    private final boolean isReading;
-
-    private ConfigCallsWorkload(boolean isReading) {
-        this.isReading = isReading;
-    }
-
-    /** Reads a configuration that is as long as a list of instances, and then that list as often as possible. */
-    static ConfigCallsWorkload reads() {
-        return new ConfigCallsWorkload(true);
-    }
-
-    /** Publishes configurations of 2 KB, which are on the disk before the answer. */
-    static ConfigCallsWorkload publishes() {
-        return new ConfigCallsWorkload(false);
-    }
+    private static final ConfigKey KEY =
+            ConfigKey.newBuilder().setDataId("bench").build();
 
     @Override
     public String name() {
-        return isReading ? "config-reads" : "config-publishes";
+        return "config-reads";
     }
 
     @Override
@@ -63,21 +46,7 @@ final class ConfigCallsWorkload implements Workload {
         ClientGroup group = server.newClientGroup();
         ManagedChannel channel = server.loops().openChannel(server.address());
         UnaryCalls calls = new UnaryCalls(plan.depth(64, group.wire()));
-        return isReading
-                ? new Reads(server, group, channel, calls, plan)
-                : new Publishes(server, group, channel, calls, plan.seconds(2));
-    }
-
-    private static ConfigKey key(int number) {
-        return ConfigKey.newBuilder().setDataId("bench-" + number).build();
-    }
-
-    private static PublishConfigRequest publishing(int number, int length) {
-        String text = Integer.toString(number);
-        return PublishConfigRequest.newBuilder()
-                .setKey(key(number % CONFIGURATIONS))
-                .setContent(text + "x".repeat(Math.max(0, length - text.length())))
-                .build();
+        return new Reads(server, group, channel, calls, plan);
     }
 
     private static final class Reads implements Trial {
@@ -101,12 +70,16 @@ final class ConfigCallsWorkload implements Workload {
                     .build();
             int length =
                     RegistryGrpc.newBlockingStub(channel).listInstances(list).getSerializedSize();
-            var unused = ConfigGrpc.newBlockingStub(channel).publish(publishing(0, length));
+            var unused = ConfigGrpc.newBlockingStub(channel)
+                    .publish(PublishConfigRequest.newBuilder()
+                            .setKey(KEY)
+                            .setContent("x".repeat(length))
+                            .build());
         }
 
         @Override
         public Round run() {
-            GetConfigRequest read = GetConfigRequest.newBuilder().setKey(key(0)).build();
+            GetConfigRequest read = GetConfigRequest.newBuilder().setKey(KEY).build();
             Measurement measurement = server.measurement(group);
             measurement.start();
             long reads = calls.<Configuration>run(
@@ -117,41 +90,6 @@ final class ConfigCallsWorkload implements Workload {
             return measurement
                     .round(new RequestStats(server.wire()), reads)
                     .with(Figure.PER_LIST, (double) reads / lists);
-        }
-
-        @Override
-        public void close() {
-            channel.shutdownNow();
-            group.close();
-        }
-    }
-
-    private static final class Publishes implements Trial {
-
-        private final MeasuredServer server;
-        private final ClientGroup group;
-        private final ManagedChannel channel;
-        private final UnaryCalls calls;
-        private final double seconds;
-        private int number;
-
-        Publishes(MeasuredServer server, ClientGroup group, ManagedChannel channel, UnaryCalls calls, double seconds) {
-            this.server = server;
-            this.group = group;
-            this.channel = channel;
-            this.calls = calls;
-            this.seconds = seconds;
-        }
-
-        @Override
-        public Round run() {
-            Measurement measurement = server.measurement(group);
-            measurement.start();
-            long published = calls.<PublishConfigResponse>run(
-                    seconds,
-                    answer -> ConfigGrpc.newStub(channel).publish(publishing(number++, CONTENT_LENGTH), answer));
-            measurement.stop();
-            return measurement.round(new RequestStats(server.wire()), published);
         }
 
         @Override
