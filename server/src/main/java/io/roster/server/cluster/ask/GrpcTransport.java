@@ -18,10 +18,13 @@ import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.StreamObserver;
 import io.roster.proto.cluster.v1.Answer;
 import io.roster.proto.cluster.v1.ClusterGrpc;
+import io.roster.proto.cluster.v1.DurableLogGrpc;
 import io.roster.proto.cluster.v1.FeedMessage;
 import io.roster.proto.cluster.v1.FollowerMessage;
 import io.roster.proto.cluster.v1.FormerClaims;
 import io.roster.proto.cluster.v1.FormerClaimsRequest;
+import io.roster.proto.cluster.v1.LogAnswer;
+import io.roster.proto.cluster.v1.LogCall;
 import io.roster.proto.cluster.v1.Question;
 import io.roster.server.cluster.copy.MemberTransport;
 import io.roster.server.cluster.member.Member;
@@ -49,19 +52,24 @@ public final class GrpcTransport implements MemberTransport {
     /** An old address of a member may lose all packets. The system would try it for much longer. */
     private static final int CONNECT_TIMEOUT_MS = 1_000;
 
+    /** The time between two attempts to open a {@link LogCallStream}; a member of an earlier release refuses each. */
+    private static final long STREAM_RETRY_NS = TimeUnit.SECONDS.toNanos(1);
+
     private final Member member;
     private final NettyEventLoops loops;
     private final @Nullable SslContext tls;
     private final List<ClientInterceptor> interceptors;
     private volatile ManagedChannel channel;
 
-    /** Where the member has called from last. Guarded by this, like the next two fields. */
+    /** Where the member has called from last. Guarded by this, like all fields below. */
     private CallerAddresses.@Nullable Run known;
 
     /** Whether that is another address than before, which DNS may not have yet. */
     private boolean hasMoved;
 
     private boolean usesName = true;
+    private @Nullable LogCallStream logCalls;
+    private long nextStreamNs = System.nanoTime();
 
     /** @param tls null for plain text */
     GrpcTransport(
@@ -127,7 +135,28 @@ public final class GrpcTransport implements MemberTransport {
             use(usesName ? known.address() : member.host());
         } else {
             channel.enterIdle();
+            if (logCalls != null) {
+                // It would stay on the former connection.
+                logCalls.cancel("the member is connected again");
+            }
         }
+    }
+
+    /** Makes a call of the durable log. The frequent ones share a stream as soon as there is one. */
+    CompletableFuture<LogAnswer> callLog(LogCall call, long timeoutMs) {
+        CompletableFuture<LogAnswer> answer =
+                call.hasAppend() || call.hasWrite() ? logCalls().call(call, timeoutMs) : null;
+        return answer != null
+                ? answer
+                : call(DurableLogGrpc.getCallMethod(), call, timeoutMs).thenApply(parts -> parts.get(0));
+    }
+
+    private synchronized LogCallStream logCalls() {
+        if (logCalls == null || (logCalls.hasEnded() && System.nanoTime() - nextStreamNs > 0)) {
+            nextStreamNs = System.nanoTime() + STREAM_RETRY_NS;
+            logCalls = LogCallStream.open(channel);
+        }
+        return logCalls;
     }
 
     /** Makes a call and collects the parts of its answer. Repeats it if the member needs a new proof; see {@link KeyProofs}. */

@@ -3,6 +3,7 @@
 package io.roster.server.cluster.ask;
 
 import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.roster.proto.cluster.v1.DurableLogGrpc;
 import io.roster.proto.cluster.v1.LogAnswer;
@@ -75,7 +76,7 @@ public final class LogMembers extends DurableLogGrpc.DurableLogImplBase implemen
 
     @Override
     public CompletableFuture<LogAnswer> call(String member, LogCall call, long timeoutMs) {
-        return calls.ask(member, DurableLogGrpc.getCallMethod(), call, timeoutMs);
+        return calls.ask(member, transport -> transport.callLog(call, timeoutMs));
     }
 
     /** Completes with whether another member has a log; empty if too few answer to know. */
@@ -110,18 +111,25 @@ public final class LogMembers extends DurableLogGrpc.DurableLogImplBase implemen
 
     @Override
     public void call(LogCall call, StreamObserver<LogAnswer> response) {
+        var unused = answer(call).whenComplete((answer, failure) -> {
+            if (failure == null) {
+                response.onNext(answer);
+                response.onCompleted();
+            } else {
+                response.onError(
+                        Status.UNAVAILABLE.withDescription(failure.getMessage()).asRuntimeException());
+            }
+        });
+    }
+
+    @Override
+    public StreamObserver<LogCall> calls(StreamObserver<LogAnswer> response) {
+        return LogAnswerStream.accept((ServerCallStreamObserver<LogAnswer>) response, this::answer);
+    }
+
+    private CompletableFuture<LogAnswer> answer(LogCall call) {
         Handler present = handler;
-        var unused = (present == null ? answerWhileClosed(call) : present.answer(call))
-                .whenComplete((answer, failure) -> {
-                    if (failure == null) {
-                        response.onNext(answer);
-                        response.onCompleted();
-                    } else {
-                        response.onError(Status.UNAVAILABLE
-                                .withDescription(failure.getMessage())
-                                .asRuntimeException());
-                    }
-                });
+        return present == null ? answerWhileClosed(call) : present.answer(call);
     }
 
     private CompletableFuture<LogAnswer> answerWhileClosed(LogCall call) {

@@ -46,10 +46,15 @@ public final class MemberCalls {
 
     /** Asks one member. */
     <Q, A> CompletableFuture<A> ask(String member, MethodDescriptor<Q, A> method, Q question, long timeoutMs) {
+        return ask(
+                member, transport -> transport.call(method, question, timeoutMs).thenApply(parts -> parts.get(0)));
+    }
+
+    <A> CompletableFuture<A> ask(String member, Function<GrpcTransport, CompletableFuture<A>> call) {
         GrpcTransport transport = transports.get(member);
         return transport == null
                 ? CompletableFuture.failedFuture(new IOException(member + " does not belong to the cluster"))
-                : transport.call(method, question, timeoutMs).thenApply(parts -> parts.get(0));
+                : call.apply(transport);
     }
 
     /** Asks several members at once. Never fails. */

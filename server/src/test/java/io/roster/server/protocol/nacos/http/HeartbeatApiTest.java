@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http;
 
+import static io.roster.server.fixture.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -9,9 +10,6 @@ import io.roster.server.settings.Setting;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -21,7 +19,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Heartbeats over HTTP. The server has timeouts of hundreds of milliseconds. */
 class HeartbeatApiTest {
 
-    private static final int MAX_ATTEMPTS = 1_500;
     private static final int ACCEPTED = 10_200;
     private static final int UNKNOWN = 20_404;
 
@@ -175,12 +172,5 @@ class HeartbeatApiTest {
         assertThat(unknown.code()).isEqualTo(21_003);
         assertThat(server.post(instance).data().asText()).isEqualTo("ok");
         assertThat(server.post(instance + "&heartBeat=true").data().asText()).isEqualTo("ok");
-    }
-
-    private static void eventually(BooleanSupplier condition) {
-        for (int attempt = 0; !condition.getAsBoolean(); attempt++) {
-            assertThat(attempt).as("attempts until the condition is true").isLessThan(MAX_ATTEMPTS);
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
-        }
     }
 }
