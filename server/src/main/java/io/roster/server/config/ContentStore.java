@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
@@ -150,11 +151,15 @@ public final class ContentStore implements AutoCloseable {
             open();
             Path file = file(digest);
             if (!has(file, content)) {
-                PrivateFiles.createDirectories(file.resolveSibling("."));
                 // Two threads may write the same content.
                 Path next = file.resolveSibling(
                         file.getFileName() + "." + Thread.currentThread().getId());
-                PrivateFiles.write(next, content);
+                try {
+                    PrivateFiles.write(next, content);
+                } catch (NoSuchFileException firstOfItsDirectory) {
+                    PrivateFiles.createDirectories(file.resolveSibling("."));
+                    PrivateFiles.write(next, content);
+                }
                 Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             }
         } catch (IOException failure) {

@@ -22,15 +22,18 @@ public record HistoryLimits(int versions, long ageMs) {
      */
     List<ConfigVersion> kept(
             List<ConfigVersion> history, @Nullable ConfigVersion current, List<GrayVersion> grays, long nowMs) {
-        List<ConfigVersion> kept = new ArrayList<>();
+        List<ConfigVersion> kept = new ArrayList<>(history.size());
         for (ConfigVersion version : history) {
-            long of = version.revision();
-            boolean isInForce = (current != null && current.revision() == of)
-                    || grays.stream().anyMatch(gray -> gray.version().revision() == of);
-            if (isInForce || (kept.size() < versions && version.change().atMs() >= nowMs - ageMs)) {
+            if ((kept.size() < versions && version.change().atMs() >= nowMs - ageMs)
+                    || isInForce(version.revision(), current, grays)) {
                 kept.add(version);
             }
         }
         return List.copyOf(kept);
+    }
+
+    private static boolean isInForce(long revision, @Nullable ConfigVersion current, List<GrayVersion> grays) {
+        return (current != null && current.revision() == revision)
+                || grays.stream().anyMatch(gray -> gray.version().revision() == revision);
     }
 }

@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * DurableState}. Its monitor keeps commands back while two states are exchanged.
  */
 final class LogApplier implements CommandLog.Applier {
+
+    /** Looking for unused contents reads the times of all files, and under load there is a snapshot every few seconds. */
+    private static final long REMOVAL_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
 
     private final Supplier<DurableState> newState;
     private final RegistryUpdater registry;
@@ -34,6 +38,9 @@ final class LogApplier implements CommandLog.Applier {
 
     /** Those of the log that was opened last: a log that has failed may never write its own. */
     private volatile AtomicInteger unwrittenSnapshots = new AtomicInteger();
+
+    /** Used by the thread that opens the log. */
+    private volatile long nextRemovalNs = System.nanoTime();
 
     LogApplier(
             Supplier<DurableState> newState,
@@ -142,8 +149,11 @@ final class LogApplier implements CommandLog.Applier {
      * need contents that no configuration has any more.
      */
     private void removeUnusedContents() {
-        Set<String> files =
-                unwrittenSnapshots.get() == 0 ? state.configs().contents().oldFiles() : Set.of();
+        if (unwrittenSnapshots.get() > 0 || System.nanoTime() - nextRemovalNs < 0) {
+            return;
+        }
+        nextRemovalNs = System.nanoTime() + REMOVAL_INTERVAL_NS;
+        Set<String> files = state.configs().contents().oldFiles();
         if (!files.isEmpty()) {
             synchronized (this) {
                 state.configs().removeUnusedContents(files);
