@@ -363,7 +363,6 @@ SPDX-License-Identifier: Apache-2.0
                 <exec executable="${java.home}/bin/java" failonerror="true" timeout="300000"
                       output="${project.build.directory}/class-archive.log">
                   <arg value="-XX:TieredStopAtLevel=1"/>
-                  <arg value="-XX:ArchiveClassesAtExit=${project.build.directory}/roster-server.jsa"/>
                   <arg value="-cp"/>
                   <arg value="${project.build.directory}/roster-server.jar"/>
                   <arg value="io.roster.server.cli.CdsTraining"/>

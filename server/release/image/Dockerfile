@@ -7,8 +7,7 @@ ADD roster-@version@.tar.gz /opt/
 COPY entrypoint /usr/local/bin/
 # The user owns /data, because a new volume gets its owner from there.
 RUN mv /opt/roster-@version@ /opt/roster && ln -s /opt/roster/bin/roster /usr/local/bin/ && chmod 755 /usr/local/bin/entrypoint \
-    && java -XX:ArchiveClassesAtExit=/opt/roster/lib/roster-server.jsa -cp /opt/roster/lib/roster-server.jar \
-      io.roster.server.cli.CdsTraining /opt/roster/lib \
+    && java -cp /opt/roster/lib/roster-server.jar io.roster.server.cli.CdsTraining /opt/roster/lib \
     && echo 'roster:x:10001:10001::/nonexistent:/bin/false' >>/etc/passwd && install -d -o 10001 -g 10001 -m 700 /data
 LABEL org.opencontainers.image.version=@version@ org.opencontainers.image.revision=@commit@
 ENV ROSTER_BIND=0.0.0.0 ROSTER_DATA_DIR=/data

@@ -2,12 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli;
 
-import ch.qos.logback.classic.Level;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import io.roster.server.RosterServer;
-import io.roster.server.cli.jvm.NettyProperties;
-import io.roster.server.cli.logging.Logging;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.DatagramPacket;
@@ -20,45 +16,77 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import picocli.CommandLine;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * Starts a server on free ports, registers instances and stops the server, so that the JVM can record the loaded classes in
- * an archive ({@code -XX:ArchiveClassesAtExit}). With this archive ({@code -XX:SharedArchiveFile}) a start takes half the
- * time, and so does the first registration. The build and the script {@code roster} run this program.
+ * Makes the class archives of the server and of the commands. It runs each of them in a JVM that lists the classes that it
+ * loads, and lets another JVM archive these. With an archive ({@code -XX:SharedArchiveFile}) a start takes half the time, and
+ * so does the first registration. An archive that a JVM makes at its exit would lack the classes of picocli. The build and the
+ * script {@code roster} run this program.
  */
 final class CdsTraining {
 
     private static final int TIMEOUT_MS = 30_000;
     private static final int MAX_DATAGRAM = 65_535;
+    private static final Pattern PORTS = Pattern.compile("main port (\\d+) .* gRPC port (\\d+)");
+    private static final String JAR = System.getProperty("java.class.path");
 
     private CdsTraining() {}
 
-    /** The argument is the directory for the archive of the commands. */
+    /** The first argument is the directory for the archives. Further ones are options with which the server's JVM will run. */
     public static void main(String[] args) throws Exception {
         Path directory = Path.of(args[0]);
-        Path data = Files.createTempDirectory(directory, "data");
-        CommandLine.ParseResult options =
-                new CommandLine(CommandLineConfig.spec()).parseArgs("--port=0", "--data-dir=" + data);
-        Logging.start(Level.INFO);
-        NettyProperties.set();
-        try (RosterServer server = RosterServer.builder()
-                .config(CommandLineConfig.gather(options, Map.of(), System.err::println))
-                .start()) {
-            String address = "http://127.0.0.1:" + server.port();
-            request("GET", address + "/health/ready");
-            String instances = address + "/nacos/v1/ns/instance";
-            subscribeAndRegister(instances);
-            GrpcTraining.run(server.grpcPort());
-            String persistent = instances + "?serviceName=persistent&ip=127.0.0.1&port=1&ephemeral=false";
-            request("POST", persistent);
-            request("DELETE", persistent);
-            trainCommands(address, directory);
+        List<String> options = List.of(args).subList(1, args.length);
+        Path work = Files.createTempDirectory(directory, "training");
+        Path ofServer = work.resolve("server.classes");
+        Path ofCommands = work.resolve("commands.classes");
+        Process server = java(
+                        options,
+                        "-XX:DumpLoadedClassList=" + ofServer,
+                        "-jar",
+                        JAR,
+                        "server",
+                        "--bind=127.0.0.1",
+                        "--port=0",
+                        "--checked-networks=127.0.0.0/8",
+                        "--data-dir=" + work.resolve("data"))
+                .redirectOutput(ProcessBuilder.Redirect.PIPE)
+                .start();
+        Runtime.getRuntime().addShutdownHook(new Thread(server::destroyForcibly));
+        try {
+            try {
+                String address = trainServer(server);
+                run(java(List.of(), "-XX:DumpLoadedClassList=" + ofCommands, CommandTraining.class.getName(), address));
+            } finally {
+                server.destroy();
+                server.waitFor();
+            }
+            archive(options, ofServer, directory.resolve("roster-server.jsa"));
+            archive(List.of(), ofCommands, directory.resolve("roster-commands.jsa"));
         } finally {
-            Logging.stop();
-            MoreFiles.deleteRecursively(data, RecursiveDeleteOption.ALLOW_INSECURE);
+            MoreFiles.deleteRecursively(work, RecursiveDeleteOption.ALLOW_INSECURE);
         }
+    }
+
+    /** Makes the first requests of all kinds of clients, and returns the address of the server. */
+    private static String trainServer(Process server) throws Exception {
+        Matcher ports = server.inputReader()
+                .lines()
+                .map(PORTS::matcher)
+                .filter(Matcher::find)
+                .findFirst()
+                .orElseThrow(() -> new IOException("the server has not started"));
+        String address = "http://127.0.0.1:" + ports.group(1);
+        request("GET", address + "/health/ready");
+        String instances = address + "/nacos/v1/ns/instance";
+        subscribeAndRegister(instances);
+        GrpcTraining.run(Integer.parseInt(ports.group(2)));
+        String persistent = instances + "?serviceName=persistent&ip=127.0.0.1&port=1&ephemeral=false";
+        request("POST", persistent);
+        request("DELETE", persistent);
+        request("POST", address + "/nacos/v1/cs/configs?dataId=any&group=DEFAULT_GROUP&content=any");
+        return address;
     }
 
     private static void subscribeAndRegister(String instances) throws IOException {
@@ -82,30 +110,28 @@ final class CdsTraining {
         }
     }
 
-    /** Makes the archive for commands. It needs two steps: an archive made at the exit lacks the classes of picocli. */
-    private static void trainCommands(String address, Path directory) throws IOException, InterruptedException {
-        Path jar = Path.of(System.getProperty("java.class.path"));
-        Path classes = directory.resolve("roster-commands.classes");
-        runJava("-XX:DumpLoadedClassList=" + classes, "-cp", jar.toString(), CommandTraining.class.getName(), address);
-        runJava(
-                "-Xshare:dump",
-                "-XX:SharedClassListFile=" + classes,
-                "-XX:SharedArchiveFile=" + directory.resolve("roster-commands.jsa"),
-                "-cp",
-                jar.toString());
-        Files.delete(classes);
+    private static void archive(List<String> options, Path classes, Path archive)
+            throws IOException, InterruptedException {
+        run(java(options, "-Xshare:dump", "-XX:SharedClassListFile=" + classes, "-XX:SharedArchiveFile=" + archive));
     }
 
-    private static void runJava(String... arguments) throws IOException, InterruptedException {
+    private static ProcessBuilder java(List<String> options, String... arguments) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseG1GC",
-                "-XX:TieredStopAtLevel=1"));
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                JAR));
+        command.addAll(options);
         command.addAll(List.of(arguments));
         ProcessBuilder java = new ProcessBuilder(command).inheritIO();
         java.environment().keySet().removeIf(name -> name.startsWith("ROSTER_"));
+        return java;
+    }
+
+    private static void run(ProcessBuilder java) throws IOException, InterruptedException {
         if (java.start().waitFor() != 0) {
-            throw new IOException("failed: " + command);
+            throw new IOException("failed: " + java.command());
         }
     }
 }
