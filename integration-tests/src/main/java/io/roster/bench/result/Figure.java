@@ -24,6 +24,7 @@ public enum Figure {
     PER_DISK_SYNC("operations per forced write", ""),
     PER_LIST("operations per read list of the same length", ""),
     SERVER_CPU_PER_OPERATION("server CPU per operation", "us"),
+    OTHER_CPU_PER_OPERATION("second server, CPU per operation", "us"),
     SERVER_CPU("server CPU", "cores"),
     CLIENT_CPU("client CPU", "cores"),
     CLIENT_SHARE("client share of CPU", "%"),

@@ -18,9 +18,11 @@ public final class Measurement {
     private static final double US_PER_S = 1e6;
 
     private final long serverPid;
+    private final long otherPid;
     private final Traffic traffic;
     private double seconds;
     private double serverCpu;
+    private double otherCpu;
     private double clientCpu;
     private long sent;
     private long received;
@@ -28,14 +30,17 @@ public final class Measurement {
 
     /**
      * @param serverPid the server's process id, or 0 if it is unknown
+     * @param otherPid that of the second server of its cluster, or 0
      */
-    public Measurement(long serverPid, Traffic traffic) {
+    public Measurement(long serverPid, long otherPid, Traffic traffic) {
+        this.otherPid = otherPid;
         this.serverPid = serverPid;
         this.traffic = traffic;
     }
 
     public void start() {
         serverCpu -= cpu(serverPid);
+        otherCpu -= cpu(otherPid);
         clientCpu -= cpu(ProcessHandle.current().pid());
         sent -= traffic.sent();
         received -= traffic.received();
@@ -45,6 +50,7 @@ public final class Measurement {
     public void stop() {
         seconds += (System.nanoTime() - startedNs) / NS_PER_S;
         serverCpu += cpu(serverPid);
+        otherCpu += cpu(otherPid);
         clientCpu += cpu(ProcessHandle.current().pid());
         sent += traffic.sent();
         received += traffic.received();
@@ -74,6 +80,7 @@ public final class Measurement {
         if (operations > 0) {
             figures.put(Figure.RATE, operations / seconds);
             put(figures, Figure.SERVER_CPU_PER_OPERATION, serverCpu * US_PER_S / operations);
+            put(figures, Figure.OTHER_CPU_PER_OPERATION, otherCpu * US_PER_S / operations);
             figures.put(Figure.SENT_PER_OPERATION, (double) sent / operations);
             figures.put(Figure.RECEIVED_PER_OPERATION, (double) received / operations);
         }

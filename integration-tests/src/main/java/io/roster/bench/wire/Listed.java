@@ -15,6 +15,9 @@ public record Listed(Address address, String cluster, double weight, boolean hea
     /** The metadata key of the version. */
     public static final String VERSION = "version";
 
+    /** The metadata key of Roster's health check. */
+    static final String CHECK = "roster.check";
+
     private static final long FNV_OFFSET = 0xcbf29ce484222325L;
     private static final long FNV_PRIME = 0x100000001b3L;
 

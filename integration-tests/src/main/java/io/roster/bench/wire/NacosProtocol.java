@@ -108,7 +108,9 @@ public final class NacosProtocol implements WireProtocol {
 
     @Override
     public byte[] registerPersistent(String service, Address instance, String version) {
-        String persistent = json(instance, version).replace("\"ephemeral\":true", "\"ephemeral\":false");
+        String persistent = json(instance, version)
+                .replace("\"ephemeral\":true", "\"ephemeral\":false")
+                .replace("\"metadata\":{", "\"metadata\":{\"" + Listed.CHECK + "\":\"none\",");
         return request(
                 "PersistentInstanceRequest",
                 '{' + SERVICE + service + "\",\"type\":\"registerInstance\",\"instance\":" + persistent + '}');

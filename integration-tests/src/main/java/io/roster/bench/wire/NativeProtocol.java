@@ -146,6 +146,7 @@ public final class NativeProtocol implements WireProtocol {
                                 .setIp(instance.ip())
                                 .setPort(instance.port())
                                 .setEphemeral(false)
+                                .putMetadata(Listed.CHECK, "none")
                                 .putMetadata(Listed.VERSION, version)))
                 .build()
                 .toByteArray();
@@ -160,7 +161,7 @@ public final class NativeProtocol implements WireProtocol {
                                 .setIp("127.0.0.1")
                                 .setPort(port)
                                 .setCluster(cluster)
-                                .putMetadata("roster.check", check)))
+                                .putMetadata(Listed.CHECK, check)))
                 .build()
                 .toByteArray();
     }

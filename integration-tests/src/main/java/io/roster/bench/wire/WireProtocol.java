@@ -73,7 +73,7 @@ public interface WireProtocol {
         return false;
     }
 
-    /** Registers an instance that stays when its client is gone. */
+    /** Registers an instance that stays when its client is gone, without a health check if the server allows it. */
     default byte[] registerPersistent(String service, Address instance, String version) {
         throw new UnsupportedOperationException("no persistent instances with " + name());
     }

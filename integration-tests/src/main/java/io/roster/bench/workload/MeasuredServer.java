@@ -83,6 +83,6 @@ public record MeasuredServer(
     }
 
     Measurement measurement(ClientGroup group) {
-        return new Measurement(pid, group.traffic());
+        return new Measurement(pid, members.size() > 1 ? members.get(1).pid() : 0, group.traffic());
     }
 }
