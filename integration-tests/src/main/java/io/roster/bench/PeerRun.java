@@ -64,6 +64,8 @@ final class PeerRun {
                     + " Default: the one on the PATH.")
     private Map<String, Path> programs = Map.of();
 
+    private boolean isComplete = true;
+
     /** Roster with the clients of one protocol. */
     private record Roster(String name, WireProtocol wire, Servers servers) implements Peer {
 
@@ -84,7 +86,6 @@ final class PeerRun {
         List<Peer> peers = installed(servers);
         PeerTable table = new PeerTable(peers.stream().map(Peer::name).toList());
         List<Result> results = new ArrayList<>();
-        boolean isComplete = true;
         for (List<PeerWork> steps : chosen) {
             // New servers, so that the memory left by earlier work has no effect.
             try (ClientLoops loops = new ClientLoops(clientLoops)) {
@@ -100,8 +101,7 @@ final class PeerRun {
                     results.addAll(measured);
                 }
             } catch (BenchException failure) {
-                System.err.println(steps.get(0).name() + " is not compared: " + failure.getMessage());
-                isComplete = false;
+                report(steps.get(0).name(), failure);
             } finally {
                 servers.stop();
             }
@@ -109,6 +109,11 @@ final class PeerRun {
         table.lines().forEach(System.out::println);
         results.forEach(afterTable);
         return isComplete;
+    }
+
+    private void report(String name, BenchException failure) {
+        System.err.println(name + " is not compared completely: " + failure.getMessage());
+        isComplete = false;
     }
 
     /** The steps of each work. */
@@ -158,9 +163,11 @@ final class PeerRun {
         return Workloads.named(step.workload()).orElseThrow();
     }
 
-    private static List<Result> run(Workload workload, Plan plan, List<MeasuredServer> servers) {
+    private List<Result> run(Workload workload, Plan plan, List<MeasuredServer> servers) {
         long startedNs = System.nanoTime();
-        List<Series> series = new AlternatingRounds(Main.progress(workload.name())).run(workload, plan, servers);
+        List<Series> series = new AlternatingRounds(
+                        Main.progress(workload.name()), failure -> report(workload.name(), failure))
+                .run(workload, plan, servers);
         double seconds = (System.nanoTime() - startedNs) / 1e9;
         List<Result> results = new ArrayList<>();
         for (int i = 0; i < series.size(); i++) {

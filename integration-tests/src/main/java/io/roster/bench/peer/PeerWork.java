@@ -53,7 +53,8 @@ public record PeerWork(String name, int nodes, String workload, Plan sizes, List
                 nodes == 1 ? "durable" : "cluster",
                 nodes,
                 workload,
-                Plan.of(clients, 1, 1, 1, 2, 5, 1).oneAtATime(),
+                Plan.of(clients, 1, 1, 1, nodes == 1 ? 4 : 1, nodes == 1 ? 5 : 3, 1)
+                        .oneAtATime(),
                 List.of(new PeerFigure(what + ", " + clients + " at a time, 1/s", Figure.RATE, 1)));
     }
 
@@ -85,7 +86,7 @@ public record PeerWork(String name, int nodes, String workload, Plan sizes, List
     private static PeerWork register() {
         return new PeerWork(
                 "register",
-                Plan.of(100, 1_000, 5_000, 0, 3, 5, 1),
+                Plan.of(100, 1_000, 5_000, 0, 10, 5, 1),
                 List.of(
                         new PeerFigure("new instances, 1/s", Figure.RATE, 1),
                         new PeerFigure("server CPU for each, us", Figure.SERVER_CPU_PER_OPERATION, 1),

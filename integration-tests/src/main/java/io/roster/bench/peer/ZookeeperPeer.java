@@ -39,6 +39,11 @@ final class ZookeeperPeer implements Peer {
     }
 
     @Override
+    public String substitute(String workload) {
+        return workload.equals("query") ? "one request for each instance" : "";
+    }
+
+    @Override
     public List<ServerProcess> launch(int nodes) {
         return List.of(launch());
     }

@@ -7,7 +7,10 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
+import io.grpc.stub.ClientCalls;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The transport of a Nacos 2.x client. Its unary calls and its stream share a connection, by which the server
@@ -28,9 +31,17 @@ final class NacosTransport implements ClientTransport {
 
     private static final byte[] WILL_ACKNOWLEDGE = type("\"supportAbilityNegotiation\":true");
 
+    private static final byte[] HEALTH_CHECK =
+            NacosProtocol.payload("HealthCheckRequest", "{\"headers\":{},\"module\":\"internal\"}");
+
+    /** After so long without a request, Nacos's clients send a health check. */
+    private static final long IDLE_MS = 5_000;
+
     private final GrpcConnection connection;
     private final TransportListener listener;
     private int helloSlot;
+    private boolean isIdle;
+    private volatile boolean hasEnded;
 
     NacosTransport(GrpcConnection connection, TransportListener listener) {
         this.connection = connection;
@@ -48,7 +59,9 @@ final class NacosTransport implements ClientTransport {
 
     @Override
     public void send(byte[] request, int slot) {
+        isIdle = false;
         if (NacosFrame.is(request, SETUP)) {
+            checkLater(ThreadLocalRandom.current().nextLong(IDLE_MS));
             helloSlot = slot;
             byte[] check = NacosProtocol.payload("ServerCheckRequest", "{\"headers\":{},\"module\":\"internal\"}");
             connection.request(REQUEST, check, listener, response -> {
@@ -64,13 +77,29 @@ final class NacosTransport implements ClientTransport {
 
     /** A server that does not acknowledge the setup refuses requests until it has read it. */
     private void askUntilKnown() {
-        connection.request(REQUEST, NacosProtocol.payload("HealthCheckRequest", "{}"), listener, response -> {
+        connection.request(REQUEST, HEALTH_CHECK, listener, response -> {
             if (NacosFrame.isSuccess(response)) {
                 listener.onReply(helloSlot, response);
             } else {
                 askUntilKnown();
             }
         });
+    }
+
+    private void checkLater(long delayMs) {
+        var unused = loop().schedule(this::checkHealth, delayMs, TimeUnit.MILLISECONDS);
+    }
+
+    /** The answer is ignored: the ceiling server has none. */
+    private void checkHealth() {
+        if (hasEnded) {
+            return;
+        }
+        if (isIdle) {
+            var unused = ClientCalls.futureUnaryCall(connection.call(REQUEST), HEALTH_CHECK);
+        }
+        isIdle = true;
+        checkLater(IDLE_MS);
     }
 
     private void replied(int slot, byte[] response) {
@@ -118,16 +147,19 @@ final class NacosTransport implements ClientTransport {
 
     @Override
     public void reset() {
+        hasEnded = true;
         connection.reset();
     }
 
     @Override
     public void freeze() {
+        hasEnded = true;
         connection.freeze();
     }
 
     @Override
     public void close() {
+        hasEnded = true;
         connection.close();
     }
 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.bench.workload;
 
+import io.roster.bench.load.BenchException;
 import io.roster.bench.load.ClientGroup;
 import io.roster.bench.result.Round;
 import io.roster.bench.result.Series;
@@ -9,14 +10,23 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Runs a workload on servers that take turns, round by round. A workload that needs the whole machine runs on one server
  * after the other. Used by one thread.
  *
  * @param progress receives each round
+ * @param onFailure receives the failure of a server; if it returns, the others go on
  */
-public record AlternatingRounds(BiConsumer<MeasuredServer, Round> progress) {
+public record AlternatingRounds(BiConsumer<MeasuredServer, Round> progress, Consumer<BenchException> onFailure) {
+
+    /** Ends at the first failure. */
+    public AlternatingRounds(BiConsumer<MeasuredServer, Round> progress) {
+        this(progress, failure -> {
+            throw failure;
+        });
+    }
 
     /** Returns the rounds of each server. */
     public List<Series> run(Workload workload, Plan plan, List<MeasuredServer> servers) {
@@ -39,7 +49,11 @@ public record AlternatingRounds(BiConsumer<MeasuredServer, Round> progress) {
                 if (plan.background() > 0) {
                     backgrounds.add(Preload.background(server, plan.background()));
                 }
-                runs.add(new SeriesRun(server, workload.prepare(server, plan), plan.measuresHeap(), progress));
+                runs.add(new SeriesRun(
+                        server,
+                        new GuardedTrial(server, () -> workload.prepare(server, plan), onFailure),
+                        plan.measuresHeap(),
+                        progress));
             }
             runs.forEach(run -> run.warmUp(warmup));
             List<SeriesRun> order = new ArrayList<>(runs);

@@ -49,6 +49,6 @@ final class DurableProbe {
                 }
             }
         }
-        throw new BenchException(server.name() + " has confirmed none of " + MAX_ATTEMPTS + " durable writes");
+        throw new BenchException("none of " + MAX_ATTEMPTS + " durable writes was confirmed");
     }
 }

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.bench.workload;
 
-import io.roster.bench.load.BenchException;
 import io.roster.bench.process.JvmTools;
 import io.roster.bench.process.Usage;
 import io.roster.bench.result.Figure;
@@ -44,26 +43,18 @@ final class SeriesRun implements AutoCloseable {
     /** Runs rounds that are not part of the result. */
     void warmUp(int count) {
         for (int i = 0; i < count; i++) {
-            progress.accept(server, run());
+            progress.accept(server, trial.run());
         }
         collectedBefore = server.isLaunched() ? tools.collectionSeconds().orElse(0) : 0;
     }
 
     void round() {
         startedNs = System.nanoTime();
-        Round round = run();
+        Round round = trial.run();
         secondsInRounds += (System.nanoTime() - startedNs) / 1e9;
         Round weighed = measuresHeap && server.isLaunched() ? weighed(round) : round;
         progress.accept(server, weighed);
         rounds.add(weighed);
-    }
-
-    private Round run() {
-        try {
-            return trial.run();
-        } catch (BenchException failure) {
-            throw new BenchException(server.name() + ": " + failure.getMessage(), failure);
-        }
     }
 
     private Round weighed(Round round) {
