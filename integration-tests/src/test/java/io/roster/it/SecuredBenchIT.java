@@ -56,7 +56,8 @@ class SecuredBenchIT {
 
     @Test
     void theBenchmarkFailsWithAnInvalidToken() throws Exception {
-        assertThat(bench("native", "wrong", "plain")).contains("roster-bench: waiting for hello", "UNAUTHENTICATED");
+        assertThat(bench("native", "wrong", "plain"))
+                .contains("roster-bench: roster: waiting for hello", "UNAUTHENTICATED");
     }
 
     private static String bench(String wire, String token, String other) throws Exception {
