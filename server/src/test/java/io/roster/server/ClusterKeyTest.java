@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server;
 
-import static io.roster.server.SecuredServer.eventually;
+import static io.roster.server.fixture.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server;
 
+import static io.roster.server.fixture.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Any;
@@ -176,7 +177,7 @@ class DiscoveryTest {
                 .setErrorDetail(com.google.rpc.Status.newBuilder().setMessage("no such policy"))
                 .build());
         OperatorGrpc.OperatorBlockingStub operator = OperatorGrpc.newBlockingStub(server.as(server.operator));
-        SecuredServer.eventually(() -> {
+        eventually(() -> {
             List<DiscoveryClient> clients = operator.listDiscoveryClients(
                             ListDiscoveryClientsRequest.getDefaultInstance())
                     .getClientsList();

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server;
 
+import static io.roster.server.fixture.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -93,7 +94,7 @@ class NacosAccessTest {
                 .token(server.reader, "reader", "read public stock")
                 .token(server.writer, "writer", "write *")
                 .token(server.operator, "operator", "operate *"));
-        SecuredServer.eventually(() -> subscribersOf("orders") == 0);
+        eventually(() -> subscribersOf("orders") == 0);
         assertThat(subscribersOf("stock")).isEqualTo(1);
         assertThat(text(inbox.next())).as("the request to connect again").contains("connectionId");
         for (String service : List.of("orders", "stock")) {

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server;
 
+import static io.roster.server.fixture.Eventually.eventually;
+
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
@@ -24,17 +26,12 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 
 /** A real server with access control, a token for each role, and a connection to the server. */
 final class SecuredServer implements AutoCloseable {
 
     /** public/orders, the service that the tests use. */
     static final ServiceRef ORDERS = service("orders");
-
-    /** The server checks the users file every 2 s. */
-    private static final int MAX_ATTEMPTS = 750;
 
     /** Has all permissions in another namespace only. */
     final ApiToken outsider = ApiToken.random();
@@ -137,16 +134,6 @@ final class SecuredServer implements AutoCloseable {
                 return false;
             }
             throw refusal;
-        }
-    }
-
-    /** Waits until a condition is true. */
-    static void eventually(BooleanSupplier condition) {
-        for (int attempt = 0; !condition.getAsBoolean(); attempt++) {
-            if (attempt == MAX_ATTEMPTS) {
-                throw new AssertionError("condition not true after " + MAX_ATTEMPTS + " attempts");
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
         }
     }
 

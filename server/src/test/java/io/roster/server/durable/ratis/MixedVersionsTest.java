@@ -3,7 +3,7 @@
 package io.roster.server.durable.ratis;
 
 import static io.roster.server.durable.ratis.LogGroupTest.append;
-import static io.roster.server.durable.ratis.LogGroupTest.eventually;
+import static io.roster.server.fixture.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
