@@ -55,7 +55,7 @@ public record AlternatingRounds(BiConsumer<MeasuredServer, Round> progress, Cons
                         plan.measuresHeap(),
                         progress));
             }
-            runs.forEach(run -> run.warmUp(warmup));
+            SeriesRun.warmUp(runs, warmup);
             List<SeriesRun> order = new ArrayList<>(runs);
             for (int i = 0; i < rounds; i++) {
                 order.forEach(SeriesRun::round);

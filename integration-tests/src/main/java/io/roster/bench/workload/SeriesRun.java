@@ -40,12 +40,18 @@ final class SeriesRun implements AutoCloseable {
         this.tools = new JvmTools(server.pid());
     }
 
-    /** Runs rounds that are not part of the result. */
-    void warmUp(int count) {
+    /**
+     * Runs rounds that are not part of the result. The servers take turns: the clients are slow at first, too, and would
+     * otherwise leave the first server less warm than the others.
+     */
+    static void warmUp(List<SeriesRun> runs, int count) {
         for (int i = 0; i < count; i++) {
-            progress.accept(server, trial.run());
+            runs.forEach(run -> run.progress.accept(run.server, run.trial.run()));
         }
-        collectedBefore = server.isLaunched() ? tools.collectionSeconds().orElse(0) : 0;
+        for (SeriesRun run : runs) {
+            run.collectedBefore =
+                    run.server.isLaunched() ? run.tools.collectionSeconds().orElse(0) : 0;
+        }
     }
 
     void round() {
