@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.roster.config;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.roster.proto.v1.ConfigKey;
 import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.GrayRule;
@@ -9,7 +11,6 @@ import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ContentDigest;
-import java.nio.charset.StandardCharsets;
 
 /** Converts configurations to messages. Stateless; thread: any. */
 public final class ConfigEncoder {
@@ -60,10 +61,15 @@ public final class ConfigEncoder {
         };
     }
 
-    /** A version with its content. */
+    /** A version with its content, which is neither copied nor decoded. */
     static Configuration version(io.roster.server.config.ConfigKey key, ConfigVersion version, byte[] content) {
-        return version(key, version)
-                .setContent(new String(content, StandardCharsets.UTF_8))
-                .build();
+        Configuration.Builder message = version(key, version);
+        ByteString bytes = UnsafeByteOperations.unsafeWrap(content);
+        try {
+            return message.setContentBytes(bytes).build();
+        } catch (IllegalArgumentException notUtf8) {
+            // Released servers import files in any charset.
+            return message.setContent(bytes.toStringUtf8()).build();
+        }
     }
 }
