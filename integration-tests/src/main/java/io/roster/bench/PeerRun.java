@@ -177,9 +177,11 @@ final class PeerRun {
         return results;
     }
 
-    /** Starts the servers that do any of the steps, one registry after the other, so that no election suffers. */
-    private static List<MeasuredServer> start(
-            List<PeerWork> steps, List<Peer> peers, Servers servers, ClientLoops loops) {
+    /**
+     * Starts the servers that do any of the steps, one registry after the other, so that no election suffers. A registry that
+     * does not start is left out.
+     */
+    private List<MeasuredServer> start(List<PeerWork> steps, List<Peer> peers, Servers servers, ClientLoops loops) {
         int nodes = steps.get(0).nodes();
         List<MeasuredServer> started = new ArrayList<>();
         for (Peer peer : peers) {
@@ -190,8 +192,15 @@ final class PeerRun {
             }
             if (!isTarget(peer, servers)) {
                 Launcher another = () -> peer.launch(1).get(0);
-                started.add(servers.started(peer.name(), peer.wire(), loops, another, peer.launch(nodes)));
-                servers.awaitListening();
+                List<ServerProcess> members = new ArrayList<>();
+                try {
+                    members.addAll(peer.launch(nodes));
+                    members.forEach(ServerProcess::awaitListening);
+                    started.add(servers.started(peer.name(), peer.wire(), loops, another, members));
+                } catch (BenchException failure) {
+                    members.forEach(ServerProcess::close);
+                    report(steps.get(0).name(), new BenchException(peer.name() + ": " + failure.getMessage(), failure));
+                }
             } else if (nodes == 1 && !workload(steps.get(0)).needsLauncher()) {
                 started.add(servers.target(NACOS, peer.wire(), loops));
             }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,5 +106,26 @@ class BenchIT {
                         "peers durable",
                         "peers config-publishes",
                         "peers durable-failover");
+    }
+
+    @Test
+    @Timeout(value = 2, unit = TimeUnit.MINUTES)
+    void theComparisonGoesOnWithoutARegistryThatDoesNotStart() throws IOException, InterruptedException {
+        Path output = directory.resolve("output");
+        Path broken = Files.writeString(directory.resolve("etcd"), "#!/bin/sh\nexit 1\n");
+        assertThat(broken.toFile().setExecutable(true)).isTrue();
+        List<String> arguments = new ArrayList<>(List.of(
+                "peers",
+                "--work=query",
+                "--program=etcd=" + broken,
+                "--without=roster-nacos,nacos,r-nacos,consul,zookeeper,eureka"));
+        arguments.addAll(SMALL);
+
+        BenchProgram.run(output, arguments, 1);
+
+        assertThat(output)
+                .content()
+                .contains("|  | roster | etcd |")
+                .containsPattern("\\| query: lists of 100 instances, 1/s \\| [1-9][^|]* \\| - \\|");
     }
 }

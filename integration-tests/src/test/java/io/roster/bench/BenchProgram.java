@@ -24,6 +24,12 @@ final class BenchProgram {
 
     /** Runs the program, which must succeed, and returns its results. */
     static List<JsonNode> run(Path output, List<String> arguments) throws IOException, InterruptedException {
+        return run(output, arguments, 0);
+    }
+
+    /** The same for a program that must end with this status. */
+    static List<JsonNode> run(Path output, List<String> arguments, int status)
+            throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 QUICK_START,
@@ -42,7 +48,7 @@ final class BenchProgram {
         } finally {
             bench.destroy();
         }
-        assertThat(bench.exitValue()).isZero();
+        assertThat(bench.exitValue()).isEqualTo(status);
         return results(output);
     }
 

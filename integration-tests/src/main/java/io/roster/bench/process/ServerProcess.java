@@ -26,6 +26,7 @@ public final class ServerProcess implements AutoCloseable {
 
     /** Three Nacos servers on two cores can take more than two minutes. */
     private static final long START_TIMEOUT_MS = 300_000;
+
     private static final long STOP_TIMEOUT_S = 8;
     private static final int PAGE_TIMEOUT_MS = 5_000;
     private static final int LOG_TAIL_LINES = 20;
