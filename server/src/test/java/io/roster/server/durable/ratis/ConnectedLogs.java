@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable.ratis;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.roster.proto.cluster.v1.LogAnswer;
 import io.roster.proto.cluster.v1.LogCall;
 import io.roster.server.durable.CommandLog;
@@ -16,7 +18,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -167,6 +171,20 @@ final class ConnectedLogs implements AutoCloseable {
 
     List<Member> members() {
         return members;
+    }
+
+    /** Appends a command until it is accepted: there may be no leader yet. */
+    static void append(Member member, String command) throws InterruptedException {
+        while (true) {
+            try {
+                member.append(command).get(60, TimeUnit.SECONDS);
+                return;
+            } catch (ExecutionException notWritten) {
+                assertThat(notWritten.getCause()).isInstanceOf(IOException.class);
+            } catch (TimeoutException late) {
+                throw new AssertionError("no answer to " + command, late);
+            }
+        }
     }
 
     /** On a busy machine, the others may not be ready at the first attempt. A server tries it again, too. */

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable.ratis;
 
-import static io.roster.server.durable.ratis.LogGroupTest.append;
+import static io.roster.server.durable.ratis.ConnectedLogs.append;
 import static io.roster.server.fixture.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
