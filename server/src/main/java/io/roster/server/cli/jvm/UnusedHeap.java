@@ -8,7 +8,6 @@ import io.roster.server.loop.Threads;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,8 +30,14 @@ public final class UnusedHeap {
 
     private static final long CHECK_MS = 500;
 
-    /** The longest time for the collector to begin, and again to end. */
-    private static final int MAX_CHECKS = 20;
+    /** An attempt takes at most a minute. The marking of a large heap needs many seconds. */
+    private static final int MAX_CHECKS = 120;
+
+    /** G1 shrinks the heap only at the end of a marking. Up to nine collections that follow the last marking may come first. */
+    private static final int MAX_COLLECTIONS = 12;
+
+    /** New work can spoil an attempt. After so many, the heap is as small as it gets. */
+    private static final int MAX_ATTEMPTS = 3;
 
     /** The JVM option for the share of the heap that is free after a garbage collection at least, in percent. */
     private static final String MIN_FREE = "MinHeapFreeRatio";
@@ -75,31 +80,31 @@ public final class UnusedHeap {
     private void watch() {
         long smallest =
                 Math.max(Long.parseLong(option("MinHeapSize")), Math.min(MAX_USED_BYTES, runtime.totalMemory()));
+        int attempts = 0;
         while (true) {
             long before = collections();
             Uninterruptibles.sleepUninterruptibly(CALM_MS, TimeUnit.MILLISECONDS);
             long size = runtime.totalMemory();
             if (collections() == before && size - smallest > Math.max(MIN_GROWTH_BYTES, smallest / 4)) {
                 shrinkBy(this::collectConcurrently);
-                smallest = runtime.totalMemory();
-                log.debug("the heap has {} MiB instead of {}", smallest >> 20, size >> 20);
+                attempts++;
+                if (runtime.totalMemory() < size || attempts == MAX_ATTEMPTS) {
+                    attempts = 0;
+                    smallest = Math.min(size, runtime.totalMemory());
+                    log.debug("the heap has {} MiB instead of {}", smallest >> 20, size >> 20);
+                }
             }
         }
     }
 
     private void collectConcurrently() {
         long size = runtime.totalMemory();
-        long before = collections();
-        jvm.setVMOption(PERIOD, String.valueOf(CALM_MS / 2));
-        await(() -> collections() != before);
-        jvm.setVMOption(PERIOD, "0");
-        await(() -> runtime.totalMemory() != size);
-    }
-
-    private static void await(BooleanSupplier isDone) {
-        for (int i = 0; i < MAX_CHECKS && !isDone.getAsBoolean(); i++) {
+        long last = collections() + MAX_COLLECTIONS;
+        jvm.setVMOption(PERIOD, String.valueOf(2 * CHECK_MS));
+        for (int i = 0; i < MAX_CHECKS && collections() < last && runtime.totalMemory() >= size; i++) {
             Uninterruptibles.sleepUninterruptibly(CHECK_MS, TimeUnit.MILLISECONDS);
         }
+        jvm.setVMOption(PERIOD, "0");
     }
 
     private void shrinkBy(Runnable collection) {
