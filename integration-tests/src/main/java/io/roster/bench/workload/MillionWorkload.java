@@ -39,6 +39,12 @@ final class MillionWorkload implements Workload {
         return true;
     }
 
+    /** The clients send heartbeats only in their own round. Their instances would expire in that of another server. */
+    @Override
+    public boolean isExclusive() {
+        return true;
+    }
+
     @Override
     public int rounds() {
         return 1;
