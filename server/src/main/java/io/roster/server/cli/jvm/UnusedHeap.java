@@ -36,7 +36,7 @@ public final class UnusedHeap {
     /** G1 shrinks the heap only at the end of a marking. Up to nine collections that follow the last marking may come first. */
     private static final int MAX_COLLECTIONS = 12;
 
-    /** New work can spoil an attempt. After so many, the heap is as small as it gets. */
+    /** New work can make an attempt fail. After so many failures, the server keeps the present size. */
     private static final int MAX_ATTEMPTS = 3;
 
     /** The JVM option for the share of the heap that is free after a garbage collection at least, in percent. */
