@@ -8,6 +8,7 @@ import sys
 from v2 import nacos
 
 from commands import GROUP, open_port, report, say, text
+from replaced_connections import fail_calls_on_replaced_connections
 
 
 def as_text(instances: list[nacos.Instance]) -> str:
@@ -53,6 +54,7 @@ class Program:
 
 
 async def main() -> None:
+    fail_calls_on_replaced_connections()
     builder = nacos.ClientConfigBuilder().server_address(sys.argv[1]).username(sys.argv[2]).password(sys.argv[3])
     settings = builder.grpc_config(nacos.GRPCConfig(grpc_timeout=30_000)).build()
     program = Program(

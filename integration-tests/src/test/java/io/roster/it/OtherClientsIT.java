@@ -25,7 +25,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Unmodified Nacos clients for Go, Python, Rust and Node.js, with a login, against real servers. */
+/**
+ * Nacos clients for Go, Python, Rust and Node.js, with a login, against real servers. They are unmodified, except for the
+ * workaround in {@code replaced_connections.py}.
+ */
 @Tag("long")
 class OtherClientsIT {
 
@@ -132,6 +135,10 @@ class OtherClientsIT {
             each.insist("subscribe all");
             each.insist("listen limits");
             each.awaitListed("all", list(programs, 1));
+            if (each.client == OtherClient.PYTHON_3_2) {
+                // It begins to listen up to 5 s after the call.
+                each.awaitReceived("limits", "1");
+            }
         }
     }
 
