@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The members of one cluster, as separate processes. Used by one thread. */
-final class ClusterProcesses implements AutoCloseable {
+public final class ClusterProcesses implements AutoCloseable {
 
     private final List<Integer> ports = new ArrayList<>();
     private final List<Integer> clusterPorts = new ArrayList<>();
@@ -33,7 +33,7 @@ final class ClusterProcesses implements AutoCloseable {
      *
      * @param settings the settings of all members, each as one argument
      */
-    ClusterProcesses(int size, String... settings) {
+    public ClusterProcesses(int size, String... settings) {
         this(size, false, settings);
     }
 
@@ -42,7 +42,7 @@ final class ClusterProcesses implements AutoCloseable {
      *
      * @param hasLinks whether {@link #links} can disturb the connections between them
      */
-    ClusterProcesses(int size, boolean hasLinks, String... settings) {
+    public ClusterProcesses(int size, boolean hasLinks, String... settings) {
         this(size, hasLinks, Map.of(), settings);
     }
 
@@ -51,7 +51,7 @@ final class ClusterProcesses implements AutoCloseable {
      *
      * @param environment environment variables of all members
      */
-    ClusterProcesses(int size, boolean hasLinks, Map<String, String> environment, String... settings) {
+    public ClusterProcesses(int size, boolean hasLinks, Map<String, String> environment, String... settings) {
         this.environment = environment;
         this.settings = settings;
         for (int i = 0; i < size; i++) {
@@ -100,7 +100,7 @@ final class ClusterProcesses implements AutoCloseable {
     }
 
     /** The main ports of the members. */
-    List<Integer> ports() {
+    public List<Integer> ports() {
         return ports;
     }
 
@@ -109,11 +109,11 @@ final class ClusterProcesses implements AutoCloseable {
         return clusterPorts.get(i);
     }
 
-    RosterProcess server(int i) {
+    public RosterProcess server(int i) {
         return servers.get(i);
     }
 
-    void kill(int i) throws InterruptedException {
+    public void kill(int i) throws InterruptedException {
         servers.get(i).kill();
     }
 
@@ -133,7 +133,7 @@ final class ClusterProcesses implements AutoCloseable {
     }
 
     /** Starts a member that has ended. Returns when it serves clients. */
-    void restart(int i) {
+    public void restart(int i) {
         restart(i, Map.of());
     }
 
@@ -143,7 +143,7 @@ final class ClusterProcesses implements AutoCloseable {
      * @param own environment variables of this run of the member
      * @param more settings of this run besides those of all members
      */
-    void restart(int i, Map<String, String> own, String... more) {
+    public void restart(int i, Map<String, String> own, String... more) {
         servers.set(i, start(i, own, more));
     }
 

@@ -10,12 +10,12 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /** Programs of Debian's packages. The build server installs them; elsewhere the test may be skipped. */
-final class DebianProgram {
+public final class DebianProgram {
 
     private DebianProgram() {}
 
     /** The path of a program. The test is skipped if it is not installed. */
-    static String find(String name) {
+    public static String find(String name) {
         String found = path(name);
         assumeTrue(!found.isEmpty(), () -> name + " is not installed");
         return found;

@@ -37,12 +37,12 @@ public final class ExternalProgram implements AutoCloseable {
      * Starts a Java program with these classes and the jars of that directory; both paths are relative to the build
      * directory.
      */
-    static ExternalProgram java(String classes, String jars, String mainClass, String... arguments) {
+    public static ExternalProgram java(String classes, String jars, String mainClass, String... arguments) {
         return java(List.of(), classes, jars, mainClass, arguments);
     }
 
     /** Starts a Java program with additional JVM options. */
-    static ExternalProgram java(
+    public static ExternalProgram java(
             List<String> options, String classes, String jars, String mainClass, String... arguments) {
         String classPath = ProgramHome.PROGRAMS.resolve(classes)
                 + File.pathSeparator
@@ -72,7 +72,7 @@ public final class ExternalProgram implements AutoCloseable {
         return start(command);
     }
 
-    static ExternalProgram start(List<String> command) {
+    public static ExternalProgram start(List<String> command) {
         return start(command, ProgramHome.create());
     }
 
@@ -104,22 +104,22 @@ public final class ExternalProgram implements AutoCloseable {
         }
     }
 
-    long pid() {
+    public long pid() {
         return process.pid();
     }
 
     /** The lines that the program has printed so far, to either stream. */
-    List<String> output() {
+    public List<String> output() {
         return List.copyOf(output);
     }
 
     /** Whether the program has printed this line. Fails if it has ended without printing it. */
-    boolean hasPrinted(String line) {
+    public boolean hasPrinted(String line) {
         return hasPrinted(line::equals);
     }
 
     /** The same for any line that fulfils a condition. */
-    boolean hasPrinted(Predicate<String> line) {
+    public boolean hasPrinted(Predicate<String> line) {
         if (output.stream().anyMatch(line)) {
             return true;
         }
@@ -130,7 +130,7 @@ public final class ExternalProgram implements AutoCloseable {
     }
 
     /** Writes a line to the program's standard input. */
-    void writeLine(String line) {
+    public void writeLine(String line) {
         try {
             process.getOutputStream().write((line + '\n').getBytes(StandardCharsets.UTF_8));
             process.getOutputStream().flush();
@@ -172,7 +172,7 @@ public final class ExternalProgram implements AutoCloseable {
     }
 
     /** Waits for the program to end by itself, at most this long; returns whether it has ended. */
-    boolean awaitEnd(Duration timeout) throws InterruptedException {
+    public boolean awaitEnd(Duration timeout) throws InterruptedException {
         boolean ended = process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
         if (ended) {
             reader.join(Timeouts.EVENT.toMillis());
@@ -185,12 +185,12 @@ public final class ExternalProgram implements AutoCloseable {
     }
 
     /** Sends SIGTERM. */
-    void stop() {
+    public void stop() {
         process.toHandle().destroy();
     }
 
     /** Sends SIGKILL: the program cannot deregister or close its connections. */
-    void kill() {
+    public void kill() {
         // The Python client over HTTP has processes of its own.
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();

@@ -5,7 +5,7 @@ package io.roster.it;
 import java.util.List;
 
 /** The versions of the Nacos client that must work without changes, each with the scenarios that it supports. */
-enum NacosVersion {
+public enum NacosVersion {
     /** Uses HTTP or HTTPS; supports one address per registration and no batches. */
     V1_4_8("1.4.8", "over-http persistent configs configs-many"),
 
@@ -54,7 +54,7 @@ enum NacosVersion {
     }
 
     /** The directory of its jars, relative to the build directory. */
-    String jars() {
+    public String jars() {
         return "../src/test/nacos-client/" + number + "/target/dependency";
     }
 

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The Nacos clients of other languages than Java. {@code build-client-programs} makes the programs for Go and Python. */
-enum OtherClient {
+public enum OtherClient {
     GO_1_1("nacos-go-1.1"),
     GO_2_2("nacos-go-2.2"),
     GO_2_3("nacos-go-2.3"),
@@ -28,7 +28,7 @@ enum OtherClient {
     }
 
     /** The path of something that the build makes. The test is skipped if it is missing. */
-    static String program(String name) {
+    public static String program(String name) {
         assumeTrue(Files.exists(path(name)), () -> name + " was not built (expected: Go, and Python with pip)");
         return path(name).toString();
     }

@@ -19,7 +19,7 @@ public final class ProgramHome {
     private ProgramHome() {}
 
     /** Creates an empty home directory for one program. It stays until the next clean build, for the logs in it. */
-    static Path create() {
+    public static Path create() {
         try {
             Path homes = Files.createDirectories(PROGRAMS.resolve("program-homes"));
             return Files.createTempDirectory(homes.toAbsolutePath(), "home-");

@@ -17,7 +17,7 @@ import java.util.List;
  * everywhere; developer (same password) may read services whose names begin with {@code public-}; the certificate {@code
  * CN=gateway} has the operator role.
  */
-final class Secured {
+public final class Secured {
 
     static final String PASSWORD = "secret";
 
@@ -45,7 +45,7 @@ final class Secured {
     }
 
     /** Runs a command of the server program and returns its output. */
-    static String command(String input, String... arguments) throws IOException, InterruptedException {
+    public static String command(String input, String... arguments) throws IOException, InterruptedException {
         Process process = ServerProgram.with(arguments).start();
         process.getOutputStream().write(input.getBytes(StandardCharsets.UTF_8));
         process.getOutputStream().close();
