@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import com.google.common.base.CharMatcher;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.text.Text;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -109,16 +109,16 @@ public final class ConfigRules {
         return dot < 0 ? null : TYPES.get(dataId.substring(dot + 1).toLowerCase(Locale.ROOT));
     }
 
-    /** Checks the attributes. Some of them are sent as headers, or stand in one line with others. */
+    /** Checks the attributes. They may contain any character, so headers, logs and terminals must not get them as they are. */
     public static ConfigAttributes.Patch attributes(ConfigAttributes.Patch patch) {
-        line("type", patch.type(), MAX_SHORT_TEXT);
-        line("app", patch.app(), MAX_TEXT);
+        length("type", patch.type(), MAX_SHORT_TEXT);
+        length("app", patch.app(), MAX_TEXT);
         tags(patch.tags());
-        text("description", patch.description(), MAX_TEXT);
-        line("use", patch.use(), MAX_SHORT_TEXT);
-        line("effect", patch.effect(), MAX_SHORT_TEXT);
-        text("schema", patch.schema(), MAX_SCHEMA);
-        line("encrypted_data_key", patch.encryptedDataKey(), MAX_SCHEMA);
+        length("description", patch.description(), MAX_TEXT);
+        length("use", patch.use(), MAX_SHORT_TEXT);
+        length("effect", patch.effect(), MAX_SHORT_TEXT);
+        length("schema", patch.schema(), MAX_SCHEMA);
+        length("encrypted_data_key", patch.encryptedDataKey(), MAX_SCHEMA);
         return patch;
     }
 
@@ -128,29 +128,14 @@ public final class ConfigRules {
             throw RegistryException.invalid("tags", all.length + " tags", "at most " + MAX_TAGS);
         }
         for (String tag : all) {
-            line("tags", tag, MAX_TAG_TEXT);
+            length("tags", tag, MAX_TAG_TEXT);
         }
     }
 
     /** Checks the message of a change. */
     public static String message(String message) {
-        text("message", message, MAX_MESSAGE);
+        length("message", message, MAX_MESSAGE);
         return message;
-    }
-
-    /** A text that may have several lines. */
-    private static void text(String field, @Nullable String text, int most) {
-        length(field, text, most);
-        if (text != null && (!Text.isValue(text) || Text.hasBidiControl(text))) {
-            throw RegistryException.invalid(field, text, "no control characters and no bidirectional marks");
-        }
-    }
-
-    private static void line(String field, @Nullable String text, int most) {
-        length(field, text, most);
-        if (text != null && !Text.isLine(text)) {
-            throw RegistryException.invalid(field, text, "one line without control characters or bidirectional marks");
-        }
     }
 
     private static void length(String field, @Nullable String text, int most) {
@@ -159,9 +144,9 @@ public final class ConfigRules {
         }
     }
 
-    /** A text as one line: texts that were published by earlier versions can have several. */
+    /** An attribute for a header or a line of a file: without control characters and surrounding white space. */
     public static String inOneLine(String text) {
-        return Text.isLine(text) ? text : text.replaceAll("\\p{Cc}+", "");
+        return CharMatcher.javaIsoControl().removeFrom(text).strip();
     }
 
     /** Checks the name and the rule of a gray version. */
@@ -174,7 +159,7 @@ public final class ConfigRules {
         if (rule.kind() == GrayRule.Kind.TAG && rule.expression().length() > MAX_TAG) {
             throw RegistryException.invalid("tag", rule.expression(), "at most " + MAX_TAG + " characters");
         }
-        line("rule", rule.expression(), MAX_SCHEMA);
+        length("rule", rule.expression(), MAX_SCHEMA);
         return rule;
     }
 }

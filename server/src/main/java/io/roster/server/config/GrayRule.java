@@ -137,9 +137,7 @@ public final class GrayRule {
     String problem() {
         return switch (kind) {
             case ADDRESS ->
-                !list.isEmpty() && parts().allMatch(part -> IpNetwork.literal(part) != null)
-                        ? null
-                        : "IP addresses, separated by commas";
+                parts().anyMatch(part -> IpNetwork.literal(part) != null) ? null : "IP addresses, separated by commas";
             case TAG -> expression.isBlank() ? "a text" : null;
             case LABEL -> expression.indexOf('=') > 0 ? null : "label=value";
             case PERCENT -> expression.matches("[0-9]{1,2}|100") ? null : "0 to 100";

@@ -8,11 +8,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.roster.server.config.ConfigArchive;
 import io.roster.server.fixture.Archives;
 import io.roster.server.settings.Setting;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -125,7 +129,7 @@ class ConfigManagementTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"10.9.9.9;127.0.0.1", "127.0.0.0/8", "127.0.0.*", "10.0.0.1,\"x\\"})
+    @ValueSource(strings = {"10.9.9.9;127.0.0.1", "127.0.0.0/8", "127.0.0.*", "web-1,\"x\\"})
     void aBetaForWhatIsNoListOfAddressesIsRefused(String addresses) {
         HttpServer.Answer answer = publish(VERSION_1, "nobody", "1", "betaIps", addresses);
 
@@ -296,16 +300,46 @@ class ConfigManagementTest {
         assertThat(publish(VERSION_1, "b%20d", "1").status()).isEqualTo(400);
         assertThat(publish(VERSION_1, "bad", "1&config_tags=1,2,3,4,5,6").status())
                 .isEqualTo(400);
-        for (String attribute :
-                List.of("encryptedDataKey=a%0Ab", "appName=a%0D%0Ab", "desc=%00", "type=x&schema=%1B")) {
-            assertThat(publish(VERSION_1, "bad", "1&" + attribute).status())
-                    .as(attribute)
-                    .isEqualTo(400);
-        }
         assertThat(server.get("/v3/admin/cs/config?" + name("b%20d")).code()).isEqualTo(20_008);
         assertThat(server.call("POST", VERSION_1, "dataId=bad&content=1").status())
                 .isEqualTo(400);
         assertThat(read("bad")).isEqualTo("config data not exist");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "a\r\nForged: 1",
+                "a\tb",
+                "\0 a",
+                "\u001b[2J",
+                "a\u0085\u009b",
+                "a\u200f\u202eb",
+                "a\u2028\u2029\u00a0b",
+                "a\u010d\u010aForged: 1"
+            })
+    void attributesKeepAnyCharacterInAnExportAndForgeNoHeader(String text) throws Exception {
+        String value = URLEncoder.encode(text, StandardCharsets.UTF_8);
+        List<String> exported = List.of("appName", "desc", "configTags", "encryptedDataKey");
+        String form = Stream.concat(exported.stream(), Stream.of("use", "effect", "schema"))
+                .map(attribute -> '&' + attribute + '=' + value)
+                .collect(Collectors.joining());
+        assertThat(publish(VERSION_1, "any", "1" + form).status()).isEqualTo(200);
+
+        HttpServer.Answer read = server.get(VERSION_1 + '?' + name("any"));
+        assertThat(read.body()).isEqualTo("1");
+        assertThat(read.whole().headers().firstValue("Forged")).isEmpty();
+        assertThat(read.whole().headers().firstValue("Encrypted-Data-Key").orElseThrow())
+                .doesNotContainPattern("\\p{Cc}");
+
+        byte[] archive = server.bytes("/v3/admin/cs/config/export?ids=" + id("any"));
+        server.delete(VERSION_1 + '?' + name("any"));
+        assertThat(server.upload("/nacos/v3/admin/cs/config/import", archive).body())
+                .contains("\"succCount\":1");
+        JsonNode imported = server.get("/v3/admin/cs/config?" + name("any")).data();
+        assertThat(exported)
+                .allSatisfy(attribute ->
+                        assertThat(imported.get(attribute).asText()).isEqualTo(text));
     }
 
     private static String id(String dataId) {
