@@ -188,7 +188,7 @@ public final class ClientCommands {
         // Loading the messages and building the parser are the slow steps, so they run side by side.
         CompletableFuture<?> messages =
                 CompletableFuture.supplyAsync(ServerSummary::getDescriptor, task -> new Thread(task).start());
-        CommandLine parser = parser(name);
+        CommandLine parser = parser(name).setErr(err);
         if (parser.parseArgs(after(name, arguments)).isUsageHelpRequested()) {
             parser.usage(out);
             out.flush();

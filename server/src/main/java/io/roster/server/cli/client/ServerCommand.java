@@ -29,6 +29,9 @@ abstract class ServerCommand {
     @Mixin
     final ConnectionOptions connection = new ConnectionOptions();
 
+    @Mixin
+    final Invocation invocation = new Invocation();
+
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
@@ -47,6 +50,7 @@ abstract class ServerCommand {
      * @return the exit code
      */
     final int execute(PrintWriter out, PrintWriter err) {
+        invocation.warnOfReplaced();
         try (Connection server = connection.open()) {
             try {
                 run(server, out);

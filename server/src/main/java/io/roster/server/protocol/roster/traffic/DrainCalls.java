@@ -4,11 +4,14 @@ package io.roster.server.protocol.roster.traffic;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
 import io.grpc.ServerServiceDefinition;
 import io.roster.proto.v1.DrainAllRequest;
 import io.roster.proto.v1.DrainEffect;
 import io.roster.proto.v1.DrainsGrpc;
 import io.roster.proto.v1.InstanceSelector;
+import io.roster.proto.v1.ListDrainsRequest;
 import io.roster.proto.v1.ListDrainsResponse;
 import io.roster.proto.v1.ServiceEffect;
 import io.roster.proto.v1.ServiceEffect.Loss;
@@ -19,6 +22,7 @@ import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.core.model.Zones;
 import io.roster.server.core.state.OverrideView;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
@@ -29,6 +33,7 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.roster.call.NativeEncoder;
 import io.roster.server.protocol.roster.call.RosterContext;
 import io.roster.server.protocol.roster.call.UnaryMethods;
+import io.roster.server.security.AccessControl;
 import io.roster.server.security.Caller;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,7 +46,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** The Drains service. Its calls run on threads that may wait. */
 public final class DrainCalls {
@@ -60,6 +64,7 @@ public final class DrainCalls {
     private static final long LEAST_WAIT_MS = 100;
 
     private final OperatorService operator;
+    private final AccessControl access;
     private final Registry registry;
     private final Callers callers;
 
@@ -91,6 +96,7 @@ public final class DrainCalls {
 
     private DrainCalls(RosterContext context) {
         this.operator = context.shared().operator();
+        this.access = context.shared().access();
         this.registry = context.shared().registry();
         this.callers = new Callers(context);
     }
@@ -100,22 +106,27 @@ public final class DrainCalls {
         DrainCalls calls = new DrainCalls(context);
         UnaryMethods methods = new UnaryMethods(context.shared(), DrainsGrpc.getServiceDescriptor());
         methods.waiting(DrainsGrpc.getRehearseMethod(), context.waiting(), (request, caller) -> {
-            List<Selected> all = calls.find(calls.selection(caller, request.getSelector(), "Rehearse"));
-            return calls.effect(all.stream().map(Selected::effect).toList()).build();
+            Selection selection = calls.selection(caller, request.getSelector(), "Rehearse");
+            return calls.effect(
+                            selection,
+                            calls.find(selection).stream().map(Selected::effect).toList())
+                    .build();
         });
         methods.waiting(DrainsGrpc.getDrainMethod(), context.waiting(), calls::drain);
         methods.waiting(DrainsGrpc.getUndrainMethod(), context.waiting(), calls::undrain);
-        methods.waiting(DrainsGrpc.getListDrainsMethod(), context.waiting(), (request, caller) -> calls.list(caller));
+        methods.waiting(DrainsGrpc.getListDrainsMethod(), context.waiting(), calls::list);
         return methods.service().build();
     }
 
     private Selection selection(Caller caller, InstanceSelector selector, String action) {
-        operator.authorize(caller, action);
-        return Selection.of(selector, registry.traffic().zones());
+        Scope scope = selector.hasScoped() ? Scope.of(selector.getScoped().getScope(), registry.limits()) : Scope.ALL;
+        scope.authorize(access, caller, action);
+        return Selection.of(selector, scope);
     }
 
     /** The services with selected instances, those with the greatest loss first. */
     private List<Selected> find(Selection selection) {
+        Zones zones = registry.traffic().zones();
         List<Selected> all = ScannedService.<Selected>scan(registry, (service, found) -> {
                     Map<InstanceKey, Optional<InstanceOverride>> overrides = new HashMap<>();
                     int healthy = 0;
@@ -124,7 +135,7 @@ public final class DrainCalls {
                         Instance listed = service.listed(claim);
                         int calls = listed != null && listed.takesCalls() ? 1 : 0;
                         healthy += calls;
-                        if (selection.has(claim, service.override(claim))) {
+                        if (selection.has(service.name(), claim, service.override(claim), zones)) {
                             overrides.put(claim.instance().key(), Optional.ofNullable(service.override(claim)));
                         } else {
                             left += calls;
@@ -174,7 +185,13 @@ public final class DrainCalls {
                         .thenApply(report -> each.effect()
                                 .setBehind(report.subscribers().behind())
                                 .setProblem(report.subscribers().problem())));
-        return effect(effects)
+        long alreadyDrained = all.stream()
+                .flatMap(each -> each.overrides().values().stream())
+                .flatMap(Optional::stream)
+                .filter(selection::hasDrained)
+                .count();
+        return effect(selection, effects)
+                .setAlreadyDrained((int) alreadyDrained)
                 .setComplete(effects.stream()
                         .allMatch(each ->
                                 each.getBehind() == 0 && each.getProblem().isEmpty()))
@@ -184,7 +201,7 @@ public final class DrainCalls {
     private DrainEffect undrain(UndrainRequest request, Caller caller) {
         Selection selection = selection(caller, request.getSelector(), "Undrain");
         Map<ServiceName, Map<InstanceKey, Optional<InstanceOverride>>> changed = new TreeMap<>();
-        for (OverrideView each : registry.overrides().join()) {
+        for (OverrideView each : overridesIn(selection.scope())) {
             if (selection.hasDrained(each.override())) {
                 changed.computeIfAbsent(each.service(), first -> new HashMap<>())
                         .put(each.key(), Optional.ofNullable(selection.undrained(each.override())));
@@ -193,7 +210,7 @@ public final class DrainCalls {
         if (changed.isEmpty()) {
             throw RegistryException.notFound("no drain of the " + selection + " is in force");
         }
-        return effect(forEach(List.copyOf(changed.entrySet()), each -> {
+        return effect(selection, forEach(List.copyOf(changed.entrySet()), each -> {
                     int before = healthy(each.getKey());
                     return replace(caller, each.getKey(), each.getValue())
                             .thenApply(done -> new Selected(each.getKey(), each.getValue(), before, before)
@@ -201,6 +218,12 @@ public final class DrainCalls {
                                     .setHealthyAfter(healthy(each.getKey())));
                 }))
                 .build();
+    }
+
+    private List<OverrideView> overridesIn(Scope scope) {
+        return registry.overrides().join().stream()
+                .filter(each -> scope.has(each.service(), each.key()))
+                .toList();
     }
 
     private int healthy(ServiceName service) {
@@ -212,16 +235,23 @@ public final class DrainCalls {
                         .count();
     }
 
-    private ListDrainsResponse list(Caller caller) {
-        ListDrainsResponse.Builder answer = ListDrainsResponse.newBuilder();
-        operator.overrides(caller, null).join().stream()
-                .flatMap(each -> Selection.drainsOf(each.override()))
-                .collect(Collectors.groupingBy(
-                        each -> each,
-                        () -> new TreeMap<>(Comparator.comparing(InstanceSelector::toString)),
-                        Collectors.counting()))
-                .forEach((selector, count) ->
-                        answer.addDrainsBuilder().setSelector(selector).setInstances(count.intValue()));
+    private ListDrainsResponse list(ListDrainsRequest request, Caller caller) {
+        Scope scope = request.hasScope() ? Scope.of(request.getScope(), registry.limits()) : Scope.ALL;
+        scope.authorize(access, caller, "ListDrains");
+        Comparator<Scope> byName = Comparator.comparing(Scope::namespace).thenComparing(Scope::group);
+        Map<Selection, Multiset<Scope>> drains = new TreeMap<>(Comparator.comparing(Selection::toString));
+        for (OverrideView each : overridesIn(scope)) {
+            Selection.drainsOf(each.override(), scope)
+                    .forEach(drain -> drains.computeIfAbsent(drain, first -> TreeMultiset.create(byName))
+                            .add(scope.around(each.service())));
+        }
+        ListDrainsResponse.Builder answer = ListDrainsResponse.newBuilder().setScope(scope.message());
+        drains.forEach((selection, parts) -> {
+            ListDrainsResponse.Drain.Builder drain =
+                    answer.addDrainsBuilder().setSelector(selection.message()).setInstances(parts.size());
+            parts.forEachEntry((part, count) ->
+                    drain.addPartsBuilder().setScope(part.message()).setInstances(count));
+        });
         return answer.build();
     }
 
@@ -248,7 +278,7 @@ public final class DrainCalls {
         return results;
     }
 
-    private DrainEffect.Builder effect(List<ServiceEffect.Builder> services) {
+    private DrainEffect.Builder effect(Selection selection, List<ServiceEffect.Builder> services) {
         forEach(
                 services.subList(0, Math.min(MAX_WITH_CALLERS, services.size())),
                 each -> callers.of(new ServiceName(
@@ -261,6 +291,7 @@ public final class DrainCalls {
                                 .limit(MAX_NAMED)
                                 .toList())));
         DrainEffect.Builder effect = DrainEffect.newBuilder()
+                .setScope(selection.scope().message())
                 .setTotal(services.size())
                 .setInstances(services.stream()
                         .mapToInt(ServiceEffect.Builder::getInstances)

@@ -1,0 +1,186 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.client;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.roster.proto.v1.DrainEffect;
+import io.roster.proto.v1.DrainScope;
+import io.roster.proto.v1.InstanceSelector;
+import io.roster.proto.v1.ScopedSelector;
+import io.roster.proto.v1.ServiceEffect;
+import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.ServiceName;
+import java.io.PrintWriter;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+
+/**
+ * A command about the instances of a machine, a zone or an application. Only typed options narrow its scope: a script that takes
+ * a machine out must get all its instances, whatever variables are set.
+ */
+abstract class SelectingCommand extends ServerCommand {
+
+    private static final String ALL = "*";
+
+    @Option(names = "--ip", paramLabel = "IP", description = "All instances with this address.")
+    private String ip = "";
+
+    @Option(names = "--zone", paramLabel = "ZONE", description = "All instances in this zone.")
+    private String zone = "";
+
+    @Option(names = "--app", paramLabel = "APP", description = "All instances of this application.")
+    private String app = "";
+
+    @Option(
+            names = {"-n", "--namespace"},
+            paramLabel = "NAME",
+            description = "Only in this namespace. Default: all (*), even if ROSTER_NAMESPACE is set.")
+    String namespace = "";
+
+    @Option(
+            names = {"-g", "--group"},
+            paramLabel = "NAME",
+            description = "Only in this group. Default: all (*), even if ROSTER_GROUP is set.")
+    String group = "";
+
+    @Option(names = "--cluster", paramLabel = "NAME", description = "Only in this cluster. Default: all (*).")
+    String cluster = "";
+
+    final boolean isSelecting() {
+        return !(ip + zone + app).isEmpty();
+    }
+
+    /** Makes a call with the selector. */
+    final DrainEffect send(Function<InstanceSelector, DrainEffect> call) {
+        InstanceSelector selector = selector();
+        warnOfVariables();
+        try {
+            return call.apply(selector);
+        } catch (StatusRuntimeException refusal) {
+            // A server that knows scopes would name the field "selector.scoped".
+            if (selector.hasScoped()
+                    && refusal.getStatus().getCode() == Status.Code.INVALID_ARGUMENT
+                    && String.valueOf(refusal.getStatus().getDescription()).startsWith("selector:")) {
+                throw serverTooOld();
+            }
+            throw refusal;
+        }
+    }
+
+    final InstanceSelector selector() {
+        if (Stream.of(ip, zone, app).filter(each -> !each.isEmpty()).count() != 1) {
+            throw invocation.wrong("which instances? (expected: one of --ip, --zone and --app)");
+        }
+        InstanceSelector.Builder selector = InstanceSelector.newBuilder();
+        if (isNarrowed()) {
+            ScopedSelector.Builder scoped = ScopedSelector.newBuilder().setScope(scope());
+            return selector.setScoped(
+                            !ip.isEmpty()
+                                    ? scoped.setIp(ip)
+                                    : !zone.isEmpty() ? scoped.setZone(zone) : scoped.setApp(app))
+                    .build();
+        }
+        return (!ip.isEmpty() ? selector.setIp(ip) : !zone.isEmpty() ? selector.setZone(zone) : selector.setApp(app))
+                .build();
+    }
+
+    final boolean isNarrowed() {
+        return !options(scope()).isEmpty();
+    }
+
+    final DrainScope scope() {
+        String only = typed("--namespace", namespace, ServiceName.DEFAULT_NAMESPACE);
+        return DrainScope.newBuilder()
+                .setNamespace(only.isEmpty() ? ALL : only)
+                .setGroup(typed("--group", group, ServiceName.DEFAULT_GROUP))
+                .setCluster(typed("--cluster", cluster, InstanceKey.DEFAULT_CLUSTER))
+                .build();
+    }
+
+    /** The name to which an option narrows; empty for all. An empty value is the default name, as for one instance. */
+    private String typed(String option, String value, String defaultName) {
+        if (!invocation.has(option) || value.equals(ALL)) {
+            return "";
+        }
+        return value.isEmpty() ? defaultName : value;
+    }
+
+    final void warnOfVariables() {
+        warnOfVariable("--namespace", namespace, "namespaces");
+        warnOfVariable("--group", group, "groups");
+    }
+
+    private void warnOfVariable(String option, String value, String plural) {
+        if (!invocation.has(option) && !value.isEmpty() && !value.equals(ALL)) {
+            invocation.warn(ClientCommands.variable(option) + " has no effect here: the command spans all " + plural
+                    + "; to narrow it, add " + option + ' ' + value);
+        }
+    }
+
+    final CommandException serverTooOld() {
+        return new CommandException("this server is too old to narrow the command with" + options(scope())
+                + "; nothing was changed (expected: an upgraded server)");
+    }
+
+    /** A selector as the commands take it. */
+    static String options(InstanceSelector selector) {
+        ScopedSelector scoped = selector.getScoped();
+        return selector.hasScoped()
+                ? option(scoped.getByCase(), scoped.getIp() + scoped.getZone() + scoped.getApp())
+                        + options(scoped.getScope())
+                : option(selector.getByCase(), selector.getIp() + selector.getZone() + selector.getApp());
+    }
+
+    private static String options(DrainScope scope) {
+        return (scope.getNamespace().equals(ALL) ? "" : " -n " + scope.getNamespace())
+                + (scope.getGroup().isEmpty() ? "" : " -g " + scope.getGroup())
+                + (scope.getCluster().isEmpty() ? "" : " --cluster " + scope.getCluster());
+    }
+
+    /** Clients choose the value. Unquoted, a "#" or ";" in it would cut the scope off a pasted command. */
+    private static String option(Enum<?> by, String value) {
+        return "--" + by.name().toLowerCase(Locale.ROOT) + ' '
+                + (value.matches("[\\p{L}\\p{N}._:@/-]+") ? value : "'" + value.replace("'", "'\\''") + "'");
+    }
+
+    final void print(DrainEffect effect, PrintWriter out) {
+        Table table = new Table("SERVICE", "INSTANCES", "HEALTHY", "AFTERWARDS", "CALLERS", "NOTE");
+        effect.getServicesList()
+                .forEach(each -> table.row(
+                        ServiceArgument.text(each.getService()),
+                        each.getInstances(),
+                        each.getHealthyBefore(),
+                        each.getHealthyAfter(),
+                        each.getCallersCount() == 0 ? "-" : String.join(",", each.getCallersList()),
+                        note(each)));
+        print(effect, table, out);
+        if (isJson()) {
+            return;
+        }
+        if (effect.getTotal() > effect.getServicesCount()) {
+            out.println("and " + (effect.getTotal() - effect.getServicesCount()) + " more services");
+        }
+        DrainScope scope = scope();
+        out.println("Scope: "
+                + (scope.getNamespace().equals(ALL) ? "all namespaces" : "namespace " + scope.getNamespace())
+                + (scope.getGroup().isEmpty() ? ", all groups" : ", group " + scope.getGroup())
+                + (scope.getCluster().isEmpty() ? "" : ", cluster " + scope.getCluster())
+                + '.');
+    }
+
+    private static String note(ServiceEffect effect) {
+        if (effect.getBehind() > 0 || !effect.getProblem().isEmpty()) {
+            return effect.getProblem().isEmpty()
+                    ? effect.getBehind() + " subscribers lack the new list"
+                    : effect.getProblem();
+        }
+        return switch (effect.getLoss()) {
+            case LOSS_ALL -> "no healthy instance left";
+            case LOSS_MORE_THAN_HALF -> "loses more than half";
+            case LOSS_UNSPECIFIED, UNRECOGNIZED -> "";
+        };
+    }
+}
