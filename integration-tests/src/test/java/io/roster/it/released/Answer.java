@@ -29,7 +29,7 @@ record Answer(String status, JsonNode body) {
 
     /** Fields that differ each time. */
     private static final String CHANGING =
-            "(?i).*(lastRef|checksum|digest|epoch|healthy|protected|restored|revision|since|silen|stamp|timedOut).*";
+            "(?i).*(lastRef|checkFails|checksum|digest|epoch|healthy|protected|restored|revision|since|silen|stamp|timedOut).*";
 
     static Answer of(String status, String body) {
         try {
@@ -38,6 +38,10 @@ record Answer(String status, JsonNode body) {
         } catch (JsonProcessingException text) {
             return new Answer(status, new TextNode(body));
         }
+    }
+
+    boolean isSuccess() {
+        return status.matches("OK|200");
     }
 
     /** The status, and the names of all fields or metrics, or the one word of the body. Codes have their value. */

@@ -5,17 +5,12 @@ package io.roster.it.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.it.released.ReleasedState.Call;
-import io.roster.server.RosterServer;
 import io.roster.server.durable.DurableFiles;
 import io.roster.server.durable.ratis.RatisLog;
-import io.roster.server.settings.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,18 +38,8 @@ class ReleasedCallsTest {
     }
 
     private void checkAnswers(ReleasedState state, String file) throws Exception {
-        try (RosterServer server = start();
-                TextClient client = new TextClient(server.port(), server.grpcPort(), state.messages())) {
-            List<String> broken = new ArrayList<>();
-            for (Call call : state.calls(file)) {
-                Set<String> missing = new TreeSet<>(List.of(call.answer().split(" ")));
-                Answer answer = client.call(call.request());
-                missing.removeAll(answer.form());
-                if (!missing.isEmpty()) {
-                    broken.add(call.request() + " has no " + missing + ", but is " + answer.status());
-                }
-            }
-            assertThat(broken).isEmpty();
+        try (TodaysServer server = new TodaysServer(data, state.messages())) {
+            state.check(file, request -> server.client().call(request).form());
         }
     }
 
@@ -69,25 +54,26 @@ class ReleasedCallsTest {
         }
     }
 
+    static List<ReleasedState> withBackups() throws IOException {
+        return ReleasedState.with("backup");
+    }
+
     @ParameterizedTest
-    @MethodSource("states")
+    @MethodSource("withBackups")
     void aBackupIsWhole(ReleasedState state) throws Exception {
-        if (state.hasBackup()) {
-            // Only ephemeral instances come from the data directory.
-            state.copyData(data);
-            Files.move(data.resolve("durable"), data.resolve("former-durable"));
-            Files.move(data.resolve("configs"), data.resolve("former-configs"));
-            new DurableFiles(RatisLog::open, RatisLog::read, RatisLog::lock).restore(state.backup(), data);
-            assertThatDataIsWhole(state);
-        }
+        // Only ephemeral instances come from the data directory.
+        state.copyData(data);
+        Files.move(data.resolve("durable"), data.resolve("former-durable"));
+        Files.move(data.resolve("configs"), data.resolve("former-configs"));
+        new DurableFiles(RatisLog::open, RatisLog::read, RatisLog::lock).restore(state.backup(), data);
+        assertThatDataIsWhole(state);
     }
 
     private void assertThatDataIsWhole(ReleasedState state) throws Exception {
-        try (RosterServer server = start();
-                TextClient client = new TextClient(server.port(), server.grpcPort(), state.messages())) {
+        try (TodaysServer server = new TodaysServer(data, state.messages())) {
             for (Call call : state.calls("data.txt")) {
                 String[] expected = call.answer().split(" ", 2);
-                Answer answer = client.call(call.request());
+                Answer answer = server.client().call(call.request());
                 assertThat(answer.status()).as(call.request()).isEqualTo(expected[0]);
 
                 assertThat(answer.values())
@@ -96,15 +82,5 @@ class ReleasedCallsTest {
                                 Answer.of(expected[0], expected[1]).storedValues());
             }
         }
-    }
-
-    private RosterServer start() throws IOException {
-        return RosterServer.builder()
-                .port(0)
-                .set(Setting.DATA_DIR, data)
-                .set(Setting.DURABLE, true)
-                .set(Setting.WARM_START, true)
-                .set(Setting.SHUTDOWN_GRACE, 0)
-                .start();
     }
 }

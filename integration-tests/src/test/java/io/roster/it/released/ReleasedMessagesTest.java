@@ -13,14 +13,19 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.roster.proto.cluster.v1.ClusterOuterClass;
 import io.roster.proto.cluster.v1.Log;
+import io.roster.proto.cluster.v1.SavedMove;
 import io.roster.proto.storage.v1.Durable;
 import io.roster.proto.storage.v1.Snapshot;
 import io.roster.proto.v1.AuthOuterClass;
 import io.roster.proto.v1.ConfigOuterClass;
+import io.roster.proto.v1.DrainEffect;
+import io.roster.proto.v1.MoveStatus;
 import io.roster.proto.v1.OperatorOuterClass;
 import io.roster.proto.v1.RegistryOuterClass;
+import io.roster.proto.v1.WhyRequest;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +43,10 @@ class ReleasedMessagesTest {
                     OperatorOuterClass.getDescriptor(),
                     ConfigOuterClass.getDescriptor(),
                     AuthOuterClass.getDescriptor(),
+                    DrainEffect.getDescriptor().getFile(),
+                    WhyRequest.getDescriptor().getFile(),
+                    MoveStatus.getDescriptor().getFile(),
+                    SavedMove.getDescriptor().getFile(),
                     Snapshot.getDescriptor(),
                     Durable.getDescriptor(),
                     ClusterOuterClass.getDescriptor(),
@@ -47,6 +56,10 @@ class ReleasedMessagesTest {
 
     private final List<String> broken = new ArrayList<>();
     private final Set<String> compared = new HashSet<>();
+
+    static Collection<FileDescriptor> today() {
+        return TODAY.values();
+    }
 
     static List<ReleasedState> states() throws IOException {
         return ReleasedState.all();

@@ -6,24 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.client.RosterClient;
 import io.roster.proto.v1.RegistryGrpc;
-import japicmp.cmp.JApiCmpArchive;
-import japicmp.cmp.JarArchiveComparator;
-import japicmp.cmp.JarArchiveComparatorOptions;
-import japicmp.config.Options;
-import japicmp.model.JApiClass;
-import japicmp.output.OutputFilter;
-import japicmp.output.stdout.StdoutOutputGenerator;
-import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
-import java.lang.reflect.Modifier;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import javassist.CtClass;
-import javassist.NotFoundException;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
@@ -44,60 +32,14 @@ class ReleasedProgramsTest {
     @ParameterizedTest
     @MethodSource("states")
     void allPublicClassesAreCompatible(ReleasedState state) throws Exception {
-        JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
-        options.setNoAnnotations(true);
-        options.getClassPathEntries().addAll(List.of(classPath().split(File.pathSeparator)));
-        List<JApiClass> all = new JarArchiveComparator(options)
-                .compare(
-                        List.of(new JApiCmpArchive(state.client().toFile(), state.toString())),
-                        List.of(jarOf(RosterClient.class), jarOf(RegistryGrpc.class)));
-        // Leaves out the members that programs cannot use.
-        new OutputFilter(Options.newDefault()).filter(all);
-        List<JApiClass> promised = all.stream()
-                .filter(type -> type.getOldClass()
-                        .filter(ReleasedProgramsTest::isVisible)
-                        .isPresent())
-                .filter(type -> !type.getFullyQualifiedName().contains(".internal."))
-                .filter(type -> state.promisesNames() || !isGenerated(type))
-                .toList();
-
-        assertThat(promised).extracting(JApiClass::getFullyQualifiedName).contains(RosterClient.class.getName());
-        assertThat(promised.stream().filter(type -> !isCompatible(type)).map(ReleasedProgramsTest::describe))
-                .isEmpty();
-    }
-
-    /** Each new field of a message adds methods to its generated interface, which no program implements. */
-    private static boolean isCompatible(JApiClass type) {
-
-        return type.isBinaryCompatible() && (type.isSourceCompatible() || isGenerated(type));
-    }
-
-    /** Programs cannot name a public class inside of one that is not public. */
-    private static boolean isVisible(CtClass type) {
-        try {
-            return isVisible(type.getModifiers())
-                    && (type.getDeclaringClass() == null || isVisible(type.getDeclaringClass()));
-        } catch (NotFoundException notRecorded) {
-            throw new IllegalStateException(notRecorded);
-        }
-    }
-
-    private static boolean isVisible(int modifiers) {
-        return Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers);
-    }
-
-    private static boolean isGenerated(JApiClass type) {
-        return type.getFullyQualifiedName().startsWith("io.roster.proto.");
-    }
-
-    private static String describe(JApiClass type) {
-        Options options = Options.newDefault();
-        options.setOutputOnlyModifications(true);
-        return new StdoutOutputGenerator(options, new ArrayList<>(List.of(type))).generate();
+        new PublicClasses(state.client(), List.of(jarOf(RosterClient.class), jarOf(RegistryGrpc.class)), List.of())
+                .assertCompatible(
+                        RosterClient.class.getName(),
+                        name -> state.promisesNames() || !name.startsWith("io.roster.proto."));
     }
 
     /** Today's jar with a class. A build that ends before it packages the modules has only directories. */
-    private JApiCmpArchive jarOf(Class<?> type) throws URISyntaxException {
+    private Path jarOf(Class<?> type) throws URISyntaxException {
         Path place =
                 Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
         if (Files.isDirectory(place)) {
@@ -114,7 +56,7 @@ class ReleasedProgramsTest {
                             type.getPackageName().replace('.', '/'));
             place = jar;
         }
-        return new JApiCmpArchive(place.toFile(), "today");
+        return place;
     }
 
     @ParameterizedTest

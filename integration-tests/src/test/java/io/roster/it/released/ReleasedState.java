@@ -11,6 +11,7 @@ import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
+import com.google.protobuf.TextFormat;
 import io.roster.it.ProgramHome;
 import java.io.File;
 import java.io.IOException;
@@ -23,6 +24,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -51,6 +54,11 @@ record ReleasedState(Path folder) {
     /** A request and what the released server answered. */
     record Call(String request, String answer) {}
 
+    /** Gives the words that are recorded for a request, such as a status and the names of fields. */
+    interface Probe {
+        Set<String> ask(String request) throws Exception;
+    }
+
     static List<ReleasedState> all() throws IOException {
         try (Stream<Path> folders = Files.list(ALL)) {
             return folders.filter(folder -> !folder.endsWith(NEXT))
@@ -58,6 +66,13 @@ record ReleasedState(Path folder) {
                     .map(ReleasedState::new)
                     .toList();
         }
+    }
+
+    /** The states whose recording has this file. */
+    static List<ReleasedState> with(String file) throws IOException {
+        return all().stream()
+                .filter(state -> Files.exists(state.folder.resolve(file)))
+                .toList();
     }
 
     boolean promisesNames() {
@@ -109,17 +124,21 @@ record ReleasedState(Path folder) {
                 InputStream released = Files.newInputStream(backup())) {
             assertThat(input.readNBytes(FORMAT)).as("format").isEqualTo(released.readNBytes(FORMAT));
             input.skipNBytes(HEADER - FORMAT);
-            Descriptor type = messages().stream()
-                    .map(file -> file.findMessageTypeByName("Record"))
-                    .filter(Objects::nonNull)
-                    .findFirst()
-                    .orElseThrow();
+            Descriptor type = message("Record");
             DynamicMessage.Builder next = DynamicMessage.newBuilder(type);
             while (next.mergeDelimitedFrom(input)) {
                 checkFields(next.build());
                 next = DynamicMessage.newBuilder(type);
             }
         }
+    }
+
+    private Descriptor message(String name) throws IOException {
+        return messages().stream()
+                .map(file -> file.findMessageTypeByName(name))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElseThrow();
     }
 
     private static void checkFields(Message message) {
@@ -149,6 +168,22 @@ record ReleasedState(Path folder) {
         return calls;
     }
 
+    /** Repeats the requests of a file, and fails if a response lacks a recorded word. */
+    void check(String file, Probe today) throws Exception {
+        List<Call> calls = calls(file);
+        assertThat(calls).as(file).isNotEmpty();
+        List<String> broken = new ArrayList<>();
+        for (Call call : calls) {
+            Set<String> missing = new TreeSet<>(List.of(call.answer().split(" ")));
+            Set<String> words = today.ask(call.request());
+            missing.removeAll(words);
+            if (!missing.isEmpty()) {
+                broken.add(String.format("%s lacks %s in %.300s", call.request(), missing, words));
+            }
+        }
+        assertThat(broken).as("%s of %s", file, this).isEmpty();
+    }
+
     /** The messages of all protocols of Roster. */
     Collection<FileDescriptor> messages() throws IOException {
         return parse(FileDescriptorSet.parseFrom(Files.readAllBytes(folder.resolve("messages.desc"))));
@@ -169,9 +204,29 @@ record ReleasedState(Path folder) {
         return files.values();
     }
 
-    /** Writes the recorded data directory to a folder. */
+    /** Writes the recorded data directory to a folder, without its migration: any program may have the source's port now. */
     void copyData(Path target) throws IOException {
-        try (InputStream file = Files.newInputStream(folder.resolve("data.zip"));
+        unzip("data.zip", target);
+        Files.deleteIfExists(target.resolve("move.plan"));
+    }
+
+    /** The same with the migration. Only the address of its source registry is replaced, in the released format. */
+    void copyData(Path target, String source) throws IOException {
+        unzip("data.zip", target);
+        Path plan = target.resolve("move.plan");
+        DynamicMessage.Builder address = DynamicMessage.newBuilder(message("SavedMove"));
+        TextFormat.merge("plan { source { source: '" + source + "' } }", address);
+        DynamicMessage saved = DynamicMessage.parseFrom(address.getDescriptorForType(), Files.readAllBytes(plan));
+        Files.write(plan, saved.toBuilder().mergeFrom(address.build()).build().toByteArray());
+    }
+
+    /** Writes the data directory of the migration's source registry to a folder. */
+    void copySourceData(Path target) throws IOException {
+        unzip("source.zip", target);
+    }
+
+    private void unzip(String name, Path target) throws IOException {
+        try (InputStream file = Files.newInputStream(folder.resolve(name));
                 ZipInputStream zip = new ZipInputStream(file)) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 Path path = target.resolve(entry.getName());

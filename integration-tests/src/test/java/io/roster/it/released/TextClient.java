@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.it.released;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
@@ -68,6 +71,24 @@ final class TextClient implements AutoCloseable {
         return parts[0].contains("/") ? callGrpc(parts[0], parts[1]) : callHttp(parts[0], parts[1].split(" ", 2));
     }
 
+    /** The body of the response to a request that must succeed. */
+    JsonNode require(String request) throws IOException, InterruptedException {
+        Answer answer = call(request);
+        assertThat(answer.isSuccess()).as("%.200s: %s", request, answer).isTrue();
+        return answer.body();
+    }
+
+    /** Posts a file as a form does. */
+    Answer upload(String path, byte[] file) throws IOException, InterruptedException {
+        String head = "--boundary\r\nContent-Disposition: form-data; name=\"file\"; filename=\"file.zip\"\r\n\r\n";
+        return send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                .header("Content-Type", "multipart/form-data; boundary=boundary")
+                .POST(HttpRequest.BodyPublishers.concat(
+                        HttpRequest.BodyPublishers.ofString(head),
+                        HttpRequest.BodyPublishers.ofByteArray(file),
+                        HttpRequest.BodyPublishers.ofString("\r\n--boundary--\r\n"))));
+    }
+
     private Answer callHttp(String method, String[] pathAndForm) throws IOException, InterruptedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + pathAndForm[0]));
         if (pathAndForm.length > 1) {
@@ -76,6 +97,10 @@ final class TextClient implements AutoCloseable {
         } else {
             request.method(method, HttpRequest.BodyPublishers.noBody());
         }
+        return send(request);
+    }
+
+    private Answer send(HttpRequest.Builder request) throws IOException, InterruptedException {
         HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
         return Answer.of(Integer.toString(response.statusCode()), response.body());
     }

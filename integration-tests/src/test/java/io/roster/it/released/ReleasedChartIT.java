@@ -1,0 +1,41 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.it.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The values of a released Helm chart have the same effect in today's. */
+@Tag("long")
+class ReleasedChartIT {
+
+    static List<ReleasedState> states() throws IOException {
+        return ReleasedState.with("chart.txt");
+    }
+
+    @ParameterizedTest
+    @MethodSource("states")
+    void valuesKeepTheirEffect(ReleasedState state, @TempDir Path folder) throws Exception {
+        state.check("chart.txt", new Chart(folder)::effectOf);
+    }
+
+    @Test
+    void theNextReleaseRecordsEachValue() throws IOException {
+        String recorded = ',' + String.join(",", ReleasedState.requests("chart.txt"));
+
+        assertThat(Chart.names())
+                .contains("image.tag")
+                .filteredOn(name -> Stream.of("=", ".", "[").noneMatch(next -> recorded.contains(',' + name + next)))
+                .as("values that next/chart.txt lacks")
+                .isEmpty();
+    }
+}
