@@ -2,50 +2,55 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.it.released;
 
+import static org.awaitility.Awaitility.await;
+
 import io.roster.client.RosterClient;
-import io.roster.client.RosterException;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
+import io.roster.it.Timeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A program that registers, reads and subscribes all the time, with one client for each server. It runs with any released SDK.
- * Arguments: its service, then the gRPC addresses of the servers. It answers each line of input with all that has gone wrong.
+ * An application that registers, reads and subscribes all the time, with one client for each server. It runs with any released
+ * SDK, in a class loader of its own, so its users see only types of the JDK. Thread: any.
  */
-final class BusyProgram {
+public final class BusyProgram implements Callable<Set<String>>, AutoCloseable {
 
     private final String service;
     private final List<RosterClient> clients = new ArrayList<>();
     private final Set<String> faults = new ConcurrentSkipListSet<>();
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
 
-    private BusyProgram(String service) {
+    /** Connects to the gRPC addresses of the servers, and starts to use them. */
+    public BusyProgram(String service, List<String> servers) {
         this.service = service;
+        connect(new ArrayList<>(servers));
+        var unused = thread.scheduleWithFixedDelay(this::useAll, 0, 100, TimeUnit.MILLISECONDS);
     }
 
-    public static void main(String[] arguments) throws IOException, InterruptedException {
-        BusyProgram program = new BusyProgram(arguments[0]);
-        program.connect(new ArrayList<>(List.of(arguments).subList(1, arguments.length)));
-        BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        while (true) {
-            boolean isAsked = input.ready() && input.readLine() != null;
-            program.clients.forEach(program::call);
-            if (isAsked) {
-                System.out.println("faults: " + program.faults);
-            }
-            TimeUnit.MILLISECONDS.sleep(100);
-        }
+    /** Uses each client once more, and returns all that has gone wrong so far. */
+    @Override
+    public Set<String> call() throws InterruptedException, ExecutionException {
+        thread.submit(this::useAll).get();
+        return Set.copyOf(faults);
     }
 
-    private void connect(List<String> servers) throws InterruptedException {
+    @Override
+    public void close() {
+        thread.shutdownNow();
+        clients.forEach(RosterClient::close);
+    }
+
+    private void connect(List<String> servers) {
         for (int i = 1; i <= servers.size(); i++) {
             Collections.rotate(servers, 1);
             RosterClient client = RosterClient.builder()
@@ -56,20 +61,22 @@ final class BusyProgram {
             clients.add(client);
         }
         for (RosterClient client : clients) {
-            while (client.getAllInstances(service).size() < clients.size()) {
-                TimeUnit.MILLISECONDS.sleep(100);
-            }
+            await().pollDelay(Duration.ZERO)
+                    .atMost(Timeouts.EVENT)
+                    .until(() -> client.getAllInstances(service).size() == clients.size());
             client.subscribe(service, event -> check("pushed", event.instances()));
         }
     }
 
-    private void call(RosterClient client) {
-        try {
-            client.registerInstance(service + "-changing", "127.0.0.9", 1);
-            check("read", client.getAllInstances(service));
-            client.deregisterInstance(service + "-changing", "127.0.0.9", 1);
-        } catch (RosterException failure) {
-            faults.add(failure.toString());
+    private void useAll() {
+        for (RosterClient client : clients) {
+            try {
+                client.registerInstance(service + "-changing", "127.0.0.9", 1);
+                check("read", client.getAllInstances(service));
+                client.deregisterInstance(service + "-changing", "127.0.0.9", 1);
+            } catch (RuntimeException failure) {
+                faults.add(failure.toString());
+            }
         }
     }
 

@@ -16,6 +16,12 @@ final class ReleasedClasses extends URLClassLoader {
         super(new URL[] {jar.toUri().toURL()}, ReleasedClasses.class.getClassLoader());
     }
 
+    /** Loads a class of the tests again, so that it uses the classes of the jar. */
+    Class<?> reload(Class<?> test) throws ClassNotFoundException {
+        addURL(test.getProtectionDomain().getCodeSource().getLocation());
+        return loadClass(test.getName());
+    }
+
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
         synchronized (getClassLoadingLock(name)) {

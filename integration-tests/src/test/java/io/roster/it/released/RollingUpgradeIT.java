@@ -4,21 +4,23 @@ package io.roster.it.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.roster.it.ExternalProgram;
 import io.roster.it.Timeouts;
+import io.roster.it.released.ReleasedState.Call;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,9 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Isolated("no call may fail, and a durable change fails if the machine is too busy to write it within 5 s")
 class RollingUpgradeIT {
 
-    private static final int ATTEMPTS = 3;
-
-    private final List<ExternalProgram> programs = new ArrayList<>();
+    private final List<Callable<?>> programs = new ArrayList<>();
     private UpgradedServers servers;
 
     static Stream<ReleasedState> withClusters() throws IOException {
@@ -48,15 +48,18 @@ class RollingUpgradeIT {
     }
 
     @AfterEach
-    void stop() {
-        programs.forEach(ExternalProgram::close);
-        servers.close();
+    void stop() throws Exception {
+        try {
+            stopPrograms();
+        } finally {
+            servers.close();
+        }
     }
 
     @ParameterizedTest
     @MethodSource("withoutClusters")
     void aServerAloneIsReplaced(ReleasedState state) throws Exception {
-        start(state, 1);
+        servers.start(state, 1);
         startPrograms();
         upgrade(0);
     }
@@ -64,62 +67,74 @@ class RollingUpgradeIT {
     @ParameterizedTest
     @MethodSource("withClusters")
     void threeServersAreReplacedAndGoBack(ReleasedState state) throws Exception {
-        start(state, 3);
+        servers.start(state, 3);
         createLog();
 
-        upgradeCluster();
+        upgradeCluster(state);
 
-        programs.forEach(ExternalProgram::close);
+        stopPrograms();
         servers.goBack(state);
+        awaitLogOnAll();
         String read = "GET /nacos/v1/cs/configs?group=G&dataId=";
-        await().atMost(Timeouts.PROCESS).untilAsserted(() -> assertThatItWorks(2, read + "first"));
-        assertThat(servers.call(2, read + "all-new0").status()).isEqualTo("404");
+        assertThatItWorks(2, read + "first");
+        assertThat(servers.client(2).call(read + "all-new0").status()).isEqualTo("404");
     }
 
-    @ParameterizedTest
-    @MethodSource("withClusters")
-    void threeServersAreReplacedAfterAFourthWasRemoved(ReleasedState state, @TempDir Path folder) throws Exception {
-        // A server of 83492b7 that gets a vote may hang or refuse a change, so that one is replaced first.
-        for (int attempt = 1; !startFourWithoutVoteOfFirst(state); attempt++) {
-            assumeTrue(attempt < ATTEMPTS, "on a busy machine, the order of joining decides who has no vote");
-            servers.close();
-            servers = new UpgradedServers(folder.resolve("attempt-" + attempt));
-        }
-        assertThatItWorks(0, "roster.v1.Operator/RemoveMember {\"member\":\"" + servers.name(3) + "\"}");
-        servers.stopLast();
-        await().atMost(Timeouts.EVENT)
-                .until(() -> !servers.call(1, "roster.v1.Operator/ListMembers {}")
-                        .body()
-                        .toString()
-                        .contains('"' + servers.name(3) + '"'));
-        upgradeCluster();
-    }
-
-    private void start(ReleasedState state, int count) throws IOException {
-        assumeTrue(Files.exists(state.server()), "-Pfull builds the released servers from the Git history");
-        servers.start(state, count);
-    }
-
-    private boolean startFourWithoutVoteOfFirst(ReleasedState state) throws IOException {
-        start(state, 4);
+    /** Only a log of 83492b7 has no id. It must get one even if the server that has created it is gone. */
+    @Test
+    void threeServersAreReplacedAfterAFourthWasRemoved() throws Exception {
+        ReleasedState state = new ReleasedState(ReleasedState.ALL.resolve("83492b7"));
+        servers.start(state, 4);
         createLog();
-        JsonNode log = await().atMost(Timeouts.PROCESS)
-                .until(
-                        () -> servers.call(3, "roster.v1.Operator/ListMembers {}")
-                                .body()
-                                .path("durableLog"),
-                        view -> view.path("servers").size() == 4
-                                && view.path("voters").size() == 3);
-        return !log.path("voters").toString().contains('"' + servers.name(0) + '"');
+        // A server of 83492b7 that gets a vote may hang or reject a change, so the one without a vote is replaced
+        // first.
+        String voters = members(3).at("/durableLog/voters").toString();
+        servers.makeFirst(IntStream.range(0, 3)
+                .filter(i -> !voters.contains('"' + servers.name(i) + '"'))
+                .findFirst()
+                .orElseThrow());
+        String removed = '"' + servers.name(3) + '"';
+
+        assertThatItWorks(0, "roster.v1.Operator/RemoveMember {member:" + removed + '}');
+        servers.stopLast();
+        await("the fourth server has left the cluster and its log")
+                .atMost(Timeouts.EVENT)
+                .until(() -> members(1).toString(), view -> !view.contains(removed));
+
+        upgradeCluster(state);
     }
 
-    /** A new cluster of 83492b7 refuses changes until its log exists. */
-    private void createLog() {
-        await().atMost(Timeouts.PROCESS)
-                .until(() -> servers.call(0, publication("first", "1")).status().equals("200"));
+    private JsonNode members(int server) throws Exception {
+        return servers.client(server).require("roster.v1.Operator/ListMembers {}");
     }
 
-    private void upgradeCluster() throws Exception {
+    /** The first change makes a cluster create its log. A released server rejects that change if this takes long. */
+    private void createLog() throws Exception {
+        servers.client(0).call(publication("creates-the-log", "1"));
+        awaitLogOnAll();
+        assertThatItWorks(0, publication("first", "1"));
+        awaitLogOnAll();
+    }
+
+    private void awaitLogOnAll() {
+        await("all servers have joined the log, know its leader and have applied all of it")
+                .atMost(Timeouts.PROCESS)
+                .untilAsserted(() -> {
+                    long committed = members(servers.size() - 1)
+                            .at("/durableLog/committed")
+                            .asLong();
+                    for (int i = 0; i < servers.size(); i++) {
+                        JsonNode log = members(i).path("durableLog");
+                        assertThat(log.path("servers")).hasSize(servers.size());
+                        assertThat(log.path("voters")).hasSize(3);
+                        assertThat(log.path("leader").asText()).isNotEmpty();
+                        assertThat(log.path("applied").asLong()).isEqualTo(committed);
+                        assertThatItWorks(i, "GET /health/ready");
+                    }
+                });
+    }
+
+    private void upgradeCluster(ReleasedState state) throws Exception {
         startPrograms();
         upgrade(0);
         assertThatEachServerPublishes("one-new");
@@ -130,15 +145,21 @@ class RollingUpgradeIT {
         changes.addAll(ReleasedState.requests("changes.txt"));
         changes.add(publication("long", "x".repeat(5 << 20)));
         List<String> refused = sendBesideTheOldServer(changes);
-        assertThatAllHaveTheSameData();
+        assertThatAllHaveTheSameData(
+                state.calls("data.txt").stream().map(Call::request).toList());
 
         upgrade(2);
         assertThatEachServerPublishes("all-new");
         for (String change : refused) {
             // The members ask each other for their versions every few seconds.
-            await().atMost(Timeouts.EVENT).untilAsserted(() -> assertThatItWorks(0, change));
+            Answer answer = await("the last server is known to be new")
+                    .atMost(Timeouts.EVENT)
+                    .until(
+                            () -> servers.client(0).call(change),
+                            each -> !each.toString().contains("that server first"));
+            assertThat(answer.isSuccess()).as("%.200s: %s", change, answer).isTrue();
         }
-        assertThatAllHaveTheSameData();
+        assertThatAllHaveTheSameData(ReleasedState.requests("reads.txt"));
         for (int i = 0; i < servers.size(); i++) {
             assertThatTheUpgradeIsComplete(i);
         }
@@ -149,8 +170,8 @@ class RollingUpgradeIT {
     private List<String> sendBesideTheOldServer(List<String> changes) throws Exception {
         List<String> refused = new ArrayList<>();
         for (String change : changes) {
-            Answer answer = servers.call(0, change);
-            if (!answer.status().matches("OK|200")) {
+            Answer answer = servers.client(0).call(change);
+            if (!answer.isSuccess()) {
                 assertThat(answer.toString())
                         .as("%.200s", change)
                         .contains(servers.name(2), "update that server first");
@@ -160,20 +181,24 @@ class RollingUpgradeIT {
         return refused;
     }
 
-    private void startPrograms() throws IOException {
+    private void startPrograms() throws Exception {
         for (ReleasedState state : ReleasedState.all()) {
-            startProgram(state.classPath());
+            startProgram(new ReleasedClasses(state.client()).reload(BusyProgram.class));
         }
-        startProgram(ReleasedProgramsTest.classPath());
+        startProgram(BusyProgram.class);
         assertThatProgramsHadNoFault();
     }
 
-    private void startProgram(String classPath) {
-        String[] arguments = Stream.concat(
-                        Stream.of("program-" + programs.size()),
-                        IntStream.range(0, servers.size()).mapToObj(servers::grpcAddress))
-                .toArray(String[]::new);
-        programs.add(ExternalProgram.onClassPath(List.of(), classPath, BusyProgram.class.getName(), arguments));
+    private void startProgram(Class<?> type) throws ReflectiveOperationException {
+        programs.add((Callable<?>) type.getConstructor(String.class, List.class)
+                .newInstance("program-" + programs.size(), servers.grpcAddresses()));
+    }
+
+    private void stopPrograms() throws Exception {
+        for (Callable<?> program : programs) {
+            ((AutoCloseable) program).close();
+        }
+        programs.clear();
     }
 
     /** The SDK hides a short list for a while, so each server is asked, too. */
@@ -181,7 +206,8 @@ class RollingUpgradeIT {
         servers.upgrade(server);
         for (int asked = 0; asked < servers.size(); asked++) {
             for (int program = 0; program < programs.size(); program++) {
-                Answer list = servers.call(asked, "GET /nacos/v1/ns/instance/list?serviceName=program-" + program);
+                Answer list =
+                        servers.client(asked).call("GET /nacos/v1/ns/instance/list?serviceName=program-" + program);
                 assertThat(list.body().path("hosts"))
                         .as("server %d: %s", asked, list)
                         .hasSize(servers.size());
@@ -190,10 +216,10 @@ class RollingUpgradeIT {
         assertThatProgramsHadNoFault();
     }
 
-    private void assertThatProgramsHadNoFault() {
-        assertThat(programs)
-                .extracting(program -> program.ask("report", "faults: "))
-                .containsOnly("[]");
+    private void assertThatProgramsHadNoFault() throws Exception {
+        for (int i = 0; i < programs.size(); i++) {
+            assertThat(programs.get(i).call()).as("faults of program-%d", i).isEqualTo(Set.of());
+        }
     }
 
     private static String publication(String id, String content) {
@@ -207,25 +233,27 @@ class RollingUpgradeIT {
     }
 
     private void assertThatItWorks(int server, String request) throws Exception {
-        Answer answer = servers.call(server, request);
-        assertThat(answer.status()).as("%.200s: %s", request, answer).matches("OK|200");
+        servers.client(server).require(request);
     }
 
-    private void assertThatAllHaveTheSameData() throws IOException {
-        List<String> reads = new ArrayList<>(ReleasedState.requests("reads.txt"));
+    private void assertThatAllHaveTheSameData(List<String> requests) {
+        List<String> reads = new ArrayList<>(requests);
         // Each server describes clients from its own point of view.
         reads.removeIf(request -> request.matches(".*/(ListClaims|ListServices) .*"));
         reads.add("roster.v1.Config/List {}");
         for (String request : reads) {
-            await().atMost(Timeouts.EVENT).untilAsserted(() -> {
-                Answer ofLast = servers.call(2, request);
-                assertThat(ofLast.status()).as(request).matches("OK|200");
-                for (int i = 0; i < 2; i++) {
-                    assertThat(servers.call(i, request).storedValues())
-                            .as(request)
-                            .isEqualTo(ofLast.storedValues());
-                }
-            });
+            await("all servers have applied the changes")
+                    .pollDelay(Duration.ZERO)
+                    .atMost(Timeouts.EVENT)
+                    .untilAsserted(() -> {
+                        Answer ofLast = servers.client(2).call(request);
+                        assertThat(ofLast.status()).as(request).matches("OK|200");
+                        for (int i = 0; i < 2; i++) {
+                            assertThat(servers.client(i).call(request).storedValues())
+                                    .as(request)
+                                    .isEqualTo(ofLast.storedValues());
+                        }
+                    });
         }
     }
 

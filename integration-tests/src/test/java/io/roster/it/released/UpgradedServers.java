@@ -8,134 +8,171 @@ import static org.awaitility.Awaitility.await;
 import io.roster.it.MemberCalls;
 import io.roster.it.RosterProcess;
 import io.roster.it.Timeouts;
-import io.roster.proto.v1.Configuration;
-import io.roster.proto.v1.Hello;
-import io.roster.proto.v1.Member;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
 /** Servers that start with a released version and are replaced by today's. Several form a cluster. Used by one thread. */
 final class UpgradedServers implements AutoCloseable {
 
     private final Path folder;
-    private final List<Integer> ports = new ArrayList<>();
-    private final List<Integer> clusterPorts = new ArrayList<>();
-    private final List<RosterProcess> processes = new ArrayList<>();
+    private final List<Server> servers = new ArrayList<>();
+    private final Map<Server, RosterProcess> processes = new ConcurrentHashMap<>();
+    private final Map<Server, TextClient> clients = new HashMap<>();
+
+    private record Server(int port, int clusterPort, Path data, Path members) {}
 
     UpgradedServers(Path folder) {
         this.folder = folder;
     }
 
-    /** Starts the released servers, all with the same {@code token.key}. */
+    /** Starts the released servers, all with the same {@code token.key}. The last one will create the Raft log. */
     void start(ReleasedState state, int count) throws IOException {
+        assertThat(state.server())
+                .as("-Pfull builds the released servers; it needs a clone with the whole history")
+                .exists();
         for (int i = 0; i < count; i++) {
-            ports.add(RosterProcess.freePorts());
-            clusterPorts.add(RosterProcess.freePorts());
+            servers.add(new Server(
+                    RosterProcess.freePorts(),
+                    RosterProcess.freePorts(),
+                    folder.resolve("data-" + i),
+                    folder.resolve("members-" + i)));
         }
-        // By their names, the last server creates the log, and in a cluster of four the first one has no vote.
-        clusterPorts.sort(Comparator.reverseOrder());
-        for (int i = 0; i < count; i++) {
-            Files.writeString(Files.createDirectories(data(i)).resolve("token.key"), "A".repeat(43) + '=');
+        servers.sort(Comparator.comparing(Server::clusterPort).reversed());
+        for (Server server : servers) {
+            Files.writeString(Files.createDirectories(server.data()).resolve("token.key"), "A".repeat(43) + '=');
             Files.write(
-                    members(i), IntStream.range(0, count).mapToObj(this::name).toList());
-            processes.add(run(i, Map.of(RosterProcess.SERVER_JAR, state.server().toString())));
+                    server.members(),
+                    IntStream.range(0, count).mapToObj(this::name).toList());
         }
+        run(servers, released(state));
         awaitConnections();
+    }
+
+    /** Gives a server the index 0. */
+    void makeFirst(int server) {
+        Collections.swap(servers, 0, server);
     }
 
     /** Replaces a server by today's, as upgrading.md says. */
     void upgrade(int server) throws InterruptedException {
-        processes.get(server).stop();
-        processes.set(server, run(server, Map.of()));
+        stop(List.of(servers.get(server)));
+        run(List.of(servers.get(server)), Map.of());
         awaitConnections();
     }
 
     /** Returns to a released version with the backup of the first server, as upgrading.md says. */
     void goBack(ReleasedState state) throws IOException, InterruptedException {
-        Map<String, String> released =
-                Map.of(RosterProcess.SERVER_JAR, state.server().toString());
+        stop(servers);
         for (int i = 0; i < size(); i++) {
-            processes.get(i).stop();
             Path aside = Files.move(data(i), folder.resolve("new-data-" + i));
             Files.copy(
                     aside.resolve("token.key"), Files.createDirectory(data(i)).resolve("token.key"));
         }
         String backup = folder.resolve("new-data-0/before-upgrade.backup").toString();
-        try (RosterProcess restore = RosterProcess.run(released, "restore", backup, "--data-dir=" + data(0))) {
+        try (RosterProcess restore = RosterProcess.run(released(state), "restore", backup, "--data-dir=" + data(0))) {
             assertThat(restore.exitCode()).as("%s", restore.output()).isZero();
         }
-        for (int i = 0; i < size(); i++) {
-            processes.set(i, run(i, released));
-        }
+        run(servers.subList(0, 1), released(state));
+        run(servers.subList(1, size()), released(state));
     }
 
     /** Stops the last server for good. */
     void stopLast() throws InterruptedException {
-        processes.remove(size() - 1).stop();
+        stop(List.of(servers.remove(size() - 1)));
     }
 
     int size() {
-        return processes.size();
+        return servers.size();
     }
 
     String name(int server) {
-        return "127.0.0.1:" + clusterPorts.get(server);
+        return "127.0.0.1:" + servers.get(server).clusterPort();
     }
 
-    String grpcAddress(int server) {
-        return "127.0.0.1:" + (ports.get(server) + 1_000);
+    List<String> grpcAddresses() {
+        return servers.stream()
+                .map(server -> "127.0.0.1:" + (server.port() + 1_000))
+                .toList();
     }
 
     Path data(int server) {
-        return folder.resolve("data-" + server);
+        return servers.get(server).data();
     }
 
     List<String> output(int server) {
-        return processes.get(server).output();
+        return process(servers.get(server)).output();
     }
 
-    /** Sends a request as {@link TextClient} does, with today's messages. */
-    Answer call(int server, String request) throws IOException, InterruptedException {
-        try (TextClient client = new TextClient(
-                ports.get(server),
-                ports.get(server) + 1_000,
-                List.of(
-                        Hello.getDescriptor().getFile(),
-                        Member.getDescriptor().getFile(),
-                        Configuration.getDescriptor().getFile()))) {
-            return client.call(request);
+    /** A client of one server, with today's messages. */
+    TextClient client(int server) {
+        return clients.computeIfAbsent(
+                servers.get(server),
+                each -> new TextClient(each.port(), each.port() + 1_000, ReleasedMessagesTest.today()));
+    }
+
+    private static Map<String, String> released(ReleasedState state) {
+        return Map.of(RosterProcess.SERVER_JAR, state.server().toString());
+    }
+
+    private RosterProcess process(Server server) {
+        return Objects.requireNonNull(processes.get(server));
+    }
+
+    /** Starts servers at the same time. */
+    private void run(List<Server> some, Map<String, String> environment) {
+        CompletableFuture.allOf(some.stream()
+                        .map(server -> CompletableFuture.runAsync(
+                                () -> run(server, environment), task -> new Thread(task).start()))
+                        .toArray(CompletableFuture<?>[]::new))
+                .join();
+    }
+
+    private void run(Server server, Map<String, String> environment) {
+        List<String> options = new ArrayList<>(List.of("--warm-start=true", "--data-dir=" + server.data()));
+        if (size() > 1) {
+            options.add("--cluster-port=" + server.clusterPort());
+            options.add("--cluster-members=file:" + server.members());
         }
+        processes.put(server, RosterProcess.startOn(server.port(), environment, options.toArray(String[]::new)));
     }
 
-    private Path members(int server) {
-        return folder.resolve("members-" + server);
-    }
-
-    private RosterProcess run(int server, Map<String, String> environment) {
-        List<String> options = new ArrayList<>(List.of("--warm-start=true", "--data-dir=" + data(server)));
-        if (ports.size() > 1) {
-            options.add("--cluster-port=" + clusterPorts.get(server));
-            options.add("--cluster-members=file:" + members(server));
+    /** Stops servers at the same time. */
+    private void stop(List<Server> some) throws InterruptedException {
+        closeClients();
+        some.forEach(
+                server -> ProcessHandle.of(process(server).pid()).orElseThrow().destroy());
+        for (Server server : some) {
+            process(server).exitCode();
         }
-        return RosterProcess.startOn(ports.get(server), environment, options.toArray(String[]::new));
     }
 
     private void awaitConnections() {
         for (int i = 0; size() > 1 && i < size(); i++) {
-            try (MemberCalls calls = new MemberCalls(ports.get(i) + 1_000)) {
+            try (MemberCalls calls = new MemberCalls(servers.get(i).port() + 1_000)) {
                 await().atMost(Timeouts.PROCESS).until(calls::isConnectedToAll);
             }
         }
     }
 
+    private void closeClients() {
+        clients.values().forEach(TextClient::close);
+        clients.clear();
+    }
+
     @Override
     public void close() {
-        processes.forEach(RosterProcess::close);
+        closeClients();
+        processes.values().forEach(RosterProcess::close);
     }
 }
