@@ -136,6 +136,22 @@ final class ConnectingTest {
     }
 
     @Test
+    void aServerThatIsBusyAfterItsRestartGetsMoreTime() {
+        network.server("a:1");
+        network.client("a:1");
+        network.stop("a:1");
+        network.advance(1_000);
+        FakeServer busy = network.server("a:1");
+        busy.answers = message -> null;
+
+        network.advance(9_900);
+        assertThat(busy.streams).singleElement().matches(stream -> !stream.isBroken);
+
+        network.advance(5_100);
+        assertThat(busy.streams.get(0).isBroken).isTrue();
+    }
+
+    @Test
     void waitingCallsFailWithTheReasonOfARefusedHandshake() {
         FakeServer server = network.server("a:1");
         server.answers = message -> FakeServer.refused(Reply.Code.CODE_UNAUTHENTICATED, "");

@@ -87,6 +87,9 @@ public final class Connector implements Session.Owner {
     private int attempt;
     private boolean isClosing;
 
+    /** Whether the last attempt to open a session has failed. */
+    private boolean hasFailed;
+
     /** The server has asked the client to leave, but serves it further if it cannot reach another one. */
     private boolean mayStay;
 
@@ -123,7 +126,7 @@ public final class Connector implements Session.Owner {
         updateStatus();
         try {
             candidate = new Session(loop, address, target.channels().open(address), target.identity(), this);
-            candidate.open(helloTo(address));
+            candidate.open(helloTo(address), hasFailed);
         } catch (RuntimeException e) {
             log.warn("cannot connect to {}", address, e);
             candidate = null;
@@ -166,6 +169,7 @@ public final class Connector implements Session.Owner {
         Session old = current;
         current = session;
         candidate = null;
+        hasFailed = false;
         Welcome welcome = session.welcome();
         last = new SessionId(session.address(), welcome.getSession());
         addresses.connected(welcome.getServersList());
@@ -244,6 +248,7 @@ public final class Connector implements Session.Owner {
             listener.onLost();
         } else if (session == candidate) {
             logFailedAttempt(error);
+            hasFailed = true;
             candidate = null;
         } else if (session == leaving) {
             leaving = null;

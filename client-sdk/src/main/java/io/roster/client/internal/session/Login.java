@@ -70,7 +70,7 @@ final class Login {
                 .setPassword(password.password())
                 .build();
         AuthGrpc.newStub(channel)
-                .withDeadlineAfter(Session.CONNECT_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                .withDeadlineAfter(Session.BUSY_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .login(request, new StreamObserver<>() {
                     @Override
                     public void onNext(LoginResponse response) {

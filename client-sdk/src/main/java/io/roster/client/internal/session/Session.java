@@ -4,6 +4,7 @@ package io.roster.client.internal.session;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -39,6 +40,12 @@ import org.jspecify.annotations.Nullable;
 public final class Session {
     /** The time from the first packet to the server's Welcome; a slower server is skipped. */
     public static final long CONNECT_TIMEOUT_MS = 3_000;
+
+    /**
+     * The same for a server that has accepted the connection, if the attempt before has failed. After a restart, all clients
+     * connect at once. A client that gave up would waste the work of the server, and wait at the end of its queue again.
+     */
+    public static final long BUSY_TIMEOUT_MS = 10_000;
 
     /** The time for the last replies after the client has closed its side. */
     public static final long LEAVE_TIMEOUT_MS = 1_000;
@@ -108,12 +115,26 @@ public final class Session {
         stream = new SessionStream(loop, this::onMessage, this::end);
     }
 
-    /** Connects, logs in if needed, and sends the handshake. */
-    void open(Hello hello) {
+    /**
+     * Connects, logs in if needed, and sends the handshake.
+     *
+     * @param isRetry whether the attempt before has failed; see {@link #BUSY_TIMEOUT_MS}
+     */
+    void open(Hello hello, boolean isRetry) {
         assert loop.inLoop();
         state = State.OPENING;
-        openTimeout = loop.schedule(CONNECT_TIMEOUT_MS, () -> end("no Welcome within " + CONNECT_TIMEOUT_MS + " ms"));
+        openTimeout = loop.schedule(CONNECT_TIMEOUT_MS, () -> {
+            if (isRetry && channel.getState(false) == ConnectivityState.READY) {
+                openTimeout = loop.schedule(BUSY_TIMEOUT_MS - CONNECT_TIMEOUT_MS, () -> onTimeout(BUSY_TIMEOUT_MS));
+            } else {
+                onTimeout(CONNECT_TIMEOUT_MS);
+            }
+        });
         login.start(() -> sendHello(hello), this::end);
+    }
+
+    private void onTimeout(long afterMs) {
+        end("no Welcome within " + afterMs + " ms");
     }
 
     private void sendHello(Hello hello) {
