@@ -5,13 +5,16 @@ package io.roster.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Attributes;
+import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.roster.client.RosterClient;
+import io.roster.client.ServerStatus;
 import io.roster.client.ServiceEvent;
 import io.roster.proto.v1.ClientKind;
 import io.roster.proto.v1.ClientMessage;
@@ -40,10 +43,11 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * The server is killed and started again while many clients are connected. They need longer to return than a fixed time
- * would allow, because the server limits how many connect per second. No list may become shorter meanwhile.
+ * would allow, because the server limits how many connect per second. Some give up their first handshake, as
+ * on a busy machine, and try again after their grace period. No list may become shorter meanwhile.
  *
  * <p>The short form has 800 streams and a low limit. The long form has the default settings of the server:
- * {@code -Droster.it.streams=20000}.
+ * {@code -Droster.it.streams=20000}. {@code -Droster.it.sdkClients} sets how many of the streams belong to SDK clients.
  */
 @Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
@@ -52,25 +56,40 @@ class RestartAtScaleIT {
     private static final int STREAMS = Integer.getInteger("roster.it.streams", 800);
     private static final boolean IS_LONG = STREAMS >= 20_000;
     private static final int SERVICES = 5;
+    private static final int SDK_CLIENTS = Integer.getInteger("roster.it.sdkClients", 100);
+    private static final int FAILED_RECONNECTS = 20;
+    private static final long GRACE_PERIOD_MS = 5_000;
+
+    /** The instances have other addresses, so the server cannot find out whether they live. */
+    private static final String CHECKED = "--checked-networks=127.0.0.0/24";
+
     private static final int STREAMS_PER_CONNECTION = 100;
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final AtomicInteger registered = new AtomicInteger();
+    private final AtomicInteger resumed = new AtomicInteger();
 
     @Test
     void noListBecomesShorterWhileManyClientsReturn() throws Exception {
-        String[] settings = IS_LONG ? new String[0] : new String[] {"--max-connects-per-second", "50"};
-        RosterProcess first = RosterProcess.start(settings);
+        String[] settings =
+                IS_LONG ? new String[] {CHECKED} : new String[] {CHECKED, "--max-connects-per-second", "50"};
+        RosterProcess first = RosterProcess.start(CHECKED);
+        List<RosterClient> sdkClients = new ArrayList<>();
         List<ManagedChannel> channels = new ArrayList<>();
         List<List<ServiceEvent>> events = new ArrayList<>();
         try (RosterClient consumer = first.client().build()) {
-            for (int i = 0; i < STREAMS; i++) {
+            for (int i = STREAMS - SDK_CLIENTS; i < STREAMS; i++) {
+                RosterClient client = first.client().build();
+                sdkClients.add(client);
+                client.registerInstance("s" + i % SERVICES, ip(i), 80);
+            }
+            for (int i = 0; i < STREAMS - SDK_CLIENTS; i++) {
                 if (i % STREAMS_PER_CONNECTION == 0) {
                     channels.add(connection(first.grpcPort(), i));
                 }
                 new Provider(channels.get(channels.size() - 1), i).connect();
             }
-            await().atMost(Timeouts.PROCESS).until(() -> registered.get() == STREAMS);
+            await().atMost(Timeouts.PROCESS).until(() -> registered.get() == STREAMS - SDK_CLIENTS);
             for (int i = 0; i < SERVICES; i++) {
                 List<ServiceEvent> received = new CopyOnWriteArrayList<>();
                 events.add(received);
@@ -84,7 +103,10 @@ class RestartAtScaleIT {
                 assertThat(sizes(second)).as("lists of the first moment").containsOnly(STREAMS / SERVICES);
                 await().atMost(Timeouts.PROCESS)
                         .until(() -> second.output().stream().anyMatch(line -> line.contains("startup grace ended")));
-                assertThat(registered.get()).as("clients that have returned").isEqualTo(STREAMS);
+                assertThat(registered.get()).as("clients that have returned").isEqualTo(STREAMS - SDK_CLIENTS);
+                assertThat(sdkClients)
+                        .allMatch(client -> client.serverStatus().state() == ServerStatus.State.CONNECTED);
+                assertThat(resumed).hasValueGreaterThan(FAILED_RECONNECTS);
                 assertThat(consumer.getServices("")).hasSize(SERVICES);
                 for (List<ServiceEvent> ofService : events) {
                     assertThat(ofService.stream()
@@ -95,9 +117,14 @@ class RestartAtScaleIT {
             }
         } finally {
             timer.shutdownNow();
+            sdkClients.forEach(RosterClient::close);
             channels.forEach(ManagedChannel::shutdownNow);
             first.close();
         }
+    }
+
+    private static String ip(int number) {
+        return "127.1." + number / 250 + '.' + number % 250;
     }
 
     /** The length of each list, as a new consumer sees it. */
@@ -144,11 +171,14 @@ class RestartAtScaleIT {
                 .build();
     }
 
-    /** An application with one instance. It connects again when its stream breaks, as the SDK does. */
+    /** An application with one instance. It connects again when its stream breaks, as the SDK does. Every second one resumes its session. */
     private final class Provider implements StreamObserver<ServerMessage> {
 
         private final ManagedChannel channel;
         private final int number;
+        private volatile ByteString session = ByteString.EMPTY;
+        private volatile boolean hasGivenUp;
+        private volatile Context.CancellableContext attempt = Context.ROOT.withCancellation();
 
         Provider(ManagedChannel channel, int number) {
             this.channel = channel;
@@ -156,24 +186,39 @@ class RestartAtScaleIT {
         }
 
         void connect() {
+            hasGivenUp = false;
+            attempt = Context.ROOT.withCancellation();
+            attempt.run(this::register);
+        }
+
+        private void register() {
             StreamObserver<ClientMessage> requests =
                     RegistryGrpc.newStub(channel).connect(this);
             requests.onNext(ClientMessage.newBuilder()
-                    .setHello(Hello.newBuilder().setClientKind(ClientKind.CLIENT_KIND_CONNECTION))
+                    .setHello(Hello.newBuilder()
+                            .setClientKind(ClientKind.CLIENT_KIND_CONNECTION)
+                            .setGracePeriodMs(GRACE_PERIOD_MS)
+                            .setSession(session))
                     .build());
             requests.onNext(ClientMessage.newBuilder()
                     .setRequestId(1)
                     .setRegister(Register.newBuilder()
                             .setService(ServiceRef.newBuilder().setName("s" + number % SERVICES))
-                            .addInstances(Instance.newBuilder()
-                                    .setIp("10.1." + number / 250 + '.' + number % 250)
-                                    .setPort(80)))
+                            .addInstances(
+                                    Instance.newBuilder().setIp(ip(number)).setPort(80)))
                     .build());
         }
 
         @Override
         public void onNext(ServerMessage message) {
-            if (message.getReply().getRequestId() == 1) {
+            if (message.hasWelcome() && number % 2 == 0) {
+                session = message.getWelcome().getSession();
+            }
+            if (message.getWelcome().getResumed() && resumed.incrementAndGet() <= FAILED_RECONNECTS) {
+                hasGivenUp = true;
+                attempt.close();
+            }
+            if (message.getReply().getRequestId() == 1 && !hasGivenUp) {
                 registered.incrementAndGet();
             }
         }
@@ -184,7 +229,8 @@ class RestartAtScaleIT {
             long delayMs =
                     pushbackMs > 0 ? pushbackMs : ThreadLocalRandom.current().nextLong(100, 1_000);
             if (!timer.isShutdown()) {
-                var unused = timer.schedule(this::connect, delayMs, TimeUnit.MILLISECONDS);
+                var unused = timer.schedule(
+                        this::connect, hasGivenUp ? GRACE_PERIOD_MS + 2_000 : delayMs, TimeUnit.MILLISECONDS);
             }
         }
 

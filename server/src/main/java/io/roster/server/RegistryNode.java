@@ -76,15 +76,20 @@ public final class RegistryNode implements AutoCloseable {
         this.settings = settings;
         registry = new Registry(loops, settings.limits(), settings.traffic(), epoch);
         pauses = new PauseDetector(loops, settings.pauseGraceMs());
-        clients =
-                new ClientManager(settings.maxClients(), this::release, pauses, new PrincipalUsages(settings.quota()));
+        clients = new ClientManager(
+                settings.maxClients(),
+                this::release,
+                pauses,
+                new PrincipalUsages(settings.quota()),
+                loops.get(0)::nowMs);
         fanouts = new Fanouts(registry, loops);
         propagation = new Propagation(registry, fanouts);
         startupGrace = new StartupGrace(
                 loops.get(0),
                 settings.startupGraceMs(),
                 settings.maxStartupGraceMs(),
-                () -> clients.connectCount() + refusedConnects.getAsLong());
+                () -> clients.connectCount() + clients.reconnects().failureCount() + refusedConnects.getAsLong(),
+                clients::count);
         healthChecks = new AtomicBoolean(settings.isHealthChecked());
         activeChecks = new ActiveChecks(registry, clients, settings.checks(), () -> healthChecks.get() && !isStopping);
         startupGrace.whenOver(fanouts::endStartupGrace);
@@ -108,11 +113,17 @@ public final class RegistryNode implements AutoCloseable {
         EventLoop first = loops.get(0);
         registry.shards()
                 .forEach(shard -> shard.loop().run(() -> {
-                    shard.begin();
+                    shard.begin(clients.reconnects()::areExpected);
                     shard.forgiveSilence();
                 }));
         RestoredClients restored = new RestoredClients(clients);
         startupGrace.whenOver(() -> first.run(() -> restored.endAbsent(first, settings.minReturnMs())));
+        Runnable endReconnects = () -> startupGrace.whenOver(clients.reconnects()::endAfterStart);
+        if (settings.minReturnMs() > 0 && earlier != EarlierState.NONE) {
+            timers.add(first.after(settings.minReturnMs(), endReconnects));
+        } else {
+            endReconnects.run();
+        }
         startupGrace.start(earlier);
         long periodMs = settings.healthCheckPeriodMs();
         for (RegistryShard shard : registry.shards()) {

@@ -55,6 +55,7 @@ record ServerBase(
         StreamLimits streams = config.streamLimits();
         RegistryNode node =
                 resources.add(new RegistryNode(loops.all(), config.node(), newEpoch(), streams::rejectedCount));
+        node.startupGrace().awaitRetries(streams::expectsRetries);
         long heartbeatMs = config.limits().heartbeats().intervalMs();
         if (heartbeatMs < config.millis(Setting.HEARTBEAT_INTERVAL)) {
             log.warn(

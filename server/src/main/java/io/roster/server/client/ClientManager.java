@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,19 +62,27 @@ public final class ClientManager {
     private final PrincipalUsages usages;
     private final ClientsElsewhere elsewhere = new ClientsElsewhere(this);
     private final GracePeriods gracePeriods;
+    private final Reconnects reconnects = new Reconnects();
+    private final LongSupplier clockMs;
 
     /**
      * @param maxClients how many clients there may be at once
      * @param release removes the registrations of an ended client; must not block
      * @param pauses gives clients time to come back after a pause of the server
      * @param usages counts what the clients of each principal use
+     * @param clockMs the server's monotonic clock
      */
     public ClientManager(
-            int maxClients, BiConsumer<Client, CloseReason> release, PauseDetector pauses, PrincipalUsages usages) {
+            int maxClients,
+            BiConsumer<Client, CloseReason> release,
+            PauseDetector pauses,
+            PrincipalUsages usages,
+            LongSupplier clockMs) {
         this.maxClients = maxClients;
         this.release = release;
         this.gracePeriods = new GracePeriods(this, pauses);
         this.usages = usages;
+        this.clockMs = clockMs;
     }
 
     /**
@@ -226,6 +235,10 @@ public final class ClientManager {
         return gracePeriods;
     }
 
+    public Reconnects reconnects() {
+        return reconnects;
+    }
+
     /** An id for a new session that cannot be guessed. */
     public byte[] newSession() {
         byte[] id = new byte[SESSION_BYTES];
@@ -243,7 +256,7 @@ public final class ClientManager {
     public @Nullable ConnectionBasedClient takeOver(
             SessionHash session, ClientStream stream, ClientInfo info, long gracePeriodMs, Runnable then) {
         ConnectionBasedClient client = sessions.get(session);
-        if (client == null || !client.takeOver(stream, info, gracePeriodMs, then)) {
+        if (client == null || !client.takeOver(stream, info, gracePeriodMs, clockMs.getAsLong(), then)) {
             return null;
         }
         usages.identify(client, info.principal());

@@ -27,7 +27,7 @@ public final class ClientsElsewhere {
         Client client = own;
         for (RemoteClients home : homes) {
             Client remote = home.find(id);
-            if (remote != null && (client == null || remote.registrationCount() > 0)) {
+            if (remote != null && !remote.isClosed() && (client == null || remote.registrationCount() > 0)) {
                 client = remote;
             }
         }
@@ -49,14 +49,15 @@ public final class ClientsElsewhere {
      * ids, so that self-preservation holds back the same removals on all servers.
      */
     public void end(RemoteClients home, EventLoop loop) {
-        loop.run(() -> loop.forEachInSlices(
-                home.all().iterator(),
-                ENDED_AT_ONCE,
-                client -> {
-                    clients.close(
-                            client, CloseReason.LOST, "it did not come back after " + home.member() + " was lost");
-                },
-                () -> homes.remove(home)));
+        loop.run(() -> loop.forEachInSlices(home.all().iterator(), ENDED_AT_ONCE, this::end, () -> homes.remove(home)));
+    }
+
+    /** Ends one client of a lost server. */
+    public void end(RemoteClient client) {
+        clients.close(
+                client,
+                CloseReason.LOST,
+                "it did not come back after " + client.home().member() + " was lost");
     }
 
     /** What other servers of the cluster have of the client with this session. */
@@ -64,7 +65,7 @@ public final class ClientsElsewhere {
         List<RemoteClient> found = new ArrayList<>(0);
         for (RemoteClients home : homes) {
             RemoteClient client = home.find(session);
-            if (client != null) {
+            if (client != null && !client.isClosed()) {
                 found.add(client);
             }
         }

@@ -34,6 +34,9 @@ public final class ConnectionBasedClient extends Client {
     /** Whether it was restored from a snapshot and has not come back yet. */
     private boolean isAwaitingReturn;
 
+    /** A stream that breaks before this moment is a failed reconnect; see {@link Reconnects}. */
+    private long steadyAtMs = Long.MIN_VALUE;
+
     /** A client that ends with its stream and cannot be taken over. */
     public ConnectionBasedClient(String id, ClientInfo info, long nowMs) {
         this(id, info, nowMs, null, null, 0);
@@ -102,7 +105,7 @@ public final class ConnectionBasedClient extends Client {
      * @param then runs when the earlier stream has ended, or at once if there is none
      * @return false if the client has ended
      */
-    boolean takeOver(ClientStream newStream, ClientInfo newInfo, long newGracePeriodMs, Runnable then) {
+    boolean takeOver(ClientStream newStream, ClientInfo newInfo, long newGracePeriodMs, long nowMs, Runnable then) {
         ClientStream former;
         synchronized (this) {
             if (isClosed()) {
@@ -111,6 +114,9 @@ public final class ConnectionBasedClient extends Client {
             former = stream;
             stream = newStream;
             gracePeriodMs = newGracePeriodMs;
+            if (isAwaitingReturn || isReconnecting(nowMs)) {
+                onReconnect(nowMs);
+            }
             isAwaitingReturn = false;
             info(newInfo);
             endGracePeriod();
@@ -121,6 +127,16 @@ public final class ConnectionBasedClient extends Client {
             former.handOver(then);
         }
         return true;
+    }
+
+    /** The client comes from another server, or from an earlier run of this one. */
+    public synchronized void onReconnect(long nowMs) {
+        steadyAtMs = nowMs + Reconnects.STEADY_MS;
+    }
+
+    /** Whether none of its streams has lasted since {@link #onReconnect}. */
+    synchronized boolean isReconnecting(long nowMs) {
+        return (gracePeriod == null ? nowMs : gracePeriod.startMs()) < steadyAtMs;
     }
 
     @Override

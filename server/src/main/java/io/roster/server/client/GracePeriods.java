@@ -51,13 +51,19 @@ public final class GracePeriods {
      */
     public void onStreamLost(
             ConnectionBasedClient client, @Nullable ClientStream stream, EventLoop loop, String message) {
-        GracePeriod begun = client.startGracePeriod(stream, loop.nowMs(), pauses.graceAfterPauseMs(loop));
+        boolean isExpected = isExpected(client, loop);
+        long leastMs = Math.max(pauses.graceAfterPauseMs(loop), isExpected ? EXTENSION_MS : 0);
+        GracePeriod begun = client.startGracePeriod(stream, loop.nowMs(), leastMs);
         if (begun != null && begun.lengthMs() > 0) {
+            if (isExpected) {
+                clients.reconnects().onFailure();
+            }
             log.info(
                     ClientNetwork.logMarker(client.info().address()),
-                    "client {} may come back within {} ms: {}",
+                    "client {} may come back within {} ms{}: {}",
                     client.id(),
                     begun.lengthMs(),
+                    isExpected ? ", or while other clients reconnect" : "",
                     message);
         }
         endAfter(client, begun, loop, message);
@@ -89,6 +95,11 @@ public final class GracePeriods {
         endAfter(client, client.startGracePeriod(null, loop.nowMs(), graceMs), loop, message);
     }
 
+    /** A client whose reconnect fails has as much time as one that has not tried yet. */
+    private boolean isExpected(ConnectionBasedClient client, EventLoop loop) {
+        return clients.reconnects().areExpected() && client.isReconnecting(loop.nowMs());
+    }
+
     private void endAfter(ConnectionBasedClient client, @Nullable GracePeriod begun, EventLoop loop, String message) {
         if (begun == null) {
             return;
@@ -102,7 +113,8 @@ public final class GracePeriods {
 
     private void endIn(long delayMs, ConnectionBasedClient client, GracePeriod begun, EventLoop loop, String message) {
         client.timer(begun, loop.after(delayMs, () -> {
-            if (expectsMoves && loop.nowMs() - begun.startMs() - begun.lengthMs() < MAX_EXTENSION_MS) {
+            boolean mayHaveMoved = expectsMoves && loop.nowMs() - begun.startMs() - begun.lengthMs() < MAX_EXTENSION_MS;
+            if (mayHaveMoved || isExpected(client, loop)) {
                 endIn(EXTENSION_MS, client, begun, loop, message);
             } else if (client.closeAfter(begun)) {
                 clients.release(client, CloseReason.LOST, message);

@@ -6,6 +6,8 @@ import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,7 +19,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The length follows the clients: startup grace ends when hardly any client has connected for its quiet time. That is
  * long enough for the last clients to register their instances again; Nacos 3.x clients take up to 3 s. A few new clients
- * always connect to a large server, so up to one in {@value #IGNORED_PART} of all connects in the quiet time does not extend it.
+ * always connect to a large server, so up to one connect per {@value #IGNORED_PART} clients in the quiet time does not extend it.
  *
  * <p>Thread: any; it ends on its loop.
  */
@@ -31,15 +33,17 @@ public final class StartupGrace {
     /** How often per quiet time the number of clients is checked. */
     private static final int CHECKS = 40;
 
-    /** Up to one in this many connects counts as none. */
+    /** Up to one connect per this many clients counts as none. */
     private static final int IGNORED_PART = 100;
 
     private final EventLoop loop;
     private final long quietMs;
     private final long maxMs;
     private final LongSupplier connects;
+    private final IntSupplier clients;
     private final List<Runnable> tasks = new ArrayList<>();
     private volatile boolean isOver;
+    private volatile BooleanSupplier expectsRetries = () -> false;
     private volatile EarlierState earlier = EarlierState.UNKNOWN;
     private volatile long startMs;
 
@@ -62,13 +66,15 @@ public final class StartupGrace {
     /**
      * @param quietMs it ends when hardly any client has connected for this time; 0: there is no startup grace
      * @param maxMs how long it lasts at most
-     * @param connects how many clients have connected, have come back or were refused for a rate limit, since the start
+     * @param connects how many clients have connected, have failed to reconnect or were refused for a rate limit, since the start
+     * @param clients how many clients there are
      */
-    public StartupGrace(EventLoop loop, long quietMs, long maxMs, LongSupplier connects) {
+    public StartupGrace(EventLoop loop, long quietMs, long maxMs, LongSupplier connects, IntSupplier clients) {
         this.loop = loop;
         this.quietMs = quietMs;
         this.maxMs = maxMs;
         this.connects = connects;
+        this.clients = clients;
         this.startMs = loop.nowMs();
         this.quietSinceMs = startMs;
         this.isOver = quietMs == 0;
@@ -84,6 +90,11 @@ public final class StartupGrace {
         if (!isOver) {
             timer = loop.every(Math.max(1, quietMs / CHECKS), this::check);
         }
+    }
+
+    /** Lets it last while clients wait for the retry times that a rate limit has given them. */
+    public void awaitRetries(BooleanSupplier areExpected) {
+        expectsRetries = areExpected;
     }
 
     public boolean isOver() {
@@ -134,7 +145,8 @@ public final class StartupGrace {
             lastConnectMs = nowMs;
         }
         lastConnects = connectsNow;
-        if (lastConnects - connectsWhenQuiet > lastConnects / IGNORED_PART) {
+        // Repeated attempts of the same clients must not raise the number that is ignored.
+        if (lastConnects - connectsWhenQuiet > Math.min(lastConnects, clients.getAsInt()) / IGNORED_PART) {
             // They have connected after the last check.
             connectsWhenQuiet = lastConnects;
             quietSinceMs = lastCheckMs;
@@ -143,7 +155,8 @@ public final class StartupGrace {
         // In a large server, single clients may always connect, so that it cannot wait for the last one for ever.
         boolean isRegistering =
                 nowMs - lastConnectMs < Math.min(REDO_MS, quietMs) && nowMs - quietSinceMs < 2 * quietMs;
-        if ((nowMs - quietSinceMs >= quietMs && !isRegistering) || nowMs - startMs >= maxMs) {
+        boolean isQuiet = nowMs - quietSinceMs >= quietMs && !isRegistering && !expectsRetries.getAsBoolean();
+        if (isQuiet || nowMs - startMs >= maxMs) {
             finish(nowMs);
         }
     }

@@ -27,7 +27,8 @@ class ClientManagerTest {
             3,
             (client, departure) -> released.add(client + " " + departure),
             new PauseDetector(List.of(), 0),
-            new PrincipalUsages(new PrincipalQuota(2, 100, 100, 100, 100, 1_000)));
+            new PrincipalUsages(new PrincipalQuota(2, 100, 100, 100, 100, 1_000)),
+            () -> 0);
 
     @Test
     void thePrincipalOfTooManyClientsGetsNoMoreAndOthersDo() {
@@ -200,7 +201,8 @@ class ClientManagerTest {
                 100_000,
                 (client, departure) -> {},
                 new PauseDetector(loops.all(), 10_000),
-                new PrincipalUsages(PrincipalQuota.NONE));
+                new PrincipalUsages(PrincipalQuota.NONE),
+                loops::nowMs);
         for (int port = 1; port <= 5_000; port++) {
             large.ipPort("10.0.0.1:" + port, INFO, 0);
         }

@@ -2,25 +2,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.loop;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An event loop that runs only when a test calls it, on a clock that only the test advances. Created by {@link
- * ManualLoops}. A command that throws fails the test. Used by one thread.
+ * ManualLoops}. A command that throws fails the test. One thread runs it; others may post commands.
  */
 public final class ManualEventLoop implements EventLoop {
 
     private final LongSupplier clock;
     private final LongSupplier wallClock;
-    private final Queue<Runnable> mailbox = new ArrayDeque<>();
+    private final Queue<Runnable> mailbox = new LinkedBlockingQueue<>();
     private final List<Due> timers = new ArrayList<>();
     private int mailboxLimit = Integer.MAX_VALUE;
-    private boolean running;
+    private volatile @Nullable Thread running;
 
     ManualEventLoop(LongSupplier clock, LongSupplier wallClock) {
         this.clock = clock;
@@ -48,11 +49,11 @@ public final class ManualEventLoop implements EventLoop {
         if (command == null) {
             return false;
         }
-        running = true;
+        running = Thread.currentThread();
         try {
             command.run();
         } finally {
-            running = false;
+            running = null;
         }
         return true;
     }
@@ -91,7 +92,7 @@ public final class ManualEventLoop implements EventLoop {
 
     @Override
     public boolean inLoop() {
-        return running;
+        return Thread.currentThread().equals(running);
     }
 
     @Override

@@ -65,7 +65,7 @@ final class HeldCopies {
                 .filter(run -> run.epoch() == epoch)
                 .map(Mirror::clients)
                 .toList();
-        return new MemberCopy(FormerClaims.getDefaultInstance(), held, List.of());
+        return new MemberCopy(FormerClaims.getDefaultInstance(), List.of(), held);
     }
 
     private Mirror create(long epoch) {

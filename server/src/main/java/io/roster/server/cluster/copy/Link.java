@@ -50,6 +50,9 @@ final class Link {
     /** Reasons may contain times or ports, and there is an attempt every second. */
     private static final int MAX_REPORTED = 5;
 
+    /** Without a quorum, the clients of a lost member stay for ever. Those that have left it stay for this time at most. */
+    private static final long MAX_RECONNECT_MS = 600_000;
+
     private final Member member;
     private final MemberTransport transport;
     private final LinkContext context;
@@ -204,6 +207,11 @@ final class Link {
         calls.cancel(reason);
         reports.use(null);
         receiver.onDisconnect();
+        if (wasConnected) {
+            // Its clients may have been there until now, and may arrive here before the next check.
+            runs.lost().keep();
+            context.clients().reconnects().expectInCluster(true);
+        }
         if (wasConnected || !firstCopy.isDone()) {
             changedMs = loop.nowMs();
             reported.clear();
@@ -285,6 +293,15 @@ final class Link {
             calls.ping(() -> disconnect("the direct connection works again"));
         }
         runs.endLate(isConnected, seesMoves, isElsewhere);
+    }
+
+    /** Whether the member is lost, stops or has restarted, and its clients still have time to reconnect. */
+    boolean expectsReconnects() {
+        if (beacon().getExpectsReconnects() || beacon().getPhase() == Beacon.Phase.PHASE_LEAVING) {
+            return true;
+        }
+        boolean areAwaited = runs.lost().hasEarlierRuns() || (runs.mirror() != null && !isCurrent());
+        return areAwaited && (isConnected || loop.nowMs() - changedMs < MAX_RECONNECT_MS);
     }
 
     /** Whether this server lists all instances of the member: it has them from the member, or they have ended with it. */

@@ -36,6 +36,7 @@ final class LostClients {
     /** Earlier runs of the member, whose clients may still come back, and when each of them was lost. */
     private final Map<Mirror, Long> earlier = new LinkedHashMap<>();
 
+    private final List<EndingRun> ending = new ArrayList<>();
     private final List<Mirror> ended = new ArrayList<>();
 
     /** Since when the member has counted as lost. */
@@ -72,9 +73,15 @@ final class LostClients {
     /** The same for the clients of earlier runs. */
     void keepEarlierRuns() {
         earlier.replaceAll((run, sinceMs) -> loop.nowMs());
+        ending.forEach(EndingRun::keep);
     }
 
-    /** The ended runs of which self-preservation still holds registrations back. */
+    /** A run has sent all its registrations. If it had counted as lost, it knows better which of its leases are left. */
+    void onComplete(long epoch) {
+        ending.stream().filter(run -> run.epoch() == epoch).forEach(EndingRun::end);
+    }
+
+    /** The ended runs that still have registrations: self-preservation holds them back, or their leases last. */
     List<Mirror> heldRuns() {
         return List.copyOf(ended);
     }
@@ -106,6 +113,11 @@ final class LostClients {
         return hasEnded;
     }
 
+    /** Whether instances still have time for a heartbeat, although the grace period of their run is over. */
+    boolean hasLeases() {
+        return !ending.isEmpty();
+    }
+
     boolean hasEarlierRuns() {
         return !earlier.isEmpty();
     }
@@ -124,17 +136,19 @@ final class LostClients {
         earlier.entrySet().removeIf(run -> {
             boolean isLate = isOver(run.getValue(), lossGraceMs);
             if (isLate) {
-                end(run.getKey());
+                end(run.getKey(), run.getValue());
             }
             return isLate;
         });
         long graceMs =
                 hasEnded ? lossGraceMs : Math.max(lossGraceMs, context.config().partitionGraceMs());
-        if (present == null || !isLost || !isOver(lostMs, graceMs)) {
-            return false;
+        boolean isLate = isLost && isOver(lostMs, graceMs);
+        if (present != null && isLate) {
+            end(present, lostMs);
         }
-        end(present);
-        return true;
+        ending.removeIf(EndingRun::isOver);
+        ending.forEach(isForgotten ? EndingRun::end : EndingRun::check);
+        return present != null && isLate;
     }
 
     private void watchMoves(@Nullable Mirror lost) {
@@ -153,12 +167,13 @@ final class LostClients {
         return isForgotten || nowMs - sinceMs >= (nowMs < movingUntilMs ? MAX_GRACES : 1) * graceMs;
     }
 
-    private void end(Mirror run) {
+    private void end(Mirror run, long sinceMs) {
         log.warn(
-                "member {} was lost or has restarted: removing {} of its clients, which have not connected again",
+                "member {} was lost or has restarted: removing {} of its clients, which have not connected again;"
+                        + " instances with heartbeats stay until their timeouts",
                 member,
                 run.clients().all().size());
         ended.add(run);
-        context.clients().elsewhere().end(run.clients(), loop);
+        ending.add(new EndingRun(run, sinceMs, context));
     }
 }

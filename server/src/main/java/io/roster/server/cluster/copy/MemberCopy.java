@@ -45,6 +45,7 @@ public record MemberCopy(FormerClaims head, List<RemoteClients> runs, List<Remot
     /** The head, then the registrations, as messages that are made one by one. Takes too long for an event loop. */
     Iterator<FormerClaims> messages() {
         Map<ServiceName, List<Registration>> claims = all().flatMap(run -> run.all().stream())
+                .filter(client -> !client.isClosed() || held.contains(client.home()))
                 .flatMap(client -> client.registrations().stream())
                 .map(Registration.class::cast)
                 .collect(Collectors.groupingBy(Registration::service));

@@ -88,6 +88,7 @@ final class MemberRuns {
     /** The member has sent all registrations of a run. */
     void onComplete(Mirror copied) {
         completeEpoch = copied.epoch();
+        lost.onComplete(completeEpoch);
     }
 
     /** Whether this server has ever had all registrations from the member itself. */
@@ -151,7 +152,7 @@ final class MemberRuns {
 
     /** Whether clients of the member may still have registrations here. */
     boolean hasClients() {
-        return mirror != null || lost.hasEarlierRuns();
+        return mirror != null || lost.hasEarlierRuns() || lost.hasLeases();
     }
 
     /**

@@ -292,6 +292,7 @@ public final class Membership {
                         .map(Mirror::epoch)
                         .toList())
                 .setClockMs(loop.wallClockMs())
+                .setExpectsReconnects(context.clients().reconnects().areExpectedAfterStart())
                 .addAllForgotten(names(Link::isForgotten))
                 .setStreams(streams.getAsInt())
                 .setHasLog(hasLog.getAsBoolean())
@@ -313,6 +314,9 @@ public final class Membership {
                 .gracePeriods()
                 .expectMoves(links.stream().anyMatch(link -> !link.isCurrent() && isConnectedElsewhere(link.member())));
 
+        context.clients()
+                .reconnects()
+                .expectInCluster(Stream.concat(links.stream(), former.stream()).anyMatch(Link::expectsReconnects));
         former.stream().filter(link -> !link.isNeeded()).forEach(Link::close);
         former.removeIf(link -> !link.isNeeded());
         view = ClusterView.of(newViews(), next, newProblem(), links);

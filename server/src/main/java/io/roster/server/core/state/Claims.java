@@ -188,6 +188,9 @@ final class Claims {
             claim.isSaved = true;
         }
         replace(former, claim, bytes);
+        if ((former != null && former.isReconnecting()) || (claim.older != null && claim.older.isRemote())) {
+            claim.onReconnect(loop.nowMs());
+        }
         if (former == null) {
             counters.added.increment();
         }
@@ -252,6 +255,10 @@ final class Claims {
         long bytes = claim.bytes();
         if (!client.add(claim, bytes)) {
             return null;
+        }
+        if (lease == null) {
+            // With a lease, the heartbeat that has arrived completes the move.
+            claim.onReconnect(loop.nowMs());
         }
         replace(former, claim, bytes);
         return claim;

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /** An edit of each service in which a client has registered instances. Stateless; thread: any. */
 final class ClientEdit {
@@ -23,7 +24,17 @@ final class ClientEdit {
     /** Runs the work with the instances of each service, and then {@code done} on any thread. */
     static void run(
             Registry registry, Client client, BiConsumer<ServiceEditor, List<InstanceKey>> work, Runnable done) {
-        Map<RegistryShard, Map<ServiceName, List<InstanceKey>>> registered = registeredBy(registry, client);
+        run(registry, client, claim -> true, work, done);
+    }
+
+    /** The same for some of its registrations. */
+    static void run(
+            Registry registry,
+            Client client,
+            Predicate<Registration> isWanted,
+            BiConsumer<ServiceEditor, List<InstanceKey>> work,
+            Runnable done) {
+        Map<RegistryShard, Map<ServiceName, List<InstanceKey>>> registered = registeredBy(registry, client, isWanted);
         Runnable shardIsDone = Futures.afterCalls(1 + registered.size(), done);
         registered.forEach((shard, services) -> shard.loop().run(() -> {
             services.forEach(
@@ -35,10 +46,10 @@ final class ClientEdit {
 
     /** What a client has registered. The keys of each service are sorted, so that all servers of a cluster do the same with them. */
     private static Map<RegistryShard, Map<ServiceName, List<InstanceKey>>> registeredBy(
-            Registry registry, Client client) {
+            Registry registry, Client client, Predicate<Registration> isWanted) {
         Map<RegistryShard, Map<ServiceName, List<InstanceKey>>> registered = new HashMap<>();
         for (ClientRegistration registration : client.registrations()) {
-            if (registration instanceof Registration claim) {
+            if (registration instanceof Registration claim && isWanted.test(claim)) {
                 registered
                         .computeIfAbsent(registry.shardOf(claim.service()), shard -> new LinkedHashMap<>())
                         .computeIfAbsent(claim.service(), service -> new ArrayList<>(1))

@@ -6,6 +6,7 @@ import io.roster.server.core.command.HealthCheckPolicy;
 import io.roster.server.core.command.HealthDecision;
 import io.roster.server.core.model.Lease;
 import io.roster.server.loop.EventLoop;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,11 +25,18 @@ final class Heartbeats {
     /** Heartbeats missing before this moment do not count: the server could not receive them. */
     private long receivingSinceMs;
 
+    private BooleanSupplier expectsReconnects = () -> false;
+
     Heartbeats(EventLoop loop, Claims claims, SelfPreservation selfPreservation) {
         this.loop = loop;
         this.claims = claims;
         this.selfPreservation = selfPreservation;
         this.receivingSinceMs = loop.nowMs();
+    }
+
+    /** Sets when the leases of clients that are reconnecting do not time out. */
+    void awaitReconnects(BooleanSupplier areExpected) {
+        expectsReconnects = areExpected;
     }
 
     LeasedServices services() {
@@ -86,7 +94,7 @@ final class Heartbeats {
 
     private void check(Registration claim, boolean isChecked, HealthCheckPolicy policy) {
         Lease lease = claim.lease();
-        if (lease == null) {
+        if (lease == null || (claim.isReconnecting() && expectsReconnects.getAsBoolean())) {
             return;
         }
         long heartbeatMs = claim.lastHeartbeatMs();

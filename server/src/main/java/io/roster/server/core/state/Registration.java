@@ -5,6 +5,7 @@ package io.roster.server.core.state;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientRegistration;
 import io.roster.server.client.ConnectionBasedClient;
+import io.roster.server.client.Reconnects;
 import io.roster.server.client.RemoteClient;
 import io.roster.server.client.RemoteClients;
 import io.roster.server.core.command.ClientAction;
@@ -37,6 +38,9 @@ public final class Registration extends ClientRegistration implements ClientActi
     private boolean timedOut;
     private boolean held;
     private boolean failing;
+
+    /** Whether {@link #renewedMs} is the time of a reconnect. */
+    private boolean reconnected;
 
     /** The ordinal of a {@link Suspicion}: there may be millions of registrations. */
     private byte suspicion;
@@ -124,9 +128,26 @@ public final class Registration extends ClientRegistration implements ClientActi
     /** Records a heartbeat for this claim alone; other claims may share the lease. */
     void renew(long nowMs) {
         renewedMs = nowMs;
+        reconnected = false;
         if (lease != null) {
             lease.confirmReturn();
         }
+    }
+
+    /** It continues a registration with another server, or with an earlier run of this one; see {@link Reconnects}. */
+    void onReconnect(long nowMs) {
+        if (client instanceof ConnectionBasedClient stream) {
+            stream.onReconnect(nowMs);
+        } else if (lease != null) {
+            renewedMs = nowMs;
+            reconnected = true;
+        }
+    }
+
+    /** Whether it has a lease whose client has not returned yet, or has not sent heartbeats for long since then. */
+    boolean isReconnecting() {
+        return lease != null
+                && (lease.isAwaited() || (reconnected && lease.lastHeartbeatMs() - renewedMs < Reconnects.STEADY_MS));
     }
 
     /** When the last heartbeat for this claim came, on the server's monotonic clock. Only for claims with a lease. */

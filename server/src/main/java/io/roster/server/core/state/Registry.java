@@ -27,6 +27,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -180,6 +181,12 @@ public final class Registry {
     /** Removes all registrations of a closed client. If it was lost, self-preservation may hold this back. */
     public void release(Client client, CloseReason reason) {
         ClientEdit.run(this, client, (target, keys) -> target.release(client, keys, reason), () -> {});
+    }
+
+    /** Removes some registrations of a client as lost; never refused. */
+    public void releaseLost(Client client, Predicate<Registration> isLost) {
+        ClientEdit.run(
+                this, client, isLost, (target, keys) -> target.release(client, keys, CloseReason.LOST), () -> {});
     }
 
     /**

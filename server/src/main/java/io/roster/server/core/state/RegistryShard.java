@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -261,10 +262,15 @@ public final class RegistryShard {
         return state.selfPreservation.views();
     }
 
-    /** The server accepts clients from now on: their registrations are newer than all restored ones. */
-    public void begin() {
+    /**
+     * The server accepts clients from now on: their registrations are newer than all restored ones.
+     *
+     * @param expectsReconnects see {@link io.roster.server.client.Reconnects}
+     */
+    public void begin(BooleanSupplier expectsReconnects) {
         assert loop.inLoop();
         state.claims.stamps().begin();
+        state.heartbeats.awaitReconnects(expectsReconnects);
         batch.history().start(System.currentTimeMillis());
     }
 

@@ -19,6 +19,9 @@ public final class ConnectRateLimiter {
     /** Maximum retry time, for any number of refused clients. */
     private static final long MAX_RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /** The time that a client needs to connect. */
+    private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     private final int perSecond;
     private final LongSupplier nanoTime;
     private final long interval;
@@ -30,6 +33,9 @@ public final class ConnectRateLimiter {
     /** The latest retry time that a refused client got. */
     private final AtomicLong lastRetry;
 
+    /** The time by which all refused clients have tried again. */
+    private final AtomicLong retriedAt;
+
     /**
      * @param perSecond the rate, at least 1; a burst may have five times as many streams
      */
@@ -40,6 +46,7 @@ public final class ConnectRateLimiter {
         this.burst = TimeUnit.SECONDS.toNanos(BURST_SECONDS);
         this.fullAt = new AtomicLong(nanoTime.getAsLong());
         this.lastRetry = new AtomicLong(nanoTime.getAsLong());
+        this.retriedAt = new AtomicLong(nanoTime.getAsLong());
     }
 
     long now() {
@@ -69,11 +76,17 @@ public final class ConnectRateLimiter {
         }
     }
 
+    boolean expectsRetries() {
+        return retriedAt.get() - nanoTime.getAsLong() > 0;
+    }
+
     private long refused(long now) {
         long at = lastRetry.updateAndGet(before -> {
             long next = later(before, now) + interval;
             return next - now > MAX_RETRY_NANOS ? now + MAX_RETRY_NANOS : next;
         });
+        // The SDK adds up to half of the time as jitter.
+        retriedAt.accumulateAndGet(at + (at - now) / 2 + CONNECT_NANOS, ConnectRateLimiter::later);
         return Math.max(1, TimeUnit.NANOSECONDS.toMillis(at - now));
     }
 

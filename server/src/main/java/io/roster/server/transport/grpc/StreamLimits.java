@@ -82,6 +82,11 @@ public final class StreamLimits {
         return rejections.count();
     }
 
+    /** Whether clients still wait for the retry times of the connect rate limit. */
+    public boolean expectsRetries() {
+        return rate.expectsRetries();
+    }
+
     /** Removes an ended stream from the count. */
     public void leave(PeerAddress peer) {
         streams.decrementAndGet();

@@ -62,6 +62,15 @@ class StartupGraceTest {
         assertThat(remainingMs()).isZero();
     }
 
+    @Test
+    void manyFailedAttemptsDoNotHideTheClientsThatFollow() {
+        for (int i = 0; i < 500; i++) {
+            wire.node().provider("attempt").disconnects();
+        }
+
+        startupGraceLastsAsLongAsClientsConnect();
+    }
+
     /** Returns the rest of startup grace, as a new client receives it. */
     private long remainingMs() {
         return wire.greets(CLIENT_KIND_CONNECTION).welcome().getStartupGraceMs();

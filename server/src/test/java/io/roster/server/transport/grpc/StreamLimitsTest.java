@@ -5,6 +5,8 @@ package io.roster.server.transport.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.roster.server.core.model.Limits;
+import io.roster.server.fixture.TestNode;
 import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +44,29 @@ class StreamLimitsTest {
         assertThat(limits.count()).isZero();
         limits.enter(GATEWAY);
         limits.enter(GATEWAY);
+    }
+
+    @Test
+    void startupGraceLastsUntilRejectedClientsHaveTriedAgain() {
+        StreamLimits limits = limits(100, 100, 1);
+        TestNode node = new TestNode(1, Limits.DEFAULT, 10_000);
+        node.node().startupGrace().awaitRetries(limits::expectsRetries);
+        for (int i = 0; i < 5; i++) {
+            limits.enter(GATEWAY);
+        }
+        for (int i = 0; i < 19; i++) {
+            assertThat(refusal(limits, GATEWAY).retryAfterMs()).isPositive();
+        }
+        assertThat(refusal(limits, WORKER).retryAfterMs()).isEqualTo(20_000);
+
+        // The SDK waits for up to 30 s.
+        nowNanos += TimeUnit.SECONDS.toNanos(30);
+        node.advance(30_000);
+        assertThat(node.node().startupGrace().isOver()).isFalse();
+
+        nowNanos += TimeUnit.SECONDS.toNanos(4);
+        node.advance(4_000);
+        assertThat(node.node().startupGrace().isOver()).isTrue();
     }
 
     /** The rate limit also holds while the clock overflows. */

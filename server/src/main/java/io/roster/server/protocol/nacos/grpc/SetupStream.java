@@ -114,7 +114,9 @@ final class SetupStream extends StreamCall<InboundPayload> {
 
     @Override
     protected void onHalfClosed() {
-        close(Status.OK, CloseReason.GRACEFUL, "the client closed its stream");
+        // In this order: gRPC may report the end of the call at once, which would count as a lost client.
+        end(CloseReason.GRACEFUL, "the client closed its stream");
+        out().close(Status.OK);
     }
 
     @Override

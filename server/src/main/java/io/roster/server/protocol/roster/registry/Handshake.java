@@ -196,6 +196,10 @@ final class Handshake {
         if (!shared.clients().open(client)) {
             throw shared.clients().tooMany(client.info().principal());
         }
+        if (hasSession() && shared.startupGrace().mayMissInstances()) {
+            // Subscribers keep its instances from before the restart, unless this server removes them.
+            client.onReconnect(shared.nowMs());
+        }
         return new NewClient(client, session);
     }
 

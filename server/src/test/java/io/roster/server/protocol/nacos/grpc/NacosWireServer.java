@@ -77,7 +77,7 @@ final class NacosWireServer implements AutoCloseable {
         this(new TestNode(2, limits, startupGraceMs), access);
     }
 
-    private NacosWireServer(TestNode started, AccessControl access) {
+    NacosWireServer(TestNode started, AccessControl access) {
         node = started;
         loops = node.loops();
         registry = node.registry();
@@ -115,6 +115,11 @@ final class NacosWireServer implements AutoCloseable {
     public void close() {
         connected.forEach(Client::disconnect);
         cleanup.close();
+    }
+
+    /** Sets the port from which the next client connects; it is a part of the id of the client. */
+    void nextPort(int port) {
+        nextPort = port;
     }
 
     /** Asks every client to connect to another server. */

@@ -53,6 +53,11 @@ final class SetupCall extends ClientCall.Listener<Payload> {
         request();
     }
 
+    /** Closes the stream in order. */
+    void halfCloses() {
+        call.halfClose();
+    }
+
     /** Breaks the stream. */
     void breaks() {
         call.cancel("the test breaks the stream", null);
