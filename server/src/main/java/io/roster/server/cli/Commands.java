@@ -66,14 +66,22 @@ final class Commands {
                 }
             }
 
-            case "version" -> out.println("Roster " + ServerVersion.text());
-            case "completion" ->
+            case "version" -> {
+                warnOfIgnored(rest, "for version");
+                out.println("Roster " + ServerVersion.text());
+            }
+            case "completion" -> {
                 out.println(
                         asksForHelp
                                 ? "Usage: source <(roster completion bash), the same with zsh, or: roster completion fish | source"
                                 : script(rest.isEmpty() ? "bash" : rest.get(0)));
+                warnOfIgnored(rest.stream().skip(1).toList(), "for completion");
+            }
             case "__complete" -> Completion.of(rest, LOCAL).forEach(out::println);
-            case "logout" -> out.println(asksForHelp ? "Forgets what roster login has saved." : logOut());
+            case "logout" -> {
+                warnOfIgnored(rest, "for logout: there is only one saved login");
+                out.println(asksForHelp ? "Forgets what roster login has saved." : logOut());
+            }
             default -> {
                 if (arguments.contains("--version") || arguments.contains("-V")) {
                     return run(List.of("version"));
@@ -87,6 +95,13 @@ final class Commands {
         }
         out.flush();
         return 0;
+    }
+
+    private void warnOfIgnored(List<String> words, String when) {
+        if (!words.isEmpty() && !words.contains("--help") && !words.contains("-h")) {
+            err.println("roster: warning: " + Text.shown(String.join(" ", words)) + " has no effect " + when);
+            err.flush();
+        }
     }
 
     private static String script(String shell) {
@@ -112,6 +127,7 @@ final class Commands {
             if (!rest.isEmpty() && !rest.get(0).startsWith("-")) {
                 throw unknown(word + ' ' + rest.get(0), Suggestion.of(rest.get(0), below.keySet()));
             }
+            warnOfIgnored(rest, "without a command after " + word + "; nothing was done");
             out.print(Help.of(word, below));
             return;
         }

@@ -159,6 +159,7 @@ final class AccessCommands {
     static final class Login extends ServerCommand {
         @Override
         void run(Connection server, PrintWriter out) throws IOException {
+            invocation.warnOfIgnored("for login", "--json");
             var unused = server.registry()
                     .listServices(ListServicesRequest.newBuilder()
                             .setNamespace("*")

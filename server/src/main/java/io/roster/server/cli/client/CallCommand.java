@@ -44,6 +44,7 @@ final class CallCommand extends ServerCommand {
     @Override
     void run(Connection server, PrintWriter out) {
         if (method.isEmpty()) {
+            invocation.warnOfIgnored("without METHOD", "--json", "--token-file");
             names().forEach(out::println);
             return;
         }

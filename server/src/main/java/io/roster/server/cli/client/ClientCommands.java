@@ -98,32 +98,33 @@ public final class ClientCommands {
         return Collections.unmodifiableSet(ALL.keySet());
     }
 
-    /** The same arguments with the command first. */
+    /** The same arguments with the command first. Common options may stand before it, and between its two words. */
     public static List<String> commandFirst(List<String> arguments) {
-        int start = 0;
-        while (start < arguments.size()) {
-            String word = arguments.get(start);
+        int first = afterCommonOptions(arguments, 0);
+        if (first >= arguments.size()) {
+            return arguments.isEmpty() ? arguments : List.of("help");
+        }
+        List<String> ordered = new ArrayList<>(arguments);
+        ordered.add(0, ordered.remove(first));
+        int second = afterCommonOptions(arguments, first + 1);
+        if (second < arguments.size() && ALL.containsKey(arguments.get(first) + ' ' + arguments.get(second))) {
+            ordered.add(1, ordered.remove(second));
+        }
+        return ordered;
+    }
+
+    /** The index of the next word that is neither a common option nor its value. It may be beyond the end. */
+    private static int afterCommonOptions(List<String> arguments, int start) {
+        int index = start;
+        while (index < arguments.size()) {
+            String word = arguments.get(index);
             String option = word.split("=", 2)[0];
             if (!COMMON_OPTIONS.contains(option) && !option.equals("-n") && !option.equals("-g")) {
                 break;
             }
-            start += FLAGS.contains(option) || !word.equals(option) ? 1 : 2;
+            index += FLAGS.contains(option) || !word.equals(option) ? 1 : 2;
         }
-        if (start == 0) {
-            return arguments;
-        }
-        if (start >= arguments.size()) {
-            return List.of("help");
-        }
-        int end = start
-                + (start + 1 < arguments.size()
-                                && ALL.containsKey(arguments.get(start) + ' ' + arguments.get(start + 1))
-                        ? 2
-                        : 1);
-        List<String> ordered = new ArrayList<>(arguments.subList(start, end));
-        ordered.addAll(arguments.subList(0, start));
-        ordered.addAll(arguments.subList(end, arguments.size()));
-        return ordered;
+        return index;
     }
 
     /** The command that the arguments begin with, or null. */

@@ -123,6 +123,7 @@ final class ConfigQueries {
 
         @Override
         void run(Connection server, PrintWriter out) {
+            invocation.warnOfIgnored("here: the output is a unified diff", "--json");
             List<Long> revisions = versions(server).stream()
                     .filter(each -> !each.getRemoved())
                     .map(Configuration::getRevision)

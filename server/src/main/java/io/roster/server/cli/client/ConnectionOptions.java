@@ -50,6 +50,10 @@ final class ConnectionOptions {
         return server.isBlank() ? LOCAL : server;
     }
 
+    boolean logsIn() {
+        return user != null;
+    }
+
     /** Connects, and logs in if there is a user. */
     Connection open() throws IOException {
         SavedLogin saved = SavedLogin.read();

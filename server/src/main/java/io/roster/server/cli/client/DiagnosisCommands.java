@@ -94,6 +94,10 @@ final class DiagnosisCommands {
 
         @Override
         void run(Connection server, PrintWriter out) {
+            if (service.isEmpty()) {
+                invocation.warnOfIgnored(
+                        "without --service: all namespaces and groups are searched", "--namespace", "--group");
+            }
             WhyRequest.Builder request = WhyRequest.newBuilder()
                     .setCaller(caller)
                     .setInstance(InstanceArgument.key(address, ""))

@@ -52,6 +52,9 @@ final class HeldCommand extends ServerCommand {
                     true));
             return;
         }
+        if (name.isEmpty()) {
+            invocation.warnOfIgnored("without SERVICE: all namespaces and groups are listed", "--namespace", "--group");
+        }
         ListHeldRemovalsRequest.Builder request = ListHeldRemovalsRequest.newBuilder();
         ListHeldRemovalsResponse held =
                 server.operator().listHeldRemovals((name.isEmpty() ? request : request.setService(service)).build());

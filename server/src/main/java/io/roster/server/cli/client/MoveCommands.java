@@ -194,10 +194,21 @@ final class MoveCommands {
         @Option(names = "--stop", description = "Ask no further clients.")
         boolean stop;
 
+        final void warnOfSendingOptions(String when) {
+            invocation.warnOfIgnored(when, "--service", "--namespace", "--group", "--to", "--batch", "--force");
+        }
+
         final void send(Connection server, boolean back, PrintWriter out) throws IOException {
             if (stop) {
+                warnOfSendingOptions("with --stop");
                 print(server.move().stopSending(StopSendingRequest.getDefaultInstance()), out);
                 return;
+            }
+            if (service.isEmpty()) {
+                invocation.warnOfIgnored(
+                        "without --service: clients of all namespaces and groups are asked; --stop ends that",
+                        "--namespace",
+                        "--group");
             }
             SendClientsRequest.Builder request = SendClientsRequest.newBuilder()
                     .setBack(back)
@@ -253,6 +264,7 @@ final class MoveCommands {
             if (minutes == null) {
                 send(server, false, out);
             } else {
+                warnOfSendingOptions("with --expect");
                 print(
                         server.move()
                                 .expectClients(ExpectClientsRequest.newBuilder()

@@ -40,6 +40,8 @@ final class OverrideCommand extends ServerCommand {
     @Override
     void run(Connection server, PrintWriter out) {
         if (isRemoved) {
+            invocation.warnOfIgnored(
+                    "with --remove: the whole override is removed", "--enabled", "--weight", "--metadata");
             server.operator()
                     .removeOverride(RemoveOverrideRequest.newBuilder()
                             .setService(instance.service())

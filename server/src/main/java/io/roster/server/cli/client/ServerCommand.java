@@ -51,6 +51,9 @@ abstract class ServerCommand {
      */
     final int execute(PrintWriter out, PrintWriter err) {
         invocation.warnOfReplaced();
+        if (connection.logsIn()) {
+            invocation.warnOfIgnored("with --user or ROSTER_USER", "--token-file");
+        }
         try (Connection server = connection.open()) {
             try {
                 run(server, out);

@@ -1,0 +1,99 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.settings.ConfigException;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine;
+
+/** A JVM that runs many commands, with its own variables, directory and saved login. Used by one thread. */
+public final class CommandProcess implements AutoCloseable {
+
+    /** The standard input of each command. */
+    private static final String INPUT = "from: standard input\n";
+
+    private final Process process;
+
+    /** How a command has ended. */
+    public record Result(int exitCode, String out, String err) {}
+
+    public CommandProcess(Path folder, Map<String, String> variables) throws IOException {
+        ProcessBuilder java = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx128m",
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "-Xlog:disable",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        CommandProcess.class.getName())
+                .directory(folder.toFile())
+                .redirectError(ProcessBuilder.Redirect.INHERIT);
+        java.environment().keySet().removeIf(name -> name.startsWith("ROSTER_"));
+        java.environment().put("XDG_CONFIG_HOME", folder.toString());
+        java.environment().putAll(variables);
+        process = java.start();
+    }
+
+    /** Runs a command. Spaces separate its words. */
+    public Result run(String line) {
+        try {
+            new DataOutputStream(process.getOutputStream()).writeUTF(line);
+            process.getOutputStream().flush();
+            DataInputStream results = new DataInputStream(process.getInputStream());
+            return new Result(results.readInt(), results.readUTF(), results.readUTF());
+        } catch (IOException failure) {
+            throw new UncheckedIOException(line, failure);
+        }
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+    }
+
+    /** Runs commands until its input ends. */
+    public static void main(String[] args) throws IOException {
+        DataInputStream lines = new DataInputStream(System.in);
+        DataOutputStream results = new DataOutputStream(System.out);
+        while (true) {
+            Result result = execute(
+                    ClientCommands.commandFirst(List.of(lines.readUTF().strip().split(" +", -1))));
+            results.writeInt(result.exitCode());
+            results.writeUTF(result.out());
+            results.writeUTF(result.err());
+            results.flush();
+        }
+    }
+
+    private static Result execute(List<String> arguments) {
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        ByteArrayOutputStream out = new ByteArrayOutputStream() {
+            @Override
+            public void flush() throws IOException {
+                if (arguments.get(0).equals("watch")) {
+                    throw new IOException("the reader ends after the first list, and so the command");
+                }
+            }
+        };
+        System.setIn(new ByteArrayInputStream(INPUT.getBytes(UTF_8)));
+        System.setOut(new PrintStream(out, true, UTF_8));
+        try {
+            return new Result(new Commands(out, err).run(arguments), out.toString(UTF_8), err.toString(UTF_8));
+        } catch (CommandLine.ParameterException | ConfigException wrong) {
+            return new Result(2, out.toString(UTF_8), String.valueOf(wrong.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,267 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.io.Resources;
+import io.roster.server.RosterServer;
+import io.roster.server.cli.CommandProcess;
+import io.roster.server.cli.CommandProcess.Result;
+import io.roster.server.cli.client.OptionWalk.Run;
+import io.roster.server.security.ApiToken;
+import io.roster.server.security.UsersText;
+import io.roster.server.settings.Setting;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+
+/** No command that asks a server ignores an option in silence. A new command needs a line in {@code forms.txt}. */
+@Tag("long")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class OptionsTest {
+
+    private static final long HOUR_MS = 3_600_000;
+
+    /** For the options that would reject the value 7. */
+    private static final Map<String, String> VALUES = Map.of(
+            "--ca",
+            "empty.pem",
+            "--token-file",
+            "unknown.token",
+            "--at",
+            "2026-03-01T14:03:12",
+            "--for",
+            "7d",
+            "--enabled",
+            "false",
+            "--metadata",
+            "a=b",
+            "--existing",
+            "skip",
+            "--grant",
+            "write:test");
+
+    private final Map<String, String> variables = new HashMap<>();
+    private Path folder;
+    private RosterServer server;
+    private RosterServer source;
+    private ReplayingProxy proxy;
+    private CommandProcess commands;
+
+    @BeforeAll
+    void start(@TempDir Path temporary) throws IOException {
+        folder = temporary;
+        ApiToken token = ApiToken.random();
+        Path users = new UsersText()
+                .user("root", "operate *")
+                .token(token, "admin", "operate *")
+                .in(folder.resolve("users.json"));
+        server = server("here")
+                .set(Setting.USERS, users)
+                .set(Setting.SELF_PRESERVATION_WINDOW, HOUR_MS)
+                .start();
+        source = server("source").start();
+        proxy = new ReplayingProxy(server.port());
+        Files.writeString(folder.resolve("empty.pem"), "");
+        Files.writeString(folder.resolve("unknown.token"), "unknown");
+        Files.writeString(folder.resolve("content.yaml"), "from: file\n");
+        Files.writeString(
+                folder.resolve("editor"), "case $1 in *unchanged*) ;; *) echo 'from: editor' > \"$1\" ;; esac");
+        variables.put("ROSTER_SERVER", "127.0.0.1:" + proxy.port());
+        variables.put("ROSTER_TOKEN", token.secret());
+        variables.put("ROSTER_PASSWORD", "secret");
+        variables.put("ROSTER_SOURCE_PASSWORD", "");
+        variables.put("VISUAL", "sh editor");
+        commands = new CommandProcess(folder, variables);
+        register("orders", "127.0.0.9", HOUR_MS);
+        // For watch with both -n and -g.
+        works("register orders 127.0.0.8:1 -n 7 -g 7 --metadata roster.check=none");
+    }
+
+    @AfterAll
+    void stop() throws IOException {
+        commands.close();
+        proxy.close();
+        server.close();
+        source.close();
+    }
+
+    @Test
+    void eachOptionChangesTheRequestOrTheOutputOrIsWarnedOf() throws Exception {
+        // The service has its full size before the first lease ends, so self-preservation protects it.
+        for (long leaseMs : List.of(HOUR_MS, 2_000L)) {
+            for (int host = 20; host < 40; host++) {
+                register("lost", "127.0.0." + host, leaseMs);
+            }
+        }
+        String revision = works("config put a.yaml content.yaml").out().replaceAll("\\D", "");
+        List<String> problems = new ArrayList<>();
+        Set<String> accepted = new HashSet<>();
+        for (String line : forms()) {
+            String form = line.replace("REVISION", revision)
+                    .replace("SOURCE", "nacos://127.0.0.1:" + source.port() + "?grpc=" + source.port());
+            String name = nameIn(form);
+            if (name.equals("held")) {
+                awaitSuspendedEvictions();
+            }
+            boolean isStream = name.equals("watch");
+            // The server rejects --stop while it sends no clients, so that form gets the status of the one before.
+            if (!isStream && !form.endsWith("--stop")) {
+                works(form);
+            }
+            problems.addAll(new OptionWalk(name, form, this::sample, isStream ? this::stream : this::replay)
+                    .problems(accepted));
+        }
+
+        assertThat(String.join("\n", problems)).isEmpty();
+        assertThat(ClientCommands.names().stream()
+                        .flatMap(name -> ClientCommands.parser(name).getCommandSpec().options().stream()
+                                .map(option -> name + ' ' + option.longestName()))
+                        .filter(each -> !accepted.contains(each)))
+                .as("options that need a form, or an entry in VALUES")
+                .isEmpty();
+    }
+
+    @Test
+    void eachCommandHasAFormWithAndOneWithoutItsOptionalArguments() throws IOException {
+        List<String> forms = forms();
+        for (String name : ClientCommands.names()) {
+            List<PositionalParamSpec> all =
+                    ClientCommands.parser(name).getCommandSpec().positionalParameters();
+            assertThat(forms.stream()
+                            .filter(form -> nameIn(form).equals(name))
+                            .map(form -> form.substring(name.length())
+                                    .replaceAll(" --\\S+|\\S", "")
+                                    .length()))
+                    .as("numbers of arguments in the forms of %s", name)
+                    .contains(
+                            all.size(),
+                            all.stream().mapToInt(each -> each.arity().min()).sum());
+        }
+    }
+
+    @Test
+    void anOptionThatAnotherReplacesIsWarnedOf() {
+        assertThat(works("rehearse stop --zone y --zone x").err())
+                .contains("--zone is repeated; only its last value has an effect: x");
+        assertThat(works("-n test services -n prod").err()).contains("--namespace is repeated");
+        assertThat(works("-n test services -n test").err()).isEmpty();
+        assertThat(works("services --user root --token-file unknown.token").err())
+                .contains("--token-file has no effect");
+    }
+
+    @Test
+    void aCommonOptionCountsInEachPosition() {
+        for (String line : List.of("-n public rehearse stop", "rehearse -n public stop", "rehearse stop -n public")) {
+            assertThat(works(line + " --zone x").out()).as(line).contains("Scope: namespace public");
+        }
+    }
+
+    @Test
+    void aVariableDoesNotNarrowADrainAndIsWarnedOf() throws IOException {
+        Map<String, String> inTest = new HashMap<>(variables);
+        inTest.putAll(Map.of(
+                "ROSTER_NAMESPACE", "test", "ROSTER_GROUP", "PAY", "ROSTER_SERVER", "127.0.0.1:" + server.port()));
+        try (CommandProcess shell = new CommandProcess(folder, inTest)) {
+            for (String line :
+                    List.of("rehearse stop --zone x", "drain --zone x --force", "undrain", "undrain --zone x")) {
+                Result wide = shell.run(line + " --json");
+                assertThat(wide.out())
+                        .as(line)
+                        .contains("\"public\"", "\"scope\":{\"namespace\":\"*\"}")
+                        .hasLineCount(1);
+                assertThat(wide.err()).contains("ROSTER_NAMESPACE has no effect", "ROSTER_GROUP has no effect");
+                assertThat(shell.run(line + " -n * -g *").err()).doesNotContain("warning");
+            }
+            assertThat(shell.run("drain orders 127.0.0.9:1").err())
+                    .contains("test/PAY/orders")
+                    .doesNotContain("warning");
+            assertThat(shell.run("held").err()).isEmpty();
+        }
+    }
+
+    private RosterServer.Builder server(String name) {
+        return RosterServer.builder()
+                .port(0)
+                .set(Setting.GRPC_PORT, 0)
+                .set(Setting.SHUTDOWN_GRACE, 0)
+                .set(Setting.STARTUP_GRACE, 0)
+                .set(Setting.DURABLE, true)
+                .set(Setting.DATA_DIR, folder.resolve(name));
+    }
+
+    private void register(String service, String ip, long leaseMs) {
+        works("""
+            call RegisterInstance {"service":{"name":"%s"},"instance":{"ip":"%s","port":1,"metadata":{"zone":"%s",\
+            "preserved.heart.beat.interval":"1000","preserved.heart.beat.timeout":"%s","preserved.ip.delete.timeout":"%s"}}}
+            """.formatted(service, ip, service.equals("orders") ? "x" : "z", leaseMs, leaseMs));
+    }
+
+    private void awaitSuspendedEvictions() throws InterruptedException {
+        for (int polls = 0; !works("held").out().contains("lost"); polls++) {
+            assertThat(polls).as("polls until the leases have expired").isLessThan(600);
+            Thread.sleep(100);
+        }
+    }
+
+    private static List<String> forms() throws IOException {
+        return Resources.readLines(Resources.getResource(OptionsTest.class, "forms.txt"), StandardCharsets.UTF_8)
+                .stream()
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .toList();
+    }
+
+    private static String nameIn(String form) {
+        return Objects.requireNonNull(ClientCommands.nameIn(List.of(form.split(" ", -1))), form);
+    }
+
+    private String sample(OptionSpec option) {
+        String name = option.longestName();
+        if (option.arity().max() == 0) {
+            return name;
+        }
+        if (name.equals("--server")) {
+            return name + "=localhost:" + proxy.port();
+        }
+        return name
+                + '='
+                + (option.type().isEnum() ? option.type().getEnumConstants()[0] : VALUES.getOrDefault(name, "7"));
+    }
+
+    /** Runs a command against the server. With exit code 3, it has worked and found something. */
+    private Result works(String line) {
+        Result result = proxy.recording(() -> commands.run(line));
+        assertThat(result.exitCode()).as("%s: %s", line, result).isIn(0, 3);
+        return result;
+    }
+
+    private Run replay(String line) {
+        Result result = commands.run(line);
+        return new Run(proxy.takeRequests(), result);
+    }
+
+    /** A stream needs gRPC, so it bypasses the proxy. Only its output can differ: the source lacks the service. */
+    private Run stream(String line) {
+        int port = line.contains("--server") ? source.port() : server.port();
+        Result result = commands.run(line.replaceAll("--server=\\S+", "") + " --server=127.0.0.1:" + port);
+        String withoutTimes = result.out().replaceAll("(?m)^[\\d:.]+ ", "");
+        return new Run(List.of("Watch"), new Result(result.exitCode(), withoutTimes, result.err()));
+    }
+}
