@@ -1,0 +1,113 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A drain of one namespace in a cluster with a released server that does not know scopes. */
+@Tag("long")
+class ScopedDrainUpgradeIT {
+
+    private static final Path RELEASED =
+            ProgramHome.PROGRAMS.resolve("released-servers/37589e40.jar").toAbsolutePath();
+    private static final List<String> NAMESPACES = List.of("prod", "test");
+    private static final String DRAIN = "drain --app billing -n test --force";
+    private static final String TOO_OLD = "too old to narrow the command with -n test; nothing was changed";
+
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    @Test
+    void theOldServerRejectsItAndAppliesThatOfAnUpgradedOne() throws Exception {
+        assumeTrue(Files.exists(RELEASED), "the released server 37589e40 is not built");
+        try (ClusterProcesses cluster =
+                new ClusterProcesses(2, false, Map.of(RosterProcess.SERVER_JAR, RELEASED.toString()))) {
+            cluster.server(1).stop();
+            cluster.restart(1, Map.of(RosterProcess.SERVER_JAR, ServerProgram.JAR.toString()));
+            int old = cluster.ports().get(0);
+            int upgraded = cluster.ports().get(1);
+            for (String namespace : NAMESPACES) {
+                post(old, "Registry/RegisterInstance", 200, """
+                    {"service": {"namespace": "%s", "name": "billing"}, "instance": {"ip": "127.0.0.9", "port": 1,
+                     "metadata": {"preserved.heart.beat.timeout": "3600000", "preserved.ip.delete.timeout": "3600000"}}}
+                    """.formatted(namespace));
+            }
+            awaitListedIn(cluster, NAMESPACES);
+
+            // A command sends protobuf over HTTP to the main port, and gRPC to the other.
+            assertThat(run(old, DRAIN, 1)).contains(TOO_OLD);
+            assertThat(run(old + 1_000, DRAIN, 1)).contains(TOO_OLD);
+            assertThat(run(old, "rehearse stop --app billing -n test", 1)).contains(TOO_OLD);
+            String json = """
+                {"force": true, "selector": {"scoped": {"app": "billing", "scope": {"namespace": "test"}}}}""";
+            post(old, "Drains/Drain", 400, json);
+            assertThat(listedIn(old)).isEqualTo(NAMESPACES);
+
+            post(upgraded, "Drains/Drain", 200, json);
+            awaitListedIn(cluster, List.of("prod"));
+            assertThat(run(old, "undrain -n test", 1)).contains(TOO_OLD);
+            assertThat(run(old, "undrain --app billing -n test", 1)).contains(TOO_OLD);
+            assertThat(run(old, "undrain", 0)).containsPattern("--app billing +1");
+            run(old, "undrain --app billing", 0);
+            awaitListedIn(cluster, NAMESPACES);
+
+            assertThat(run(old, "drain --app billing --force", 0)).contains("Scope: all namespaces");
+            awaitListedIn(cluster, List.of());
+            run(upgraded + 1_000, "undrain --app billing -n test", 0);
+            awaitListedIn(cluster, List.of("test"));
+        }
+    }
+
+    private static String run(int port, String line, int exitCode) throws InterruptedException {
+        try (RosterProcess command =
+                RosterProcess.run(Map.of(), (line + " --server=127.0.0.1:" + port).split(" ", -1))) {
+            assertThat(command.exitCode()).as("%s: %s", line, command.output()).isEqualTo(exitCode);
+            return String.join("\n", command.output());
+        }
+    }
+
+    private void awaitListedIn(ClusterProcesses cluster, List<String> namespaces) {
+        for (int port : cluster.ports()) {
+            await().atMost(Timeouts.EVENT)
+                    .untilAsserted(() -> assertThat(listedIn(port)).isEqualTo(namespaces));
+        }
+    }
+
+    /** The namespaces whose consumers get the instance from a server. */
+    private List<String> listedIn(int port) throws IOException, InterruptedException {
+        List<String> listed = new ArrayList<>();
+        for (String namespace : NAMESPACES) {
+            String request = "{\"service\": {\"name\": \"billing\", \"namespace\": \"" + namespace + "\"}}";
+            if (post(port, "Registry/ListInstances", 200, request).contains("127.0.0.9")) {
+                listed.add(namespace);
+            }
+        }
+        return listed;
+    }
+
+    private String post(int port, String method, int status, String json) throws IOException, InterruptedException {
+        HttpResponse<String> response = http.send(
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/roster.v1." + method))
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofString(json))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as("%s: %s", method, response.body()).isEqualTo(status);
+        return response.body();
+    }
+}
