@@ -53,8 +53,8 @@ async function http(method, path, form) {
   return answer.text();
 }
 
-const register = (serviceName, ip, metadata = {}) => http('POST', '/nacos/v1/ns/instance', {
-  serviceName, ip, port: 8080, metadata: JSON.stringify({ 'preserved.heart.beat.timeout': 3600000, 'preserved.ip.delete.timeout': 3600000, ...metadata }),
+const register = (serviceName, ip, metadata = {}, more = {}) => http('POST', '/nacos/v1/ns/instance', {
+  ...more, serviceName, ip, port: 8080, metadata: JSON.stringify({ 'preserved.heart.beat.timeout': 3600000, 'preserved.ip.delete.timeout': 3600000, ...metadata }),
 });
 
 const publish = (dataId, content) => http('POST', '/nacos/v1/cs/configs', { dataId, group: 'DEFAULT_GROUP', type: 'yaml', content });
@@ -158,12 +158,25 @@ const scenarios = {
     await shot('rules');
     await click('Close');
 
+    const inTest = 'serviceName=billing&namespaceId=test';
+    await http('POST', '/nacos/v1/console/namespaces', { customNamespaceId: 'test', namespaceName: 'test' });
+    await register('billing', '127.0.0.10', { zone: 'b' }, { namespaceId: 'test' });
     await open('deployments');
     await page.getByLabel('Kind').selectOption('zone');
     await page.getByLabel('Value').fill('b');
     await click('Rehearse');
     await see('no healthy instance left');
     await checkAccessibility('a rehearsal');
+    const namespace = page.locator('select[name=namespace]');
+    await namespace.selectOption('test');
+    await page.getByRole('button', { name: 'Drain', exact: true }).waitFor({ state: 'detached' });
+    await click('Rehearse');
+    await confirm('Drain', 'Drain');
+    await see('Let running requests finish');
+    assert.deepEqual(await list(inTest), []);
+    await page.getByText('roster drain --zone=b -n test --force').waitFor({ state: 'attached' });
+    await namespace.selectOption('');
+    await click('Rehearse');
     assert.deepEqual(await list('serviceName=billing'), ['127.0.0.9']);
     await confirm('Drain', 'Drain');
     await see('Let running requests finish');
@@ -194,8 +207,15 @@ const scenarios = {
     program.close();
 
     await open('deployments');
+    await click('Bring b (test/DEFAULT_GROUP) back');
+    await page.getByRole('button', { name: 'Bring b back' }).waitFor({ state: 'detached' });
+    assert.deepEqual(await list(inTest), ['127.0.0.10']);
+    assert.deepEqual(await list('serviceName=billing'), []);
+    execFileSync('roster', ['drain', '--zone=b', '-n', 'test', '--force', '--server', base]);
+    await page.reload();
     await click('Bring b back');
     await page.getByRole('button', { name: 'Bring b back' }).waitFor({ state: 'detached' });
+    assert.deepEqual(await list(inTest), ['127.0.0.10']);
     assert.deepEqual(await list('serviceName=billing'), ['127.0.0.9']);
 
     await open('namespaces');

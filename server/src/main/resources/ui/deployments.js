@@ -2,13 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // The page about deployments: deregistrations, and drains of machines, zones and applications.
-import { html, useState } from './preact.js';
+import { html, useRef, useState } from './preact.js';
 import { call, useCall } from './api.js';
-import { Action, Failure, Form, ServiceLink, Table } from './parts.js';
+import { Action, Failure, Form, NamespaceField, ServiceLink, Table } from './parts.js';
 import { count, t } from './text.js';
 
 const kinds = { ip: t('Machine (IP address)'), zone: t('Zone'), app: t('Application') };
 const losses = { LOSS_ALL: t('no healthy instance left'), LOSS_MORE_THAN_HALF: t('loses more than half') };
+
+const within = (selector, scope) => (scope ? { scoped: { ...selector, scope } } : selector);
 
 function Effect({ effect }) {
   const rows = (effect.services ?? []).map((each) => ({ ...each, key: JSON.stringify(each.service) }));
@@ -16,6 +18,7 @@ function Effect({ effect }) {
   return html`<${Table} caption=${t('Effect')} rows=${rows} empty="" columns=${[
     [t('Service'), (row) => html`<${ServiceLink} service=${row.service} />`],
     [t('Namespace'), (row) => row.service.namespace],
+    [t('Group'), (row) => row.service.group],
     [t('Instances'), (row) => count(row.instances), 'number'],
     [t('Healthy'), (row) => count(row.healthyBefore), 'number'],
     [t('Afterwards'), (row) => count(row.healthyAfter), 'number'],
@@ -27,20 +30,32 @@ function Effect({ effect }) {
 /** A drain is always rehearsed first. */
 function Rehearsal({ onDrained }) {
   const [shown, setShown] = useState(null);
-  const rehearse = async ({ by, value }) => {
+  const [namespace, setNamespace] = useState('');
+  const edits = useRef(0);
+  // The button must never drain something other than what the form shows.
+  const forget = () => {
+    edits.current++;
     setShown(null);
-    const selector = { [by]: value.trim() };
-    setShown({ selector, effect: await call('Drains/Rehearse', { selector }) });
+  };
+  const rehearse = async ({ by, value, group }) => {
+    setShown(null);
+    const before = edits.current;
+    const scope = (namespace || group.trim()) && { namespace: namespace || '*', group: group.trim() };
+    const selector = within({ [by]: value.trim() }, scope);
+    const effect = await call('Drains/Rehearse', { selector });
+    if (edits.current === before) setShown({ selector, effect });
   };
   const force = shown?.effect.services[0].loss === 'LOSS_ALL';
   const drain = async () => {
     setShown({ ...shown, isDrained: true, effect: await call('Drains/Drain', { selector: shown.selector, force }) });
     onDrained();
   };
-  return html`<section class="card"><h2>${t('Take out a machine, a zone or an application')}</h2>
+  return html`<section class="card" onInput=${forget}><h2>${t('Take out a machine, a zone or an application')}</h2>
     <${Form} submit=${rehearse} button=${t('Rehearse')}>
       <label>${t('Kind')}<select name="by">${Object.entries(kinds).map(([by, name]) => html`<option value=${by}>${name}</option>`)}</select></label>
       <label>${t('Value')}<input name="value" maxlength="128" required /></label>
+      <${NamespaceField} value=${namespace} onChange=${(event) => setNamespace(event.target.value)} />
+      <label>${t('Group')}<input name="group" placeholder=${t('all')} /></label>
     <//>
     ${shown && html`<${Effect} effect=${shown.effect} /><p>${shown.effect.complete
       ? html`<span class="good" role="status">${t('All subscribers have the new list. Let running requests finish, then stop the program.')}</span>`
@@ -56,12 +71,18 @@ function Deregistrations() {
       <dt>${t('Answered before that')}</dt><dd class=${data.unconfirmedDeregistrations ? 'bad' : ''}>${count(data.unconfirmedDeregistrations)}</dd></dl></section>`;
 }
 
+/** A row for each namespace and group of a drain. Unless there is exactly one, the first row is the whole drain. */
+function rowsOf({ selector, instances, parts = [] }) {
+  const [[by, value]] = Object.entries(selector);
+  return (parts.length === 1 ? parts : [{ instances }, ...parts]).map((part) => {
+    const name = part.scope ? `${value} (${part.scope.namespace}/${part.scope.group})` : value;
+    return { ...part, by, value, name, selector: within(selector, part.scope), key: `${by} ${name}` };
+  });
+}
+
 export function Deployments() {
   const { data, error, reload } = useCall('Drains/ListDrains');
-  const rows = (data?.drains ?? []).map((each) => {
-    const [[by, value]] = Object.entries(each.selector);
-    return { ...each, by, value, key: `${by} ${value}` };
-  });
+  const rows = (data?.drains ?? []).flatMap(rowsOf);
   const undrain = ({ selector }) => async () => {
     await call('Drains/Undrain', { selector });
     reload();
@@ -72,8 +93,10 @@ export function Deployments() {
       ${data && html`<${Table} caption=${t('Drains in force')} rows=${rows} empty=${t('None.')} columns=${[
         [t('Kind'), (row) => kinds[row.by]],
         [t('Value'), (row) => row.value],
+        [t('Namespace'), (row) => row.scope?.namespace ?? t('all')],
+        [t('Group'), (row) => row.scope?.group ?? t('all')],
         [t('Instances'), (row) => count(row.instances), 'number'],
-        ['', (row) => html`<${Action} label=${t('Bring {0} back', row.value)} run=${undrain(row)}>${t('Bring back')}<//>`, 'actions'],
+        ['', (row) => html`<${Action} label=${t('Bring {0} back', row.name)} run=${undrain(row)}>${t('Bring back')}<//>`, 'actions'],
       ]} />`}</section>
     <${Deregistrations} />`;
 }

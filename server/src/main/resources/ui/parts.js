@@ -159,7 +159,10 @@ const ofService = (command) => ({ service, instance }) => !service.name.startsWi
   ...(instance ? [address(instance), '--cluster', instance.cluster] : []), ...inGroup(service)];
 const ofConfig = (command) => ({ key, rule }) => !rule && !key.dataId.startsWith('-') && ['config', command, key.dataId, ...inGroup(key)];
 
-const selecting = (selector) => Object.entries(selector).map(([by, value]) => `--${by}=${value}`);
+const selecting = (selector) => {
+  const { scope = {}, ...kind } = selector.scoped ?? selector;
+  return [...Object.entries(kind).map(([by, value]) => `--${by}=${value}`), ...inGroup(scope)];
+};
 
 /** The words of the command for a call. Other calls need `roster call`. */
 const commands = {
