@@ -80,6 +80,7 @@ final class ServerPorts {
                 node.clients(),
                 configs,
                 data.namespaces(),
+                data.commands().journal(),
                 base.access(),
                 group.members(),
                 node.startupGrace(),

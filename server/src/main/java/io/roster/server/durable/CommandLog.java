@@ -94,6 +94,11 @@ public interface CommandLog extends AutoCloseable {
 
         /** Replaces everything by a {@link Snapshot}. */
         void load(Path file) throws IOException;
+
+        /** The same for a snapshot that was taken at a known index of the log. */
+        default void load(Path file, long index) throws IOException {
+            load(file);
+        }
     }
 
     /** The effect of all commands until some moment. */

@@ -54,6 +54,11 @@ public final class DurableCommands {
         this.quota = quota;
     }
 
+    /** Records what the commands change while a migration runs. */
+    public ChangeJournal journal() {
+        return store.journal();
+    }
+
     /** Applies a command of any kind; its outcome comes after every reader can see the effect. */
     public <T extends @Nullable Object> void write(RegistryCommand<T> command, Ack<T> ack) {
         if (command instanceof EphemeralCommand<T> ephemeral) {

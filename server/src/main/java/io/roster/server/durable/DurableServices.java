@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
+import com.google.common.collect.Maps;
 import io.roster.proto.storage.v1.Record;
 import io.roster.proto.storage.v1.StoredService;
 import io.roster.server.core.command.DurableCommand;
@@ -128,6 +129,16 @@ final class DurableServices {
     /** A copy of what a service has about some instances. */
     synchronized ServiceData about(ServiceName service, Collection<InstanceKey> keys) {
         return data(service).about(keys);
+    }
+
+    synchronized SubjectData copy(ServiceName service) {
+        ServiceData data = data(service);
+        return new SubjectData(
+                null,
+                null,
+                data.settings,
+                Map.copyOf(data.instances),
+                Map.copyOf(Maps.transformValues(data.overrides, KeptOverride::values)));
     }
 
     synchronized Set<ServiceName> names() {

@@ -216,6 +216,10 @@ final class DurableState {
         return List.copyOf(namespaces.values());
     }
 
+    synchronized @Nullable Namespace namespace(String id) {
+        return namespaces.get(id);
+    }
+
     /** Replaces a namespace or an account, or adds to a service what a record has of it. */
     synchronized void restore(Record record) {
         othersDigest = null;

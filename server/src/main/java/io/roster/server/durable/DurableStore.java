@@ -57,6 +57,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     private static final String NO_MAJORITY =
             "waiting for a majority of the servers, which may have durable data that this one lacks";
     private static final String CONTENTS = "configs";
+    private static final String JOURNAL = "move.changes";
 
     private final Path directory;
     private final CommandLog.Opener opener;
@@ -122,7 +123,13 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         this.contents = contentsIn(data);
         // Each state has a budget of its own.
         this.applier = new LogApplier(
-                () -> new DurableState(contents, configMemory.unused()), registry, listeners, commands, waiting);
+                () -> new DurableState(contents, configMemory.unused()),
+                registry,
+                listeners,
+                commands,
+                waiting,
+                isOnDisk ? data.resolve(JOURNAL) : null);
+        journal().load(Files.isDirectory(directory));
     }
 
     /** The directory of the log in a data directory. */
@@ -220,6 +227,10 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         return view.with(view.problem().isEmpty() ? waiting.problem() : view.problem(), waiting.failed());
     }
 
+    ChangeJournal journal() {
+        return applier.journal();
+    }
+
     DurableState state() {
         return applier.state();
     }
@@ -267,7 +278,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
 
     @Override
     public void execute(NamespaceCommand command, Ack<@Nullable Void> ack) {
-        submit(CommandMapper.stored(command), CommandMapper.change(command), ack);
+        submit(CommandMapper.stored(command).setRequestKey(ack.requestKey()), CommandMapper.change(command), ack);
     }
 
     @Override

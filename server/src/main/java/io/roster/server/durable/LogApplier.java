@@ -31,6 +31,7 @@ final class LogApplier implements CommandLog.Applier {
     private final ChangeListeners listeners;
     private final ReopeningLog commands;
     private final WaitingCommands waiting;
+    private final ChangeJournal journal;
     private volatile DurableState state;
 
     /** What the log contains while it is opened; null otherwise. Written by the thread that opens it, like the next field. */
@@ -47,13 +48,19 @@ final class LogApplier implements CommandLog.Applier {
             RegistryUpdater registry,
             ChangeListeners listeners,
             ReopeningLog commands,
-            WaitingCommands waiting) {
+            WaitingCommands waiting,
+            @Nullable Path journalFile) {
         this.newState = newState;
         this.registry = registry;
         this.listeners = listeners;
         this.commands = commands;
         this.waiting = waiting;
         this.state = newState.get();
+        this.journal = new ChangeJournal(journalFile, state);
+    }
+
+    ChangeJournal journal() {
+        return journal;
     }
 
     DurableState state() {
@@ -65,9 +72,13 @@ final class LogApplier implements CommandLog.Applier {
         try {
             DurableState next = newState.get();
             restored = next;
+            journal.onOpening(next);
             unwrittenSnapshots = new AtomicInteger();
             CommandLog opened = opener.open(directory, this);
-            show(next);
+            synchronized (this) {
+                journal.onOpened();
+                show(next);
+            }
             return opened;
         } finally {
             restored = null;
@@ -87,7 +98,8 @@ final class LogApplier implements CommandLog.Applier {
     @Override
     public synchronized CompletableFuture<?> apply(long index, byte[] command) throws IOException {
         try {
-            return apply(index, CommandBytes.parse(command));
+            StoredCommand stored = CommandBytes.parse(command);
+            return journal.apply(index, stored, () -> apply(index, stored));
         } catch (UncheckedIOException unwritten) {
             // The command is in the log and takes effect when the log is opened again.
             throw new IOException(unwritten.getMessage(), unwritten.getCause());
@@ -108,6 +120,7 @@ final class LogApplier implements CommandLog.Applier {
             DurableState next = newState.get();
             state.records().forEachRemaining(next::restore);
             next.restore(stored.getRestore());
+            journal.onReplaced(next, index);
             show(next);
         } else if (CommandMapper.stateChange(stored) != null) {
             state.replay(stored, index);
@@ -136,6 +149,7 @@ final class LogApplier implements CommandLog.Applier {
         CommandLog.Snapshot snapshot = (target == null ? state : target).snapshot();
         return file -> {
             try {
+                journal.save();
                 snapshot.writeTo(file);
             } finally {
                 unwritten.decrementAndGet();
@@ -162,15 +176,22 @@ final class LogApplier implements CommandLog.Applier {
     }
 
     @Override
-    public synchronized void load(Path file) throws IOException {
+    public void load(Path file) throws IOException {
+        load(file, 0);
+    }
+
+    @Override
+    public synchronized void load(Path file, long index) throws IOException {
         DurableState target = restored;
         if (target != null) {
             target.load(file);
+            journal.onSnapshotRead(index);
             return;
         }
         // This server has missed so many commands that another one has sent a snapshot instead.
         DurableState next = newState.get();
         next.load(file);
+        journal.onReplaced(next, index);
         show(next);
         waiting.refuseAll("the change may have taken effect");
     }

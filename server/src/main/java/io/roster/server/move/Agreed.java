@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Decides which side has changed a durable item: the one that no longer has the last value that both had. Values are digests.
- * Without such a value nothing is removed. Thread: any; one at a time for each item.
+ * Finds the side that no longer has the last value of a durable item that both had. Values are digests. Without such a value
+ * nothing is removed. This side may also have lost the value, so {@link Merge} decides. Thread: any; one at a time for each item.
  */
 final class Agreed {
     static final long ABSENT = 0;

@@ -5,6 +5,7 @@ package io.roster.server.move;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
+import io.roster.proto.cluster.v1.PendingChange;
 import io.roster.proto.v1.StartMoveRequest.Conflicts;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigChange;
@@ -15,6 +16,8 @@ import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
 import io.roster.server.config.GrayVersion;
+import io.roster.server.durable.ChangeJournal;
+import io.roster.server.durable.Subjects;
 import io.roster.server.move.ConfigSource.Version;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Text;
@@ -71,30 +74,37 @@ final class ConfigMirror extends Item {
         }
         check(own, key);
         own.configs().checkPresent();
-        ConfigEntry entry = own.configs().configs().find(key);
+        ChangeJournal.View view = own.journal().view(Subjects.of(key));
+        ConfigEntry entry = view.data().config();
         Map<String, Version> ours = own.versions(entry);
         Map<String, Version> theirs = configs.read(key);
         Set<String> present = Sets.union(ours.keySet(), theirs.keySet());
         Set<String> all = new TreeSet<>(Sets.union(present, known));
+        all.addAll(view.changes().keySet());
         known = Set.copyOf(present);
+        // Deleting a configuration there would also delete the gray versions that this side has lost or never had.
+        boolean hasUnknownVersion =
+                !Sets.union(ours.keySet(), view.changes().keySet()).containsAll(theirs.keySet());
         List<String> differences = new ArrayList<>();
         for (String gray : all) {
             Version here = ours.get(gray);
             Version there = theirs.get(gray);
             if (here != null && here.rule() != null && !configs.knows(gray, here.rule())) {
                 differences.add("the source cannot have gray version " + gray);
+                settle(view.changes().get(gray));
                 continue;
             }
-            differences.addAll(merge(
-                    id(gray),
-                    gray.isEmpty() ? "its content" : "gray version " + gray,
-                    digest(here),
-                    digest(there),
-                    isOursNewer(here, there),
-                    () -> writeHere(configs, entry, gray, there),
-                    () -> configs.write(key, gray, here, there)));
+            PendingChange change = gray.isEmpty() && here == null && hasUnknownVersion
+                    ? null
+                    : view.changes().get(gray);
+            String what = gray.isEmpty() ? "its content" : "gray version " + gray;
+            differences.addAll(new Merge<>(this, ValueKind.VERSION, id(gray), what, here, there, change)
+                    .winningConflictIf(isOursNewer(here, there))
+                    .run(
+                            value -> writeHere(configs, entry, gray, value),
+                            value -> configs.write(key, gray, value, there)));
         }
-        if (present.isEmpty()) {
+        if (present.isEmpty() && !own.journal().hasChanges(Subjects.of(key))) {
             mirror.drop(key, this);
         }
         return differences;
@@ -126,7 +136,7 @@ final class ConfigMirror extends Item {
             if (gray.isEmpty()) {
                 checkRemoved(configs);
             }
-            own.execute(new ConfigCommand.Remove(
+            own.copy(new ConfigCommand.Remove(
                     key,
                     gray,
                     unchanged,
@@ -154,7 +164,7 @@ final class ConfigMirror extends Item {
                 gray,
                 new Version(there.content(), there.attributes(), there.rule(), change(there.change())),
                 commands.isEmpty() ? unchanged : ConfigCommand.Condition.NONE));
-        own.execute(commands.size() == 1 ? commands.get(0) : new ConfigCommand.Batch(commands));
+        own.copy(commands.size() == 1 ? commands.get(0) : new ConfigCommand.Batch(commands));
     }
 
     /** A source with an empty database, or a proxy without the route, has removed nothing. */

@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.move;
 
+import io.roster.proto.cluster.v1.PendingChange;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Text;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -166,33 +167,25 @@ abstract class Item {
     }
 
     /**
-     * Gives one durable value to the side that has not changed it.
+     * Forgets a value that neither side has, unless a write of it may still show up in the source.
      *
-     * @param id the same in each run
-     * @param what names the value within this item, for people
-     * @param isOursNewer decides if both sides have changed it
-     * @return the difference that remains, if there is one
+     * @return whether it is forgotten
      */
-    final List<String> merge(
-            String id, String what, long here, long there, boolean isOursNewer, Write writeHere, Write writeThere)
-            throws IOException {
-        Agreed agreed = mirror.agreed();
-        Agreed.Step step = agreed.decide(id, here, there, mirror.nowMs());
-        List<String> remaining = new ArrayList<>();
-        if (step == Agreed.Step.WRITE_HERE || (step == Agreed.Step.CONFLICT && !isOursNewer)) {
-            if (attempt(what + " cannot be copied here", remaining, writeHere)) {
-                agreed.set(id, there);
-            }
-        } else if (step == Agreed.Step.WAIT) {
-            remaining.add(what + " was copied there, but the source does not show it");
-        } else if (step != Agreed.Step.NOTHING && attempt(what + " cannot be copied there", remaining, writeThere)) {
-            agreed.onSent(id, here, there, mirror.nowMs());
-            remaining.add(what + " was copied there, but the source does not show it");
-        }
-        if (step != Agreed.Step.NOTHING || agreed.isSent(id)) {
+    final boolean forgetAbsent(String id, @Nullable PendingChange change) {
+        mirror.agreed().decide(id, Agreed.ABSENT, Agreed.ABSENT, mirror.nowMs());
+        if (mirror.agreed().isSent(id)) {
             again(FIRST_RETRY_MS);
+            return false;
         }
-        return remaining;
+        settle(change);
+        return true;
+    }
+
+    /** A change need not go to the source. */
+    final void settle(@Nullable PendingChange change) {
+        if (change != null) {
+            mirror.own().journal().settle(change);
+        }
     }
 
     /** A periodic task would end at its first failure. */

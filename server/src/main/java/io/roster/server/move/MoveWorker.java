@@ -64,7 +64,7 @@ final class MoveWorker implements AutoCloseable {
     MoveWorker(OwnSide own, Map<String, Source.Opener> openers, @Nullable Path file) {
         this.own = own;
         this.openers = openers;
-        this.shared = new SharedPlan(own.members(), file, this::answer, this::onPlan);
+        this.shared = new SharedPlan(own.members(), own.journal(), file, this::answer, this::onPlan);
         thread.setKeepAliveTime(10, TimeUnit.SECONDS);
         thread.allowCoreThreadTimeOut(true);
         thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
@@ -152,6 +152,7 @@ final class MoveWorker implements AutoCloseable {
 
     private void everySecond() {
         shared.ask(MoveQuestion.newBuilder());
+        own.journal().save();
         if (++rounds % SAVED_EVERY == 0) {
             shared.save();
         }

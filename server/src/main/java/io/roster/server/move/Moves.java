@@ -102,7 +102,11 @@ public final class Moves implements AutoCloseable {
             log.error("the move does not go on, because {} cannot be read: {}", file, PrivateFiles.problem(unreadable));
         }
         if (worker != null) {
+            shared().updateJournal();
             worker.serve();
+        } else {
+            // Its plan may have been removed.
+            own.journal().end();
         }
     }
 

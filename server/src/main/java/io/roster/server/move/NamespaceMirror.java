@@ -3,11 +3,14 @@
 package io.roster.server.move;
 
 import com.google.common.collect.Sets;
+import io.roster.proto.cluster.v1.PendingChange;
 import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.command.NamespaceCommand;
 import io.roster.server.core.model.Namespace;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.outcome.Futures;
+import io.roster.server.durable.ChangeJournal;
+import io.roster.server.durable.SubjectData;
+import io.roster.server.durable.Subjects;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Account;
 import io.roster.server.security.AccountEditor;
@@ -57,10 +60,10 @@ final class NamespaceMirror extends Item {
             return differences;
         }
         Map<String, Namespace> theirs = byId(source.namespaces());
-        Map<String, Namespace> ours = byId(own.namespaces().all());
+        own.configs().checkPresent();
         for (String id : Sets.union(theirs.keySet(), own.namespaceIds())) {
             if (!id.equals(ServiceName.DEFAULT_NAMESPACE) && mirror.has(id)) {
-                differences.addAll(merge(source, id, ours.get(id), theirs.get(id)));
+                differences.addAll(merge(source, id, theirs.get(id)));
             }
         }
         if (own.access().isOn() && mirror.plan().getCheck().getUsers() > 0) {
@@ -76,30 +79,30 @@ final class NamespaceMirror extends Item {
         return all.stream().collect(Collectors.toMap(Namespace::id, each -> each, (first, same) -> first));
     }
 
-    private List<String> merge(Source source, String id, @Nullable Namespace here, @Nullable Namespace there)
-            throws IOException {
+    private List<String> merge(Source source, String id, @Nullable Namespace listed) throws IOException {
         String what = "namespace " + id;
-        if ((here == null || there == null) && mirror.agreed().get(what) != Agreed.ABSENT) {
-            // An operator has removed it on one side.
+        ChangeJournal.View view = own.journal().view(Subjects.ofNamespace(id));
+        PendingChange change = view.changes().get(SubjectData.MAIN);
+        Namespace here = view.data().namespace();
+        // Here a namespace without a name gets its id as the name.
+        Namespace there =
+                listed != null && listed.name().isEmpty() ? new Namespace(id, id, listed.description()) : listed;
+        if (there == null ? mirror.agreed().get(what) != Agreed.ABSENT : here == null && change != null) {
+            // An operator has removed it on one side. A removal here stays pending, which tells it from a loss.
             return List.of();
         }
         // One that only has services here is in no list.
         Namespace ours = here == null && there == null ? new Namespace(id, id, "") : here;
-        return merge(
-                what,
-                what,
-                digest(ours),
-                digest(there),
-                mirror.prefersOurs(),
-                () -> {
-                    Namespace wanted = Objects.requireNonNull(there);
-                    NamespaceCommand put = new NamespaceCommand.Put(
-                            own.registry().limits().namespace(id, wanted.name(), wanted.description()),
-                            DurableCommand.DeclareService.Condition.ALWAYS);
-                    OwnSide.await(Futures.<@Nullable Void>applied(
-                            ack -> own.namespaces().execute(put, ack)));
-                },
-                () -> source.put(Objects.requireNonNull(ours)));
+        return new Merge<>(this, ValueKind.NAMESPACE, what, what, ours, there, change)
+                .creatingIf(true)
+                .run(
+                        value -> {
+                            Namespace wanted = Objects.requireNonNull(value);
+                            own.copy(new NamespaceCommand.Put(
+                                    own.registry().limits().namespace(id, wanted.name(), wanted.description()),
+                                    DurableCommand.DeclareService.Condition.ALWAYS));
+                        },
+                        value -> source.put(Objects.requireNonNull(value)));
     }
 
     static long digest(@Nullable Namespace namespace) {
@@ -131,8 +134,10 @@ final class NamespaceMirror extends Item {
         }
     }
 
-    private void copy(String what, long digest, boolean isHere, List<String> differences, Write write)
+    private void copy(String what, long theirs, boolean isHere, List<String> differences, Write write)
             throws IOException {
+        // After each loss of data, the copies are made again. A digest is odd.
+        long digest = theirs + 2L * own.journal().losses();
         long copied = mirror.agreed().get(what);
         if (copied != digest
                 && (copied != Agreed.ABSENT || !isHere)

@@ -16,6 +16,8 @@ import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
 import io.roster.server.core.command.CommandExecutor;
+import io.roster.server.core.command.DurableCommand;
+import io.roster.server.core.command.NamespaceCommand;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.model.Copies;
 import io.roster.server.core.model.Instance;
@@ -25,6 +27,7 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
+import io.roster.server.durable.ChangeJournal;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.Threads;
 import io.roster.server.operator.Members;
@@ -57,6 +60,7 @@ public record OwnSide(
         ClientManager clients,
         ConfigStore configs,
         Namespaces namespaces,
+        ChangeJournal journal,
         AccessControl access,
         Members members,
         StartupGrace startupGrace,
@@ -79,8 +83,17 @@ public record OwnSide(
         await(Futures.<T>applied(ack -> executor.execute(command, ack)));
     }
 
-    void execute(ConfigCommand command) {
-        await(Futures.<@Nullable Void>applied(ack -> configs.execute(command, ack)));
+    /** Writes a value of the source, which does not count as a change made here. */
+    <T extends @Nullable Object> void copy(DurableCommand<T> command) {
+        await(Futures.<T>applied(ack -> executor.execute(command, journal.asCopy(ack))));
+    }
+
+    void copy(ConfigCommand command) {
+        await(Futures.<@Nullable Void>applied(ack -> configs.execute(command, journal.<@Nullable Void>asCopy(ack))));
+    }
+
+    void copy(NamespaceCommand command) {
+        await(Futures.<@Nullable Void>applied(ack -> namespaces.execute(command, journal.<@Nullable Void>asCopy(ack))));
     }
 
     List<ClaimView> claims(ServiceName service) {

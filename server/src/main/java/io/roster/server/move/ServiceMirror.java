@@ -10,9 +10,13 @@ import io.roster.server.core.model.ClusterSettings;
 import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
+import io.roster.server.durable.ChangeJournal;
+import io.roster.server.durable.SubjectData;
+import io.roster.server.durable.Subjects;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Text;
 import java.io.IOException;
@@ -23,7 +27,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,11 +35,13 @@ final class ServiceMirror extends Item {
     private final ServiceName service;
     private final OwnSide own;
 
-    /** The ids of its values in {@link Agreed}. */
-    private final Set<String> ids = new HashSet<>();
+    /** The parts that have values in {@link Agreed}. */
+    private final Set<String> parts = new HashSet<>();
+
+    /** The parts that the source lacked because it had no such service or cluster, until it has them. */
+    private final Set<String> vacant = new HashSet<>();
 
     private @Nullable Source connection;
-    private volatile ServiceSettings compared = ServiceSettings.DEFAULT;
     private volatile boolean isGone;
 
     ServiceMirror(SourceMirror mirror, ServiceName service) {
@@ -60,15 +65,6 @@ final class ServiceMirror extends Item {
         return mirror.refreshMs();
     }
 
-    @Override
-    void tick(long nowMs) {
-        if (mirror.source() != null && !own.registry().settings(service).equals(compared)) {
-            compared = own.registry().settings(service);
-            request();
-        }
-        super.tick(nowMs);
-    }
-
     /** Whether the source did not have the service when it was last asked. */
     boolean isGone() {
         return isGone;
@@ -81,57 +77,101 @@ final class ServiceMirror extends Item {
             return List.of();
         }
         own.check(service);
+        own.configs().checkPresent();
         Source.Details there = source.details(service);
-        isGone = there == null;
-        ServiceSettings here = own.registry().settings(service);
+        ChangeJournal.View view = own.journal().view(Subjects.of(service));
         boolean isJustConnected = mirror.nowMs() - mirror.connection().connectedMs() < WantedCopies.RETURN_MS;
-        if (there == null && source != connection && connection != null) {
+        boolean isReconnected = source != connection && connection != null;
+        if (there == null && isReconnected) {
             // The source may have lost its data.
             forget();
         }
-        List<String> differences = new ArrayList<>();
-        if (there != null) {
-            differences.addAll(mergeSettings(source, here, there.settings()));
-        } else {
-            // Nacos forgets an empty service with its settings.
-            mirror.agreed().set(id("settings"), Agreed.ABSENT);
+        if (there == null && (isReconnected || own.journal().losses() == 0)) {
+            view.data().instances().keySet().forEach(key -> vacant.add(SubjectData.instancePart(key)));
         }
+        Set<String> earlier = Sets.union(parts, view.changes().keySet()).immutableCopy();
+        Set<String> present = new HashSet<>();
+        List<String> differences = mergeSettings(source, view, there == null ? null : there.settings(), present);
         if (!mirror.isReserve()) {
-            differences.addAll(mergePersistent(
-                    source, here, there, isJustConnected && mirror.connection().hasFailed()));
+            Map<InstanceKey, Instance> theirs = OwnSide.byKey(
+                    there == null ? Stream.of() : there.instances().stream().filter(Instance::isPersistent));
+            boolean mayBeIncomplete = isJustConnected && mirror.connection().hasFailed();
+            for (InstanceKey key : Sets.union(view.data().instances().keySet(), theirs.keySet())) {
+                present.add(SubjectData.instancePart(key));
+                present.add(SubjectData.healthPart(key));
+                differences.addAll(mergeInstance(source, view, key, theirs.get(key), mayBeIncomplete));
+                differences.addAll(mergeHealth(source, view, key, theirs.get(key)));
+            }
         }
+        for (String part : Sets.difference(earlier, present)) {
+            if (forgetAbsent(id(part), view.changes().get(part))) {
+                parts.remove(part);
+            }
+        }
+        vacant.retainAll(present);
+        isGone = there == null && !own.journal().hasChanges(Subjects.of(service));
         connection = source;
         return differences;
     }
 
     private synchronized String id(String part) {
-        String id = subject() + ' ' + part;
-        ids.add(id);
-        return id;
+        parts.add(part);
+        return subject() + ' ' + part;
     }
 
-    private List<String> mergeSettings(Source source, ServiceSettings here, ServiceSettings there) throws IOException {
-        List<String> differences = new ArrayList<>(merge(
-                id("settings"),
-                "its settings",
-                digest(here),
-                digest(there),
-                mirror.prefersOurs(),
-                () -> own.execute(command(own, service, here, there)),
-                () -> source.configure(service, here)));
-        for (Map.Entry<String, ClusterSettings> cluster : there.clusters().entrySet()) {
-            String name = cluster.getKey();
-            ClusterSettings ours = here.clusters().getOrDefault(name, ClusterSettings.DEFAULT);
+    private <V> Merge<V> merge(
+            ValueKind<V> kind, ChangeJournal.View view, String part, String what, @Nullable V here, @Nullable V there) {
+        if (kind.digest(there) != Agreed.ABSENT) {
+            vacant.remove(part);
+        }
+        return new Merge<>(
+                        this, kind, id(part), what, here, there, view.changes().get(part))
+                .creatingIf(vacant.contains(part));
+    }
+
+    /** @param present gets the parts that either side has */
+    private List<String> mergeSettings(
+            Source source, ChangeJournal.View view, @Nullable ServiceSettings there, Set<String> present)
+            throws IOException {
+        ServiceSettings here = view.data().settings();
+        List<String> differences = new ArrayList<>();
+        if (there != null) {
+            present.add(SubjectData.SETTINGS);
+            differences.addAll(merge(ValueKind.SETTINGS, view, SubjectData.SETTINGS, "its settings", here, there)
+                    .run(
+                            value -> own.copy(command(own, service, here, Objects.requireNonNull(value))),
+                            value -> source.configure(service, Objects.requireNonNull(value))));
+        } else if (digest(here) != Agreed.ABSENT) {
+            // Nacos forgets an empty service with its settings.
+            present.add(SubjectData.SETTINGS);
+            vacate(SubjectData.SETTINGS);
+        }
+        Map<String, ClusterSettings> clusters = there == null ? Map.of() : there.clusters();
+        for (String name : Sets.union(here.clusters().keySet(), clusters.keySet())) {
+            String part = SubjectData.clusterPart(name);
+            present.add(part);
+            ClusterSettings theirs = clusters.get(name);
+            if (theirs == null) {
+                vacate(part);
+                continue;
+            }
             differences.addAll(merge(
-                    id("cluster " + name),
-                    "the settings of cluster " + name,
-                    digest(ours),
-                    digest(cluster.getValue()),
-                    mirror.prefersOurs(),
-                    () -> own.execute(command(own, service, name, cluster.getValue())),
-                    () -> source.configure(service, name, ours)));
+                            ValueKind.CLUSTER,
+                            view,
+                            part,
+                            "the settings of cluster " + name,
+                            view.data().cluster(name),
+                            theirs)
+                    .run(
+                            value -> own.copy(command(own, service, name, Objects.requireNonNull(value))),
+                            value -> source.configure(service, name, Objects.requireNonNull(value))));
         }
         return differences;
+    }
+
+    private void vacate(String part) {
+        vacant.add(part);
+        mirror.agreed().set(id(part), Agreed.ABSENT);
     }
 
     /** Throws why this server would refuse the settings. */
@@ -162,81 +202,78 @@ final class ServiceMirror extends Item {
         return new DurableCommand.ConfigureCluster(service, limits.cluster(name), settings);
     }
 
-    private List<String> mergePersistent(
-            Source source, ServiceSettings settings, Source.@Nullable Details details, boolean mayBeIncomplete)
+    private List<String> mergeInstance(
+            Source source, ChangeJournal.View view, InstanceKey key, @Nullable Instance there, boolean mayBeIncomplete)
             throws IOException {
-        Map<InstanceKey, Instance> ours = OwnSide.byKey(
-                OwnSide.originals(own.claims(service)).values().stream().filter(Instance::isPersistent));
-        Map<InstanceKey, Instance> theirs = OwnSide.byKey(
-                details == null ? Stream.of() : details.instances().stream().filter(Instance::isPersistent));
-        List<String> differences = new ArrayList<>();
-        for (InstanceKey key : Sets.union(ours.keySet(), theirs.keySet())) {
-            Instance here = ours.get(key);
-            Instance there = theirs.get(key);
-            String what = "instance " + Text.address(key.ip(), key.port());
-            String health = id("health of " + key);
-            differences.addAll(merge(
-                    id(key.toString()),
-                    what,
-                    digest(here),
-                    digest(there),
-                    mirror.prefersOurs(),
-                    () -> {
-                        if (there != null) {
-                            own.check(there);
-                            own.execute(new DurableCommand.RegisterPersistentInstances(
-                                    service, List.of(there), InstanceMatch.KEY));
-                            mirror.agreed().set(health, Agreed.digest(there.isHealthy()));
-                        } else if (mayBeIncomplete) {
-                            again(WantedCopies.RETURN_MS / 4);
-                            throw RegistryException.unavailable(
-                                    "it is missing there, but the source may still be starting");
-                        } else {
-                            own.execute(new DurableCommand.DeregisterPersistentInstances(
-                                    service, List.of(key), InstanceMatch.KEY));
-                        }
-                    },
-                    () -> {
-                        if (here != null) {
-                            source.register(service, here);
-                            mirror.agreed().set(health, Agreed.digest(here.isHealthy()));
-                        } else if (there != null) {
-                            source.deregister(service, there);
-                        }
-                    }));
-            if (here != null
-                    && there != null
-                    && digest(here) == digest(there)
-                    && !HealthCheck.of(settings, here).isSome()) {
-                // No check finds it out, so operators set it.
-                differences.addAll(merge(
-                        health,
-                        "the health of " + what,
-                        Agreed.digest(here.isHealthy()),
-                        Agreed.digest(there.isHealthy()),
-                        mirror.prefersOurs(),
-                        () -> own.execute(new DurableCommand.SetHealth(service, key, there.isHealthy())),
-                        () -> source.register(service, here)));
-            }
-        }
-        // Those that both sides lack now.
-        Set<String> present = Sets.union(ours.keySet(), theirs.keySet()).stream()
-                .flatMap(key -> Stream.of(id(key.toString()), id("health of " + key)))
-                .collect(Collectors.toSet());
-        for (String id : List.copyOf(ids)) {
-            if (id.lastIndexOf('@') > subject().length() && !present.contains(id)) {
-                mirror.agreed().decide(id, Agreed.ABSENT, Agreed.ABSENT, mirror.nowMs());
-                if (mirror.agreed().isSent(id)) {
-                    again(Agreed.SHOWN_WITHIN_MS);
-                } else {
-                    ids.remove(id);
-                }
-            }
-        }
-        return differences;
+        return merge(
+                        ValueKind.INSTANCE,
+                        view,
+                        SubjectData.instancePart(key),
+                        name(key),
+                        view.data().effective(key),
+                        there)
+                .run(
+                        value -> {
+                            if (value != null) {
+                                registerHere(value, view.data().overrides().get(key));
+                            } else if (mayBeIncomplete) {
+                                again(WantedCopies.RETURN_MS / 4);
+                                throw RegistryException.unavailable(
+                                        "it is missing there, but the source may still be starting");
+                            } else {
+                                own.copy(new DurableCommand.DeregisterPersistentInstances(
+                                        service, List.of(key), InstanceMatch.KEY));
+                            }
+                        },
+                        value -> {
+                            if (value == null) {
+                                source.deregister(service, Objects.requireNonNull(there));
+                            } else if (there == null) {
+                                source.register(service, value);
+                                agreeOnHealth(value);
+                            } else {
+                                // Its health needs a change of its own.
+                                source.register(service, value.withHealthy(there.isHealthy()));
+                            }
+                        });
     }
 
-    private static Map<String, String> metadata(ServiceSettings settings) {
+    private void registerHere(Instance instance, @Nullable InstanceOverride override) {
+        own.check(instance);
+        own.copy(new DurableCommand.RegisterPersistentInstances(service, List.of(instance), InstanceMatch.KEY));
+        agreeOnHealth(instance);
+        if (override != null && !override.applyTo(instance).equals(instance)) {
+            // It would hide the newer values.
+            own.copy(new DurableCommand.RemoveOverride(service, instance.key()));
+        }
+    }
+
+    private void agreeOnHealth(Instance instance) {
+        mirror.agreed().set(id(SubjectData.healthPart(instance.key())), ValueKind.HEALTH.digest(instance));
+    }
+
+    /** Mirrors the health if no check finds it out, so that operators set it. */
+    private List<String> mergeHealth(Source source, ChangeJournal.View view, InstanceKey key, @Nullable Instance there)
+            throws IOException {
+        String part = SubjectData.healthPart(key);
+        Instance here = view.data().effective(key);
+        if (here == null || there == null || digest(here) != digest(there)) {
+            return List.of();
+        } else if (HealthCheck.of(view.data().settings(), here).isSome()) {
+            settle(view.changes().get(part));
+            return List.of();
+        }
+        return merge(ValueKind.HEALTH, view, part, "the health of " + name(key), here, there)
+                .run(
+                        value -> own.copy(new DurableCommand.SetHealth(service, key, there.isHealthy())),
+                        value -> source.register(service, here));
+    }
+
+    private static String name(InstanceKey key) {
+        return "instance " + Text.address(key.ip(), key.port());
+    }
+
+    static Map<String, String> metadata(ServiceSettings settings) {
         return Objects.requireNonNullElse(settings.declared(), Map.of());
     }
 
@@ -259,8 +296,9 @@ final class ServiceMirror extends Item {
     }
 
     private synchronized void forget() {
-        ids.forEach(id -> mirror.agreed().set(id, Agreed.ABSENT));
-        ids.clear();
+        List.copyOf(parts).forEach(part -> mirror.agreed().set(id(part), Agreed.ABSENT));
+        parts.clear();
+        vacant.clear();
     }
 
     /** What another server changes from now on must not look like a change of one side later. */

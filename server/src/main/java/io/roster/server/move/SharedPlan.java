@@ -9,6 +9,7 @@ import io.roster.proto.cluster.v1.MovePlan;
 import io.roster.proto.cluster.v1.MoveQuestion;
 import io.roster.proto.cluster.v1.SavedMove;
 import io.roster.proto.v1.MoveStatus;
+import io.roster.server.durable.ChangeJournal;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.operator.MemberView;
 import io.roster.server.operator.Members;
@@ -43,6 +44,7 @@ final class SharedPlan {
     static final long SILENT_MS = 90_000;
 
     private final Members members;
+    private final ChangeJournal journal;
     private final @Nullable Path file;
     private final Function<MoveQuestion, MoveAnswer.Builder> own;
     private final Runnable onChange;
@@ -63,8 +65,13 @@ final class SharedPlan {
      * @param onChange called after each change of the plan
      */
     SharedPlan(
-            Members members, @Nullable Path file, Function<MoveQuestion, MoveAnswer.Builder> own, Runnable onChange) {
+            Members members,
+            ChangeJournal journal,
+            @Nullable Path file,
+            Function<MoveQuestion, MoveAnswer.Builder> own,
+            Runnable onChange) {
         this.members = members;
+        this.journal = journal;
         this.file = file;
         this.own = own;
         this.onChange = onChange;
@@ -89,6 +96,20 @@ final class SharedPlan {
             plan = saved.getPlan();
             // In a cluster, other servers have gone on meanwhile.
             agreed = new Agreed(members.all().isEmpty() ? saved.getAgreedMap() : Map.of());
+            updateJournal();
+        }
+        if (plan.getState() == MoveStatus.State.STATE_RUNNING
+                && plan.getId().equals(saved.getPlan().getId())) {
+            journal.expectGeneration(saved.getJournalGeneration());
+        }
+    }
+
+    /** The journal records only while the plan runs. */
+    synchronized void updateJournal() {
+        if (plan.getState() == MoveStatus.State.STATE_RUNNING) {
+            journal.follow(plan.getId(), plan.getSource().getNamespacesList());
+        } else {
+            journal.end();
         }
     }
 
@@ -128,13 +149,23 @@ final class SharedPlan {
         if (!next.getId().equals(plan.getId()) || next.getState() != plan.getState()) {
             agreed = new Agreed(Map.of());
         }
+        boolean isStarted = next.getId().equals(plan.getId())
+                && plan.getState() != MoveStatus.State.STATE_RUNNING
+                && next.getState() == MoveStatus.State.STATE_RUNNING;
         plan = next;
+        updateJournal();
+        if (isStarted) {
+            journal.offerAll();
+        }
         save();
         onChange.run();
     }
 
     /** Writes the file if it would change. A check is not saved. */
     synchronized void save() {
+        // In this order: the saved journal is never older than the saved agreements.
+        Map<String, Long> values = agreed.all();
+        journal.save();
         boolean isRunning = plan.getState() == MoveStatus.State.STATE_RUNNING;
         if (file == null || (!isRunning && saved.getPlan().getState() != MoveStatus.State.STATE_RUNNING)) {
             return;
@@ -147,7 +178,8 @@ final class SharedPlan {
                 .build();
         SavedMove next = SavedMove.newBuilder()
                 .setPlan(isRunning ? plan : ended)
-                .putAllAgreed(agreed.all())
+                .putAllAgreed(values)
+                .setJournalGeneration(isRunning ? journal.generation() : 0)
                 .build();
         try {
             if (!next.equals(saved)) {
@@ -189,6 +221,10 @@ final class SharedPlan {
                 ? asked.getVersion()
                 : 0;
         if (!all.isEmpty()) {
+            List<MoveAnswer> others = answers.values().stream().skip(1).toList();
+            journal.learn(
+                    others.stream().map(MoveAnswer::getJournal).toList(),
+                    !others.stream().allMatch(MoveAnswer::hasJournal));
             Set<String> reaching =
                     Maps.filterValues(answers, MoveAnswer::getReachesSource).keySet();
             Set<String> working = Maps.filterEntries(
@@ -216,6 +252,7 @@ final class SharedPlan {
             }
             MovePlan known = plan;
             MoveAnswer.Builder answer = own.apply(question).setVersion(known.getVersion());
+            answer.setJournal(journal.report());
             return (known.getVersion() != question.getVersion() && known.getVersion() != 0
                             ? answer.setPlan(known)
                             : answer)

@@ -5,6 +5,7 @@ package io.roster.server.move;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
+import io.roster.proto.cluster.v1.ChangeSubject;
 import io.roster.proto.cluster.v1.MovePlan;
 import io.roster.proto.v1.MoveStatus;
 import io.roster.proto.v1.StartMoveRequest;
@@ -12,6 +13,7 @@ import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.durable.Subjects;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Text;
@@ -130,6 +132,7 @@ final class SourceMirror implements Source.Listener {
             findOwnNames();
             items().forEach(Item::request);
         }
+        own.journal().takeChanged().forEach(this::onPending);
         long nowMs = nowMs();
         items().forEach(item -> item.tick(nowMs));
         boolean isEqual = problem().isEmpty()
@@ -148,6 +151,17 @@ final class SourceMirror implements Source.Listener {
                 }
             });
             own.configKeys(namespace).forEach(this::add);
+        }
+        own.journal().subjects().forEach(this::onPending);
+    }
+
+    /** A change is compared also if neither side lists its subject any more, so that it does not stay pending. */
+    private void onPending(ChangeSubject subject) {
+        switch (subject.getKind()) {
+            case KIND_CONFIG -> onConfig(Subjects.config(subject));
+            case KIND_SERVICE ->
+                Stream.ofNullable(add(Subjects.service(subject))).forEach(item -> item.durable.request());
+            default -> namespaces.request();
         }
     }
 
@@ -203,7 +217,7 @@ final class SourceMirror implements Source.Listener {
         item.stop();
         services.remove(service, item);
         // It may have returned just now.
-        if (own.registry().exists(service)) {
+        if (own.registry().exists(service) || own.journal().hasChanges(Subjects.of(service))) {
             onService(service);
         }
     }

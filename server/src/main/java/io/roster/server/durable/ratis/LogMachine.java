@@ -125,7 +125,7 @@ final class LogMachine extends BaseStateMachine {
     private void load() throws IOException {
         SingleFileSnapshotInfo latest = storage.loadLatestSnapshot();
         if (latest != null) {
-            applier.load(latest.getFile().getPath());
+            applier.load(latest.getFile().getPath(), latest.getIndex());
             snapshotBytes = latest.getFile().getFileSize();
             digests.restart(latest.getIndex(), applier.digest());
             setLastAppliedTermIndex(latest.getTermIndex());

@@ -1,0 +1,150 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.durable;
+
+import com.google.common.collect.Sets;
+import io.roster.proto.cluster.v1.ChangeSubject;
+import io.roster.server.config.ConfigEntry;
+import io.roster.server.config.ConfigVersion;
+import io.roster.server.config.GrayVersion;
+import io.roster.server.core.model.ClusterSettings;
+import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.InstanceOverride;
+import io.roster.server.core.model.Namespace;
+import io.roster.server.core.model.ServiceSettings;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The durable data of one configuration, service or namespace at one moment; the components of the other two kinds are
+ * empty. Its values are called parts. Immutable.
+ *
+ * @param instances the persistent ones, as they were registered
+ */
+public record SubjectData(
+        @Nullable ConfigEntry config,
+        @Nullable Namespace namespace,
+        ServiceSettings settings,
+        Map<InstanceKey, Instance> instances,
+        Map<InstanceKey, InstanceOverride> overrides) {
+    /** The part that is a namespace, or the version of a configuration for all clients. A gray version has its name. */
+    public static final String MAIN = "";
+
+    public static final String SETTINGS = "settings";
+
+    static final SubjectData EMPTY = new SubjectData(null, null, ServiceSettings.DEFAULT, Map.of(), Map.of());
+
+    /** What a command has done to one part. */
+    record Edit(String part, Fields before, Fields after) {}
+
+    public static String clusterPart(String name) {
+        return "cluster " + name;
+    }
+
+    public static String instancePart(InstanceKey key) {
+        return key.toString();
+    }
+
+    public static String healthPart(InstanceKey key) {
+        return "health of " + key;
+    }
+
+    static SubjectData of(DurableState state, ChangeSubject subject) {
+        return switch (subject.getKind()) {
+            case KIND_CONFIG ->
+                new SubjectData(
+                        state.configs().find(Subjects.config(subject)),
+                        null,
+                        ServiceSettings.DEFAULT,
+                        Map.of(),
+                        Map.of());
+            case KIND_NAMESPACE ->
+                new SubjectData(
+                        null, state.namespace(subject.getNamespace()), ServiceSettings.DEFAULT, Map.of(), Map.of());
+            case KIND_SERVICE -> state.services().copy(Subjects.service(subject));
+            case KIND_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalArgumentException("a subject of an unknown kind");
+        };
+    }
+
+    /** A persistent instance with the effect of its override; null if there is none. */
+    public @Nullable Instance effective(InstanceKey key) {
+        Instance instance = instances.get(key);
+        InstanceOverride override = overrides.get(key);
+        return instance == null || override == null ? instance : override.applyTo(instance);
+    }
+
+    public ClusterSettings cluster(String name) {
+        return settings.clusters().getOrDefault(name, ClusterSettings.DEFAULT);
+    }
+
+    /**
+     * The parts that a command has changed. Publishing or registering the same value again counts, too: it confirms that the
+     * value shall exist.
+     *
+     * @param registered the instances that the command has registered
+     */
+    List<Edit> editsSince(SubjectData before, Set<InstanceKey> registered) {
+        List<Edit> edits = new ArrayList<>();
+        Map<String, ConfigVersion> earlier = before.versions();
+        Map<String, ConfigVersion> present = versions();
+        for (String gray : Sets.union(earlier.keySet(), present.keySet())) {
+            if (!Objects.equals(earlier.get(gray), present.get(gray))) {
+                edits.add(new Edit(gray, before.fields(earlier.get(gray)), fields(present.get(gray))));
+            }
+        }
+        compare(MAIN, before.namespace, namespace, Fields::of).ifPresent(edits::add);
+        compare(SETTINGS, before.settings, settings, Fields::of).ifPresent(edits::add);
+        for (String name : Sets.union(
+                before.settings.clusters().keySet(), settings.clusters().keySet())) {
+            compare(clusterPart(name), before.cluster(name), cluster(name), Fields::of)
+                    .ifPresent(edits::add);
+        }
+        for (InstanceKey key : Sets.union(before.instances.keySet(), instances.keySet())) {
+            Instance former = before.effective(key);
+            Instance next = effective(key);
+            if (!Objects.equals(former, next)) {
+                compare(instancePart(key), former, next, Fields::of).ifPresent(edits::add);
+                compare(healthPart(key), former, next, Fields::ofHealth).ifPresent(edits::add);
+            }
+            if (next != null
+                    && registered.contains(key)
+                    && former != null
+                    && Fields.of(former).equals(Fields.of(next))) {
+                edits.add(new Edit(instancePart(key), Fields.of(former), Fields.of(next)));
+            }
+        }
+        return edits;
+    }
+
+    private static <V> Optional<Edit> compare(
+            String part, @Nullable V former, @Nullable V next, Function<V, Fields> split) {
+        Fields before = former == null ? Fields.ABSENT : split.apply(former);
+        Fields after = next == null ? Fields.ABSENT : split.apply(next);
+        return before.equals(after) ? Optional.empty() : Optional.of(new Edit(part, before, after));
+    }
+
+    private Map<String, ConfigVersion> versions() {
+        Map<String, ConfigVersion> all = new HashMap<>();
+        if (config != null) {
+            config.grays().forEach(gray -> all.put(gray.name(), gray.version()));
+            Optional.ofNullable(config.current()).ifPresent(current -> all.put(MAIN, current));
+        }
+        return all;
+    }
+
+    private Fields fields(@Nullable ConfigVersion version) {
+        if (config == null || version == null) {
+            return Fields.ABSENT;
+        }
+        GrayVersion gray = config.gray(version.gray());
+        return Fields.of(version.digest(), version.attributes(), gray == null ? null : gray.rule());
+    }
+}
