@@ -53,7 +53,7 @@ class ReleasedExportsTest {
         for (JsonNode listed : client.require("roster.v1.Config/List {namespace:'" + namespace + "'}")
                 .path("configs")) {
             JsonNode config = client.require("roster.v1.Config/Get {key:" + listed.path("key") + '}');
-            for (String field : List.of("content", "type", "app", "description")) {
+            for (String field : List.of("content", "type", "app", "description", "encryptedDataKey")) {
                 fields.put(config.at("/key/dataId").asText() + '.' + field, config.required(field));
             }
         }
