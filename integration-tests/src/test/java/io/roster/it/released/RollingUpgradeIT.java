@@ -108,12 +108,24 @@ class RollingUpgradeIT {
         return servers.client(server).require("roster.v1.Operator/ListMembers {}");
     }
 
-    /** The first change makes a cluster create its log. A released server rejects that change if this takes long. */
     private void createLog() throws Exception {
-        servers.client(0).call(publication("creates-the-log", "1"));
+        IntStream.range(0, servers.size())
+                .forEach(server -> await("released server " + server + " has joined the log")
+                        .atMost(Timeouts.PROCESS)
+                        .until(() -> joinLog(server)));
         awaitLogOnAll();
         assertThatItWorks(0, publication("first", "1"));
         awaitLogOnAll();
+    }
+
+    /** A released server opens its log for a change. If joining takes long, it rejects that one and waits for the next. */
+    private boolean joinLog(int server) throws Exception {
+        boolean hasJoined =
+                members(server).at("/durableLog/servers").toString().contains('"' + servers.name(server) + '"');
+        if (!hasJoined) {
+            servers.client(server).call(publication("opens-the-log", "1"));
+        }
+        return hasJoined;
     }
 
     private void awaitLogOnAll() {

@@ -29,6 +29,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -126,7 +127,8 @@ final class TextClient implements AutoCloseable {
 
                     @Override
                     public void onClose(Status status, Metadata trailers) {
-                        received.add(END + status.getCode());
+                        received.add(
+                                END + status.getCode() + ' ' + Objects.requireNonNullElse(status.getDescription(), ""));
                     }
                 },
                 new Metadata());
@@ -152,9 +154,12 @@ final class TextClient implements AutoCloseable {
         } else if (!last.startsWith(END)) {
             last = next(received);
         }
-        return Answer.of(
-                last.startsWith(END) ? last.substring(END.length()) : Status.Code.OK.toString(),
-                method.isServerStreaming() ? answers.toString() : String.join("", answers));
+        String body = method.isServerStreaming() ? answers.toString() : String.join("", answers);
+        if (!last.startsWith(END)) {
+            return Answer.of(Status.Code.OK.toString(), body);
+        }
+        String[] codeAndDescription = last.substring(END.length()).split(" ", 2);
+        return Answer.of(codeAndDescription[0], body.isEmpty() ? codeAndDescription[1] : body);
     }
 
     private static String next(BlockingQueue<String> received) throws InterruptedException {
