@@ -44,7 +44,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /**
  * The server is killed and started again while many clients are connected. They need longer to return than a fixed time
  * would allow, because the server limits how many connect per second. Some give up their first handshake, as
- * on a busy machine, and try again after their grace period. No list may become shorter meanwhile.
+ * on a busy machine, and try again after all others. No list may become shorter meanwhile.
  *
  * <p>The short form has 800 streams and a low limit. The long form has the default settings of the server:
  * {@code -Droster.it.streams=20000}. {@code -Droster.it.sdkClients} sets how many of the streams belong to SDK clients.
@@ -68,6 +68,8 @@ class RestartAtScaleIT {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final AtomicInteger registered = new AtomicInteger();
     private final AtomicInteger resumed = new AtomicInteger();
+    private final AtomicInteger lostSessions = new AtomicInteger();
+    private final List<Provider> late = new CopyOnWriteArrayList<>();
 
     @Test
     void noListBecomesShorterWhileManyClientsReturn() throws Exception {
@@ -102,10 +104,19 @@ class RestartAtScaleIT {
             try (RosterProcess second = RosterProcess.startOn(first.port(), settings)) {
                 assertThat(sizes(second)).as("lists of the first moment").containsOnly(STREAMS / SERVICES);
                 await().atMost(Timeouts.PROCESS)
+                        .until(() -> late.size() == FAILED_RECONNECTS
+                                && registered.get() == STREAMS - SDK_CLIENTS - FAILED_RECONNECTS);
+                // Longer than the grace period, also than that after a process pause, if the others took 7 s.
+                var unused = timer.schedule(() -> late.forEach(Provider::connect), 3, TimeUnit.SECONDS);
+                await().atMost(Timeouts.PROCESS)
                         .until(() -> second.output().stream().anyMatch(line -> line.contains("startup grace ended")));
                 assertThat(registered.get()).as("clients that have returned").isEqualTo(STREAMS - SDK_CLIENTS);
                 assertThat(sdkClients)
                         .allMatch(client -> client.serverStatus().state() == ServerStatus.State.CONNECTED);
+                // The consumer may return too late to see a removal: the rate limit holds for it, too.
+                assertThat(lostSessions)
+                        .as("clients that the server has removed")
+                        .hasValue(0);
                 assertThat(resumed).hasValueGreaterThan(FAILED_RECONNECTS);
                 assertThat(consumer.getServices("")).hasSize(SERVICES);
                 for (List<ServiceEvent> ofService : events) {
@@ -212,6 +223,9 @@ class RestartAtScaleIT {
         @Override
         public void onNext(ServerMessage message) {
             if (message.hasWelcome() && number % 2 == 0) {
+                if (!session.isEmpty() && !message.getWelcome().getResumed()) {
+                    lostSessions.incrementAndGet();
+                }
                 session = message.getWelcome().getSession();
             }
             if (message.getWelcome().getResumed() && resumed.incrementAndGet() <= FAILED_RECONNECTS) {
@@ -225,12 +239,15 @@ class RestartAtScaleIT {
 
         @Override
         public void onError(Throwable broken) {
+            if (hasGivenUp) {
+                late.add(this);
+                return;
+            }
             long pushbackMs = pushbackMs(broken);
             long delayMs =
                     pushbackMs > 0 ? pushbackMs : ThreadLocalRandom.current().nextLong(100, 1_000);
             if (!timer.isShutdown()) {
-                var unused = timer.schedule(
-                        this::connect, hasGivenUp ? GRACE_PERIOD_MS + 2_000 : delayMs, TimeUnit.MILLISECONDS);
+                var unused = timer.schedule(this::connect, delayMs, TimeUnit.MILLISECONDS);
             }
         }
 
