@@ -181,6 +181,7 @@ final class ServerPorts {
     private GrpcEndpoint openGrpc(PortConfig port, Supplier<ServerState> state) throws IOException {
         RequestLimits requests =
                 new RequestLimits(config.count(Setting.MAX_MESSAGE_BYTES), config.count(Setting.REQUESTS_PER_SECOND));
+        base.node().startupGrace().watchConnections(port.limits().connections()::openedCount);
         try {
             return GrpcEndpoint.open(
                     port,

@@ -36,6 +36,12 @@ public final class StartupGrace {
     /** Up to one connect per this many clients counts as none. */
     private static final int IGNORED_PART = 100;
 
+    /** More connections without a handshake than the probes of load balancers open in a second. */
+    private static final int STALLED_PER_SECOND = 10;
+
+    /** A check that is this late shows that the server could not accept clients. */
+    private static final long LATE_MS = 1_000;
+
     private final EventLoop loop;
     private final long quietMs;
     private final long maxMs;
@@ -43,6 +49,7 @@ public final class StartupGrace {
     private final IntSupplier clients;
     private final List<Runnable> tasks = new ArrayList<>();
     private volatile boolean isOver;
+    private volatile LongSupplier connections = () -> 0;
     private volatile BooleanSupplier expectsRetries = () -> false;
     private volatile EarlierState earlier = EarlierState.UNKNOWN;
     private volatile long startMs;
@@ -62,6 +69,11 @@ public final class StartupGrace {
     private long lastConnectMs;
 
     private long lastCheckMs;
+
+    /** The connections without a handshake, and when they were counted. */
+    private long stalled;
+
+    private long stalledAtMs;
 
     /**
      * @param quietMs it ends when hardly any client has connected for this time; 0: there is no startup grace
@@ -86,6 +98,7 @@ public final class StartupGrace {
         startMs = loop.nowMs();
         quietSinceMs = startMs;
         lastCheckMs = startMs;
+        stalledAtMs = startMs;
         connectsBefore = connects.getAsLong();
         if (!isOver) {
             timer = loop.every(Math.max(1, quietMs / CHECKS), this::check);
@@ -95,6 +108,11 @@ public final class StartupGrace {
     /** Lets it last while clients wait for the retry times that a rate limit has given them. */
     public void awaitRetries(BooleanSupplier areExpected) {
         expectsRetries = areExpected;
+    }
+
+    /** Lets it last while many of the gRPC connections since the start do not get as far as a handshake. */
+    public void watchConnections(LongSupplier opened) {
+        connections = opened;
     }
 
     public boolean isOver() {
@@ -151,6 +169,10 @@ public final class StartupGrace {
             connectsWhenQuiet = lastConnects;
             quietSinceMs = lastCheckMs;
         }
+        if (countStalled(nowMs) || nowMs - lastCheckMs - quietMs / CHECKS >= LATE_MS) {
+            // The server is overloaded, not quiet: clients give up before it reads their handshakes.
+            quietSinceMs = nowMs;
+        }
         lastCheckMs = nowMs;
         // In a large server, single clients may always connect, so that it cannot wait for the last one for ever.
         boolean isRegistering =
@@ -159,6 +181,17 @@ public final class StartupGrace {
         if (isQuiet || nowMs - startMs >= maxMs) {
             finish(nowMs);
         }
+    }
+
+    /** Counts the connections without a handshake once a second; true if there are many new ones. */
+    private boolean countStalled(long nowMs) {
+        if (nowMs - stalledAtMs < 1_000) {
+            return false;
+        }
+        long before = stalled;
+        stalled = connections.getAsLong() - lastConnects;
+        stalledAtMs = nowMs;
+        return stalled - before >= STALLED_PER_SECOND;
     }
 
     /** Ends it now, because an operator knows that all clients are back; has no effect if it is over. */

@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -22,6 +23,7 @@ public final class ConnectionLimit {
 
     private final ConcurrentMap<InetAddress, Integer> byAddress = new ConcurrentHashMap<>();
     private final AtomicInteger connections = new AtomicInteger();
+    private final LongAdder opened = new LongAdder();
     private final String setting;
     private final int max;
     private final int maxPerAddress;
@@ -48,6 +50,7 @@ public final class ConnectionLimit {
      *     #leave} in both cases.
      */
     public boolean enter(InetAddress from, BooleanSupplier makeRoom) {
+        opened.increment();
         if (byAddress.merge(ClientNetwork.of(from), 1, Integer::sum) > maxPerAddress) {
             connections.incrementAndGet();
             reject(from, "connections-per-address", maxPerAddress);
@@ -73,6 +76,11 @@ public final class ConnectionLimit {
     /** The present number of connections. */
     public int count() {
         return connections.get();
+    }
+
+    /** The number of connections since the start, rejected ones included. */
+    public long openedCount() {
+        return opened.sum();
     }
 
     /** The number of rejected connections since the start. */

@@ -9,7 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.proto.v1.ClientMessage;
 import io.roster.proto.v1.Have;
 import io.roster.proto.v1.Subscribe;
+import io.roster.server.client.StartupGrace;
 import io.roster.server.fixture.TestNode;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +71,28 @@ class StartupGraceTest {
         }
 
         startupGraceLastsAsLongAsClientsConnect();
+    }
+
+    @Test
+    void manyConnectionsWithoutAHandshakeExtendItButProbesDoNot() {
+        AtomicLong connections = new AtomicLong();
+        StartupGrace grace = wire.node().node().startupGrace();
+        grace.watchConnections(connections::get);
+        for (int second = 0; second < 30; second++) {
+            assertThat(grace.isOver()).as("after %d s", second).isFalse();
+            connections.addAndGet(second < 20 ? 50 : 3);
+            wire.node().advance(1_000);
+        }
+        assertThat(grace.isOver()).isTrue();
+    }
+
+    @Test
+    void aProcessPauseIsNoQuietTime() {
+        wire.node().advance(1_000);
+        wire.node().loops().freeze(10_000);
+        wire.node().advance(9_000);
+
+        assertThat(remainingMs()).isPositive();
     }
 
     /** Returns the rest of startup grace, as a new client receives it. */
