@@ -17,6 +17,13 @@ public sealed interface ConfigCommand {
     record Condition(@Nullable Long revision, @Nullable String md5) {
 
         public static final Condition NONE = new Condition(null, null);
+
+        private static final int MD5_LENGTH = 32;
+
+        /** A longer string is no MD5, so it differs from each content. It would be written to the log. */
+        public Condition {
+            md5 = md5 != null && md5.length() > MD5_LENGTH ? "?" : md5;
+        }
     }
 
     /**

@@ -4,6 +4,7 @@ package io.roster.server.config;
 
 import com.google.common.base.CharMatcher;
 import io.roster.server.outcome.RegistryException;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -87,6 +88,12 @@ public final class ConfigRules {
         }
     }
 
+    /** Checks and encodes a content. */
+    public static byte[] content(String content) {
+        length("content", content, MAX_CONTENT_BYTES);
+        return content(content.getBytes(StandardCharsets.UTF_8), content.isBlank());
+    }
+
     /** Checks a content; one of white space alone is refused, as in Nacos. */
     public static byte[] content(byte[] content, boolean isBlank) {
         if (isBlank) {
@@ -100,7 +107,7 @@ public final class ConfigRules {
 
     /** A type as Nacos spells it: {@code yaml} for {@code YML}. An unknown one stays as it is. */
     public static String usualType(String type) {
-        return TYPES.getOrDefault(type.toLowerCase(Locale.ROOT), type);
+        return type.length() > MAX_SHORT_TEXT ? type : TYPES.getOrDefault(type.toLowerCase(Locale.ROOT), type);
     }
 
     /** The type that the end of a name stands for, or null. */
@@ -123,6 +130,7 @@ public final class ConfigRules {
     }
 
     private static void tags(@Nullable String tags) {
+        length("tags", tags, MAX_TAGS * (MAX_TAG_TEXT + 1) - 1);
         String[] all = tags == null ? new String[0] : tags.split(",", -1);
         if (all.length > MAX_TAGS) {
             throw RegistryException.invalid("tags", all.length + " tags", "at most " + MAX_TAGS);
@@ -149,9 +157,21 @@ public final class ConfigRules {
         return CharMatcher.javaIsoControl().removeFrom(text).strip();
     }
 
+    /** Checks the length of an expression. This comes before its {@link GrayRule} is created, which splits it. */
+    public static String expression(String expression) {
+        length("rule", expression, MAX_SCHEMA);
+        return expression;
+    }
+
+    /** The name of a gray version to remove. One that is too long is cut, so it stays out of the log and still names none. */
+    public static String removedGray(String name) {
+        return name.length() > MAX_TEXT ? name.substring(0, MAX_TEXT + 1) : name;
+    }
+
     /** Checks the name and the rule of a gray version. */
     public static GrayRule gray(String name, GrayRule rule) {
         name("gray", name, MAX_TEXT);
+        expression(rule.expression());
         String problem = rule.problem();
         if (problem != null) {
             throw RegistryException.invalid("rule", rule.expression(), problem);
@@ -159,7 +179,6 @@ public final class ConfigRules {
         if (rule.kind() == GrayRule.Kind.TAG && rule.expression().length() > MAX_TAG) {
             throw RegistryException.invalid("tag", rule.expression(), "at most " + MAX_TAG + " characters");
         }
-        length("rule", rule.expression(), MAX_SCHEMA);
         return rule;
     }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.dataformat.toml.TomlMapper;
 import com.google.common.collect.Iterators;
@@ -38,7 +39,9 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  */
 public final class ConfigSyntax {
 
+    /** Keys come from clients, so the factory does not remember them. */
     private static final JsonFactory JSON = JsonFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
 
@@ -50,9 +53,11 @@ public final class ConfigSyntax {
     /** Levels of lists and maps in YAML; the parsers of JSON and TOML have the same limit. */
     private static final int MAX_DEPTH = 1_000;
 
-    private static final LoadSettings YAML = LoadSettings.builder()
-            .setCodePointLimit(ConfigRules.MAX_CONTENT_BYTES)
-            .build();
+    /** Keys of JSON after so many are not compared with each other: each needs some 100 bytes for that. */
+    private static final long MAX_COMPARED_KEYS = Runtime.getRuntime().maxMemory() >> 10;
+
+    /** The YAML parser copies an unfinished word whenever it reads on. With a small buffer, a long word would take minutes. */
+    private static final int MAX_YAML_READS = 16;
 
     private ConfigSyntax() {}
 
@@ -99,7 +104,12 @@ public final class ConfigSyntax {
             if (parser.nextToken() == null) {
                 return at(1, 1, "there is no value");
             }
-            parser.skipChildren();
+            long keys = 0;
+            while (!parser.getParsingContext().inRoot()) {
+                if (parser.nextToken() == JsonToken.FIELD_NAME && ++keys > MAX_COMPARED_KEYS) {
+                    parser.disable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+                }
+            }
             if (parser.nextToken() != null) {
                 JsonLocation second = parser.currentTokenLocation();
                 return at(second.getLineNr(), second.getColumnNr(), "there is a second value");
@@ -127,8 +137,12 @@ public final class ConfigSyntax {
      * @return throws a {@link YamlEngineException} at the first mistake
      */
     static Iterator<Event> yamlEvents(String content) {
+        LoadSettings settings = LoadSettings.builder()
+                .setCodePointLimit(ConfigRules.MAX_CONTENT_BYTES)
+                .setBufferSize(Math.max(1_024, content.length() / MAX_YAML_READS))
+                .build();
         AtomicInteger depth = new AtomicInteger();
-        return Iterators.transform(new Parse(YAML).parseString(content).iterator(), event -> {
+        return Iterators.transform(new Parse(settings).parseString(content).iterator(), event -> {
             int step = event instanceof CollectionStartEvent ? 1 : event instanceof CollectionEndEvent ? -1 : 0;
             if (depth.addAndGet(step) > MAX_DEPTH) {
                 throw new ParserException("more than " + MAX_DEPTH + " levels", event.getStartMark());

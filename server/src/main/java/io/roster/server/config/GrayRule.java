@@ -77,9 +77,9 @@ public final class GrayRule {
         return address == null ? text : address.getHostAddress();
     }
 
-    /** A rule for clients with these addresses. */
+    /** A rule for clients with these addresses; throws INVALID_ARGUMENT if the list is too long. */
     public static GrayRule addresses(String addresses) {
-        return new GrayRule(Kind.ADDRESS, addresses, Integer.MAX_VALUE);
+        return new GrayRule(Kind.ADDRESS, ConfigRules.expression(addresses), Integer.MAX_VALUE);
     }
 
     /** A rule for clients with this tag. */

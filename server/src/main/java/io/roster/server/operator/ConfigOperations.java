@@ -248,7 +248,8 @@ public final class ConfigOperations {
         ConfigEntry entry = all().find(key);
         // Older servers know the command without the flag.
         boolean keepsGray = gray.isEmpty() && entry != null && !entry.grays().isEmpty();
-        return new ConfigCommand.Remove(key, gray, ConfigCommand.Condition.NONE, change, keepsGray);
+        return new ConfigCommand.Remove(
+                key, ConfigRules.removedGray(gray), ConfigCommand.Condition.NONE, change, keepsGray);
     }
 
     /** The quotas of the namespaces and groups that a caller may read, sorted. */

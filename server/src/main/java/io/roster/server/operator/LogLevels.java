@@ -14,6 +14,9 @@ final class LogLevels {
 
     private static final Set<String> LEVELS = Set.of("TRACE", "DEBUG", "INFO", "WARN", "ERROR", "OFF");
 
+    /** Logback creates and keeps a logger for each part of a name. */
+    private static final int MAX_NAME = 512;
+
     private LogLevels() {}
 
     /**
@@ -24,7 +27,7 @@ final class LogLevels {
      *     embeds this server does not log with Logback
      */
     static String set(String logger, String level) {
-        if (logger.isEmpty()) {
+        if (logger.isEmpty() || logger.length() > MAX_NAME) {
             throw RegistryException.invalid("logger", logger, "a package, a class or ROOT");
         }
         if (!LEVELS.contains(level.toUpperCase(Locale.ROOT))) {

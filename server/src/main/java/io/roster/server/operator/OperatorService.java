@@ -26,6 +26,7 @@ import io.roster.server.security.AccessControl;
 import io.roster.server.security.AuthorizedRegistry;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import io.roster.server.text.Text;
 import io.roster.server.transport.PortLimits;
 import java.util.Collection;
 import java.util.Comparator;
@@ -165,7 +166,7 @@ public final class OperatorService {
                     .orElse(null);
         }
         if (client == null) {
-            throw RegistryException.notFound("client " + id + " does not exist");
+            throw RegistryException.notFound("client " + Text.shown(id) + " does not exist");
         }
         return client;
     }

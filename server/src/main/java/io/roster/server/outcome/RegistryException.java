@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.outcome;
 
+import io.roster.server.text.Text;
+
 /**
  * The refusal of a request. Each protocol has one table from {@link Code} to its own codes. The exception has no stack
  * trace, because it describes an error of the caller, not of the server.
@@ -33,7 +35,7 @@ public final class RegistryException extends RuntimeException {
     private final long retryAfterMs;
 
     private RegistryException(Code code, String field, String problem, String message, long retryAfterMs) {
-        super(message, null, false, false);
+        super(Text.shortened(message), null, false, false);
         this.code = code;
         this.field = field;
         this.problem = problem;

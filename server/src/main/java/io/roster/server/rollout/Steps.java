@@ -27,7 +27,7 @@ public record Steps(String text, NavigableMap<Integer, Long> timesMs) {
 
     /** Reads the steps of a request; an empty text stands for the default. */
     public static Steps of(String text) {
-        Steps steps = parse((text.isEmpty() ? DEFAULT : text.replace(" ", "")).split(",", -1));
+        Steps steps = parse((text.isEmpty() ? DEFAULT : text.replace(" ", "")).split(",", MAX_STEPS + 1));
         if (steps == null) {
             throw RegistryException.invalid(
                     "steps", text, "up to " + MAX_STEPS + " growing shares with their times, such as " + DEFAULT);

@@ -4,6 +4,7 @@ package io.roster.server.security;
 
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.Text;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -21,6 +22,7 @@ public final class AccountEditor {
     private static final int ATTEMPTS = 5;
 
     private static final int MAX_GRANTS = 100;
+    private static final int MAX_ROLES = 10_000;
     private static final int MAX_NAME_LENGTH = 512;
 
     private final UsersEditor file;
@@ -97,7 +99,7 @@ public final class AccountEditor {
                     PrincipalView.Kind.USER,
                     secret == null ? kept : secret,
                     checked(grants),
-                    roles,
+                    checkedRoles(roles),
                     present == null ? 0 : present.revision()));
         }));
     }
@@ -181,7 +183,10 @@ public final class AccountEditor {
 
     /** Removes a role; NOT_FOUND if there is none. */
     public CompletableFuture<Void> deleteRole(String name) {
-        return execute(new AccountCommand.RemoveRole(name));
+        return name.length() > MAX_NAME_LENGTH
+                ? CompletableFuture.failedFuture(
+                        RegistryException.notFound("role " + Text.shown(name) + " does not exist"))
+                : execute(new AccountCommand.RemoveRole(name));
     }
 
     private @Nullable Account find(String name) {
@@ -222,6 +227,14 @@ public final class AccountEditor {
             }
         }
         return grants;
+    }
+
+    /** Checks only the size; whether the roles exist is decided when the command is applied. */
+    private static List<String> checkedRoles(List<String> roles) {
+        if (roles.size() > MAX_ROLES || roles.stream().anyMatch(role -> role.length() > MAX_NAME_LENGTH)) {
+            throw RegistryException.invalid("roles", "too large", "at most " + MAX_ROLES + " names of roles");
+        }
+        return roles;
     }
 
     private static void checkName(String name) {

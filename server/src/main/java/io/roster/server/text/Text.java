@@ -13,6 +13,10 @@ import java.util.regex.Pattern;
 public final class Text {
 
     private static final int MAX_SHOWN = 300;
+
+    /** gRPC sends an error three times in its trailers, and clients accept 8 KiB of these. */
+    private static final int MAX_ERROR = 2_000;
+
     private static final Pattern TIME = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d)");
 
     private Text() {}
@@ -30,6 +34,13 @@ public final class Text {
                 .limit(MAX_SHOWN)
                 .forEach(point -> shown.appendCodePoint(Character.isISOControl(point) ? '?' : point));
         return shown.toString();
+    }
+
+    /** An error message without its middle if it is too long. Messages can repeat a value of any size from a request. */
+    public static String shortened(String message) {
+        return message.length() <= MAX_ERROR
+                ? message
+                : message.substring(0, MAX_SHOWN) + "..." + message.substring(message.length() - MAX_SHOWN);
     }
 
     /** Whether a text is a valid name: no white space, control, formatting, bidi or zero-width characters. */

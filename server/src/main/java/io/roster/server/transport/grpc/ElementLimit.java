@@ -20,9 +20,12 @@ public final class ElementLimit {
     private static final int CHECKED_FROM_BYTES = 64 << 10;
 
     /** More than ten thousand instances with ten entries of metadata each. */
-    private static final int MAX_ELEMENTS = 150_000;
+    public static final int MAX_ELEMENTS = 150_000;
 
-    private int count;
+    /** The parser keeps each unknown field in several objects, so it counts as this many elements. */
+    private static final int UNKNOWN_WEIGHT = 3;
+
+    private long count;
 
     private ElementLimit() {}
 
@@ -42,53 +45,44 @@ public final class ElementLimit {
         }
     }
 
-    /**
-     * Checks a message in JSON.
-     *
-     * @param json in UTF-8
-     * @throws RegistryException as {@link #check}; INVALID_ARGUMENT if it contains comments or other quotes, which the parser would
-     *     accept and which could hide elements
-     */
-    public static void checkJson(byte[] json) {
-        if (json.length < CHECKED_FROM_BYTES) {
-            return;
-        }
-        int elements = 0;
-        boolean isText = false;
-        for (int i = 0; i < json.length; i++) {
-            byte next = json[i];
-            if (next == '"') {
-                isText = !isText;
-            } else if (isText && next == '\\') {
-                i++;
-            } else if (!isText && "'#/;=".indexOf(next) >= 0) {
-                throw RegistryException.invalid("message", String.valueOf((char) next), "only JSON");
-            } else if (!isText && "[{,".indexOf(next) >= 0 && ++elements > MAX_ELEMENTS) {
-                throw tooMany();
-            }
-        }
-    }
-
-    private static RegistryException tooMany() {
+    /** The error for more than {@link #MAX_ELEMENTS}. */
+    public static RegistryException tooMany() {
         return RegistryException.exhausted("elements of a message", MAX_ELEMENTS, "send smaller batches");
     }
 
     private void count(CodedInputStream input, Descriptor type) throws IOException {
+        // No request has groups, so all fields within one are unknown.
+        int groups = 0;
         for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
-            FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
-            boolean isMessage = field != null
-                    && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
-                    && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED;
-            if (!isMessage) {
+            int wireType = WireFormat.getTagWireType(tag);
+            FieldDescriptor field = groups > 0 ? null : type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+            if (wireType == WireFormat.WIRETYPE_START_GROUP || wireType == WireFormat.WIRETYPE_END_GROUP) {
+                groups += wireType == WireFormat.WIRETYPE_START_GROUP ? 1 : -1;
+                add(UNKNOWN_WEIGHT);
+            } else if (field != null && field.isPackable() && wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+                // Each byte can be an element.
+                int length = input.readRawVarint32();
+                input.skipRawBytes(length);
+                add(length);
+            } else if (field == null || wireType != field.getLiteType().getWireType()) {
+                add(UNKNOWN_WEIGHT);
                 input.skipField(tag);
-                continue;
+            } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+                add(1);
+                int former = input.pushLimit(input.readRawVarint32());
+                count(input, field.getMessageType());
+                input.popLimit(former);
+            } else {
+                add(field.isRepeated() ? 1 : 0);
+                input.skipField(tag);
             }
-            if (++count > MAX_ELEMENTS) {
-                throw tooMany();
-            }
-            int former = input.pushLimit(input.readRawVarint32());
-            count(input, field.getMessageType());
-            input.popLimit(former);
+        }
+    }
+
+    private void add(int elements) {
+        count += elements;
+        if (count > MAX_ELEMENTS) {
+            throw tooMany();
         }
     }
 }

@@ -118,7 +118,12 @@ public final class GrpcEndpoint implements Http2Server {
         LibraryCalls reflection = new LibraryCalls();
         for (ServerServiceDefinition service : ReflectionServices.definitions()) {
             ServerServiceDefinition ended = ServerInterceptors.intercept(service, reflection);
-            add(builder, access, new ProtectedService(ended, Permission.READ_ANY), requests);
+            // A request only names a symbol, and the response repeats it.
+            ServerServiceDefinition small = CheckedRequests.of(
+                    ended,
+                    "bytes of a reflection request",
+                    Math.min(requests.maxBytes(), PartialMessageBudget.PUBLIC_BYTES));
+            add(builder, access, new ProtectedService(small, Permission.READ_ANY), requests);
         }
         add(
                 builder,

@@ -34,6 +34,10 @@ public final class FormDecoder {
     /** Three times as long as the longest token, which may be percent-encoded. */
     private static final int MAX_SELECTED_BYTES = 12_288;
 
+    /** All names and values without their percent-encoding: the largest content of a configuration, and 1 MiB more. */
+    private static final int MAX_DECODED_BYTES = 11 << 20;
+
+    private static final String NAME = "name of a parameter";
     private static final char REPLACED = '\uFFFD';
 
     /** The values without their percent-encoding, as parts of the arrays that they have arrived in. */
@@ -43,6 +47,8 @@ public final class FormDecoder {
 
     /** The further values of parameters that are joined. */
     private final ListMultimap<String, ByteBuffer> further = ArrayListMultimap.create(0, 1);
+
+    private int decodedBytes;
 
     /** What two different values of one parameter mean. An empty one always gives way. */
     public enum Repeated {
@@ -174,11 +180,22 @@ public final class FormDecoder {
         while (split < end && bytes[split] != '=') {
             split++;
         }
-        String name = text("name of a parameter", unescape(bytes, start, split), StandardCharsets.UTF_8);
+        ByteBuffer encodedName = unescape(bytes, start, split);
+        count(NAME, encodedName);
+        String name = text(NAME, encodedName, StandardCharsets.UTF_8);
         add(name, unescape(bytes, Math.min(split + 1, end), end));
     }
 
+    /** Comes before the bytes become a string, which can need four times their memory meanwhile. */
+    private void count(String name, ByteBuffer decoded) {
+        decodedBytes += decoded.remaining();
+        if (decodedBytes > MAX_DECODED_BYTES) {
+            throw HttpError.illegal(name, "all parameters together should not exceed " + MAX_DECODED_BYTES + " bytes.");
+        }
+    }
+
     private void add(String name, ByteBuffer value) {
+        count(name, value);
         ByteBuffer former = raw.get(name);
         if (former == null || !former.hasRemaining()) {
             raw.put(name, value);

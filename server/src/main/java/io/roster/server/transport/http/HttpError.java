@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.transport.http;
 
+import io.roster.server.text.Text;
+
 /** The error of a failed request. Each {@link HttpApi} writes it in its own format. It has no stack trace. */
 public class HttpError extends RuntimeException {
 
@@ -19,7 +21,7 @@ public class HttpError extends RuntimeException {
     private final long retryAfterMs;
 
     public HttpError(int status, Kind kind, String message, long retryAfterMs) {
-        super(message, null, false, false);
+        super(Text.shortened(message), null, false, false);
         this.status = status;
         this.kind = kind;
         this.retryAfterMs = retryAfterMs;

@@ -2,12 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.transport.http;
 
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.handler.codec.DecoderException;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultFullHttpRequest;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpRequest;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpContent;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpRequest;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.multipart.Attribute;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.multipart.DefaultHttpDataFactory;
@@ -34,6 +37,9 @@ record Multipart(List<Map.Entry<String, byte[]>> fields, Map<String, byte[]> fil
     private static final String TYPE = "multipart/form-data";
     private static final int MAX_PARTS = 64;
 
+    /** A decoder that gets the body in such slices rejects larger headers of a part before it splits them. */
+    private static final int SLICE_BYTES = 64 << 10;
+
     /**
      * Reads the body of a request; {@link #NONE} if it has another type.
      *
@@ -43,17 +49,32 @@ record Multipart(List<Map.Entry<String, byte[]>> fields, Map<String, byte[]> fil
         if (type == null || !type.regionMatches(true, 0, TYPE, 0, TYPE.length()) || body.length == 0) {
             return NONE;
         }
-        FullHttpRequest request =
-                new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, "/", Unpooled.wrappedBuffer(body));
+        HttpRequest request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, "/");
         request.headers().set(HttpHeaderNames.CONTENT_TYPE, type);
         if (!HttpPostRequestDecoder.isMultipart(request)) {
             throw HttpError.invalid("Content-Type: " + TYPE + " has no boundary");
         }
+        if (body.length >= 2 * SLICE_BYTES) {
+            // Only a check: if a slice ends within a boundary, the decoder can add a carriage return to the part
+            // before.
+            Multipart unused = decode(request, body, SLICE_BYTES);
+        }
+        return decode(request, body, body.length);
+    }
+
+    private static Multipart decode(HttpRequest request, byte[] body, int sliceBytes) {
         HttpPostMultipartRequestDecoder decoder = null;
         try {
             // Without files on the disk. The length of the whole body is limited.
             decoder = new HttpPostMultipartRequestDecoder(
-                    new DefaultHttpDataFactory(false), request, StandardCharsets.UTF_8, MAX_PARTS, body.length);
+                    new DefaultHttpDataFactory(false), request, StandardCharsets.UTF_8, MAX_PARTS, sliceBytes);
+            for (int at = 0; at < body.length; ) {
+                // The last slice is never short: the decoder must see the closing boundary as a whole.
+                boolean isLast = body.length - at < 2 * sliceBytes;
+                ByteBuf slice = Unpooled.wrappedBuffer(body, at, isLast ? body.length - at : sliceBytes);
+                at += slice.readableBytes();
+                decoder.offer(isLast ? new DefaultLastHttpContent(slice) : new DefaultHttpContent(slice));
+            }
             return read(decoder);
         } catch (DecoderException | IOException | IllegalArgumentException | IndexOutOfBoundsException malformed) {
             throw HttpError.invalid("the multipart/form-data body is malformed");

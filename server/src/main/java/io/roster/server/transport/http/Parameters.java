@@ -2,7 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.transport.http;
 
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Splitter;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 public record Parameters(Map<String, String> values) {
 
     public static final Parameters NONE = new Parameters(Map.of());
+
+    /** Ten times as many as an archive has configurations, whose ids are the longest list. */
+    private static final int MAX_PARTS = 100_000;
 
     Parameters with(String name, String value) {
         Map<String, String> more = new HashMap<>(values);
@@ -49,6 +55,19 @@ public record Parameters(Map<String, String> values) {
             throw HttpError.missing(name);
         }
         return value;
+    }
+
+    /**
+     * The parts of a value, without empty ones; none if it is absent.
+     *
+     * @throws HttpError if there are too many
+     */
+    public List<String> list(String name, char separator) {
+        String value = text(name, "");
+        if (CharMatcher.is(separator).countIn(value) >= MAX_PARTS) {
+            throw HttpError.illegal(name, "it should have at most " + MAX_PARTS + " parts.");
+        }
+        return Splitter.on(separator).omitEmptyStrings().splitToList(value);
     }
 
     /** The value of a parameter, or of its alias if the parameter is absent. */

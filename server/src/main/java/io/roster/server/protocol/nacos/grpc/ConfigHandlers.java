@@ -19,7 +19,7 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.grpc.RequestHandlers.Handler;
 import io.roster.server.protocol.nacos.grpc.RequestHandlers.Request;
 import io.roster.server.protocol.nacos.model.ConfigNames;
-import java.nio.charset.StandardCharsets;
+import io.roster.server.security.Role;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -144,7 +144,8 @@ final class ConfigHandlers {
     private void publish(Request request) {
         ConfigBody body = request.body().config;
         ConfigKey key = key(body);
-        byte[] content = ConfigRules.content(body.content.getBytes(StandardCharsets.UTF_8), body.content.isBlank());
+        configs.authorize(request.caller(), Role.WRITE, key, request.type());
+        byte[] content = ConfigRules.content(body.content);
         if (isTooLong(content)) {
             throw tooLong(content);
         }

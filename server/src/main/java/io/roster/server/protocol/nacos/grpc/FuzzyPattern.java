@@ -18,8 +18,8 @@ record FuzzyPattern(String namespace, String group, String service) {
 
     /** Parses {@code namespace>>group>>service}. */
     static FuzzyPattern parse(String text) {
-        String[] parts = text.split(SEPARATOR, -1);
-        if (parts.length != 3 || parts[1].isEmpty() || parts[2].isEmpty() || text.length() > MAX_LENGTH) {
+        String[] parts = text.length() > MAX_LENGTH ? new String[0] : text.split(SEPARATOR, -1);
+        if (parts.length != 3 || parts[1].isEmpty() || parts[2].isEmpty()) {
             throw RegistryException.invalid("groupKeyPattern", text, "namespace>>group>>service");
         }
         return new FuzzyPattern(parts[0].isEmpty() ? ServiceName.DEFAULT_NAMESPACE : parts[0], parts[1], parts[2]);

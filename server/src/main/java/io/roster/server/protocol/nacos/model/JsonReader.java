@@ -7,7 +7,10 @@ import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,7 +38,18 @@ public final class JsonReader {
     /** More entries than any allowed metadata has. */
     private static final int MAX_ENTRIES = 10_000;
 
+    /** Longer than usual requests. */
+    private static final int MAX_SHARED_LENGTH = 1_024;
+
+    /** The time to fill a table of names grows with the square of their length. */
+    private static final int MAX_TABLE_LENGTH = 64 << 10;
+
+    /** The elements of all arrays and maps of a request. Each needs up to 200 bytes, so they fit into a fifth of the heap. */
+    private static final long MAX_ELEMENTS =
+            Math.max(150_000, Runtime.getRuntime().maxMemory() >> 10);
+
     private final JsonParser parser;
+    private int elements;
 
     private JsonReader(JsonParser parser) {
         this.parser = parser;
@@ -52,7 +66,7 @@ public final class JsonReader {
     }
 
     private static void read(JsonFactory factory, byte[] utf8, Fields fields) throws IOException {
-        try (JsonParser parser = factory.createParser(utf8)) {
+        try (JsonParser parser = parser(factory, utf8)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 throw new IOException("Invalid request");
             }
@@ -62,7 +76,7 @@ public final class JsonReader {
 
     /** Reads a text that contains one value and nothing else. */
     public static void read(String text, Element value) throws IOException {
-        try (JsonParser parser = NacosJson.FACTORY.createParser(text)) {
+        try (JsonParser parser = forLength(NacosJson.FACTORY, text.length()).createParser(text)) {
             JsonToken first = parser.nextToken();
             if (first == null || first == JsonToken.VALUE_NULL) {
                 throw new IOException("no value");
@@ -72,6 +86,25 @@ public final class JsonReader {
                 throw new IOException("more than one value");
             }
         }
+    }
+
+    private static JsonParser parser(JsonFactory shared, byte[] utf8) throws IOException {
+        // Without its table of names, the factory would replace malformed bytes; this decoder rejects them.
+        return utf8.length > MAX_TABLE_LENGTH
+                ? forLength(shared, utf8.length)
+                        .createParser(new InputStreamReader(
+                                new ByteArrayInputStream(utf8), StandardCharsets.UTF_8.newDecoder()))
+                : forLength(shared, utf8.length).createParser(utf8);
+    }
+
+    /** A factory keeps thousands of field names in a table, so a request with room for long ones gets a factory of its own. */
+    private static JsonFactory forLength(JsonFactory shared, int length) {
+        if (length > MAX_TABLE_LENGTH) {
+            return shared.rebuild()
+                    .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+                    .build();
+        }
+        return length > MAX_SHARED_LENGTH ? shared.copy() : shared;
     }
 
     /** The error message for the client that has sent malformed JSON. */
@@ -100,8 +133,15 @@ public final class JsonReader {
     public void array(Element element) throws IOException {
         if (starts(JsonToken.START_ARRAY, "an array")) {
             while (parser.nextToken() != JsonToken.END_ARRAY) {
+                countElement();
                 element.read(this);
             }
+        }
+    }
+
+    private void countElement() throws IOException {
+        if (++elements > MAX_ELEMENTS) {
+            throw new IOException("too many elements (expected: at most " + MAX_ELEMENTS + " in all lists and maps)");
         }
     }
 
@@ -199,6 +239,7 @@ public final class JsonReader {
             if (texts.size() == MAX_ENTRIES) {
                 throw new IOException("more than " + MAX_ENTRIES + " entries");
             }
+            countElement();
             boolean isPresent = !json.isNull();
             String text = json.text();
             if (isPresent) {

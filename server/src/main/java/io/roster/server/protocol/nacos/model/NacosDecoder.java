@@ -125,10 +125,11 @@ public record NacosDecoder(Limits limits) {
     }
 
     private Map<String, String> metadata(Map<String, String> metadata) {
-        limits.checkRules(metadata);
-        return checked(
+        Map<String, String> valid = checked(
                 () -> limits.metadata(metadata),
                 field -> illegal(field, "the param length should not exceed " + limits.metadataLength() + '.'));
+        limits.checkRules(valid);
+        return valid;
     }
 
     private static RegistryException unreadableMetadata(String text) {

@@ -43,8 +43,8 @@ public final class NativeDecoder {
 
     /** Checks metadata that an operator sets. */
     public Map<String, String> metadata(Map<String, String> metadata) {
-        limits.checkRules(metadata);
-        return limits.metadata(metadata);
+        limits.checkRules(limits.metadata(metadata));
+        return metadata;
     }
 
     public ServiceName service(ServiceRef ref, String defaultNamespace) {

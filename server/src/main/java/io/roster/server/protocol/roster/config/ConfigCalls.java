@@ -38,7 +38,6 @@ import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
 import io.roster.server.text.Text;
 import io.roster.server.transport.grpc.OutboundMarshaller;
-import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -112,9 +111,8 @@ public final class ConfigCalls {
 
     private CompletableFuture<PublishConfigResponse> publish(PublishConfigRequest request, Caller caller) {
         ConfigKey key = key(request.getKey(), decoder);
-        byte[] content = ConfigRules.content(
-                request.getContent().getBytes(StandardCharsets.UTF_8),
-                request.getContent().isBlank());
+        configs.authorize(caller, Role.WRITE, key, PUBLISH);
+        byte[] content = ConfigRules.content(request.getContent());
         ConfigAttributes.Patch attributes = ConfigRules.attributes(new ConfigAttributes.Patch(
                 request.hasType() ? request.getType() : null,
                 request.hasApp() ? request.getApp() : null,
@@ -135,7 +133,6 @@ public final class ConfigCalls {
                 attributes,
                 condition(request.hasExpectedRevision() ? (Long) request.getExpectedRevision() : null),
                 change(caller, request.getMessage()));
-        configs.authorize(caller, Role.WRITE, key, PUBLISH);
         CompletableFuture<String> syntax = request.getForce() && !request.getCheckOnly()
                 ? CompletableFuture.completedFuture("")
                 : configs.syntaxProblem(type(key, request), request.getContent());
@@ -177,7 +174,8 @@ public final class ConfigCalls {
     /** Checks and decodes the rule of a gray version. */
     public static GrayRule rule(String name, io.roster.proto.v1.GrayRule rule) {
         GrayRule decoded = switch (rule.getClientsCase()) {
-            case ADDRESSES -> new GrayRule(GrayRule.Kind.ADDRESS, rule.getAddresses(), rule.getPriority());
+            case ADDRESSES ->
+                new GrayRule(GrayRule.Kind.ADDRESS, ConfigRules.expression(rule.getAddresses()), rule.getPriority());
             case TAG -> new GrayRule(GrayRule.Kind.TAG, rule.getTag(), rule.getPriority());
             case LABEL -> new GrayRule(GrayRule.Kind.LABEL, rule.getLabel(), rule.getPriority());
             case PERCENT ->
@@ -199,7 +197,10 @@ public final class ConfigCalls {
         ConfigKey key = key(request.getKey(), decoder);
         Long expected = request.hasExpectedRevision() ? (Long) request.getExpectedRevision() : null;
         ConfigCommand command = new ConfigCommand.Remove(
-                key, request.getGray(), condition(expected), change(caller, request.getMessage()));
+                key,
+                ConfigRules.removedGray(request.getGray()),
+                condition(expected),
+                change(caller, request.getMessage()));
         return execute(caller, key, "Config.Delete", command, request.getRequestKey())
                 .thenApply(revision ->
                         DeleteConfigResponse.newBuilder().setRevision(revision).build());

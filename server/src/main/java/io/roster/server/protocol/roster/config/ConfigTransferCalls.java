@@ -43,8 +43,9 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
     void addTo(UnaryMethods methods) {
         methods.slow(ConfigGrpc.getListListenersMethod(), configs.searches(), (request, caller) -> {
             ConfigKey key = ConfigCalls.key(request.getKey(), decoder);
+            configs.authorize(caller, Role.OPERATE, key, "Config.ListListeners");
             GrayRule rule = request.hasRule() ? ConfigCalls.rule("tried", request.getRule()) : null;
-            return configs.listening(caller, key, "Config.ListListeners")
+            return configs.listening(key)
                     .thenApply(all -> listeners(
                             all, client -> rule != null && rule.matches(key, client.address(), client.labels())));
         });

@@ -13,7 +13,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
-import io.roster.proto.v1.ConfigGrpc;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.transport.grpc.CallerAttributes;
 import io.roster.server.transport.grpc.ElementLimit;
@@ -26,6 +25,7 @@ import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
@@ -42,10 +42,6 @@ final class HttpMethod<Q, R> {
     /** Longer than any valid request without the content of a configuration; one instance with its metadata is the longest. */
     private static final int MAX_REQUEST_BYTES = 64 << 10;
 
-    /** The port itself limits requests that contain configurations. */
-    private static final Set<MethodDescriptor<?, ?>> WITH_CONTENTS =
-            Set.of(ConfigGrpc.getPublishMethod(), ConfigGrpc.getImportMethod());
-
     private static final int LONG_JSON_BYTES = 1 << 20;
 
     /** Held by the thread that reads a long message. */
@@ -58,15 +54,16 @@ final class HttpMethod<Q, R> {
     private final MethodDescriptor<Q, R> method;
     private final Descriptors.MethodDescriptor schema;
     private final Message requestType;
-    private final boolean hasContents;
+
+    /** The fields that may be large. If there are some, only the port limits the size of a request. */
+    private final Set<List<String>> contents;
 
     HttpMethod(ServerMethodDefinition<Q, R> definition) {
         this.definition = definition;
         this.method = definition.getMethodDescriptor();
-        this.hasContents =
-                WITH_CONTENTS.stream().anyMatch(each -> each.getFullMethodName().equals(method.getFullMethodName()));
         this.schema = ((ProtoMethodDescriptorSupplier) Objects.requireNonNull(method.getSchemaDescriptor()))
                 .getMethodDescriptor();
+        this.contents = LargeJson.contentsOf(schema.getInputType());
         this.requestType = (Message) Objects.requireNonNull(
                 ((MethodDescriptor.PrototypeMarshaller<Q>) method.getRequestMarshaller()).getMessagePrototype());
     }
@@ -129,7 +126,7 @@ final class HttpMethod<Q, R> {
 
     @SuppressWarnings("unchecked") // The prototype of the method's own marshaller has this type.
     private Q request(byte[] body, boolean isJson) {
-        if (body.length > MAX_REQUEST_BYTES && !hasContents) {
+        if (body.length > MAX_REQUEST_BYTES && contents.isEmpty()) {
             throw RegistryException.exhausted("bytes of a message", MAX_REQUEST_BYTES, "send less");
         }
         try {
@@ -138,8 +135,10 @@ final class HttpMethod<Q, R> {
                 return (Q) requestType.getParserForType().parseFrom(body);
             }
             Message.Builder message = requestType.newBuilderForType();
+            if (body.length > MAX_REQUEST_BYTES) {
+                LargeJson.check(body, contents);
+            }
             if (body.length > 0) {
-                ElementLimit.checkJson(body);
                 merge(body, message);
             }
             return (Q) message.build();

@@ -4,10 +4,12 @@ package io.roster.server.protocol.roster.operator;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
+import io.roster.proto.v1.CheckSourceRequest;
 import io.roster.proto.v1.MoveGrpc;
 import io.roster.proto.v1.MoveStatus;
 import io.roster.server.move.Moves;
 import io.roster.server.outcome.Futures;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.protocol.roster.call.NativeDecoder;
 import io.roster.server.protocol.roster.call.NativeEncoder;
@@ -17,6 +19,9 @@ import java.util.function.Function;
 
 /** The Move service. Thread: any. */
 public final class MoveCalls {
+    /** Longer than any valid address of a source. */
+    private static final int MAX_SOURCE = 1_024;
+
     private final UnaryMethods methods;
     private final ProtocolContext shared;
     private final Moves moves;
@@ -30,7 +35,7 @@ public final class MoveCalls {
     /** The service with all its calls. */
     public static ServerServiceDefinition definition(ProtocolContext shared, NativeDecoder decoder, Moves moves) {
         MoveCalls calls = new MoveCalls(shared, moves);
-        calls.add(MoveGrpc.getCheckSourceMethod(), moves::check);
+        calls.add(MoveGrpc.getCheckSourceMethod(), request -> moves.check(checked(request)));
         calls.add(MoveGrpc.getStartMoveMethod(), moves::start);
         calls.add(MoveGrpc.getGetMoveMethod(), request -> moves.status());
         calls.add(
@@ -46,6 +51,15 @@ public final class MoveCalls {
         calls.add(MoveGrpc.getExpectClientsMethod(), request -> moves.clients().expect(request.getMinutes()));
         calls.add(MoveGrpc.getFinishMoveMethod(), request -> moves.finish(request.getForce()));
         return calls.methods.service().build();
+    }
+
+    /** The error does not repeat the address, which may contain a password. */
+    private static CheckSourceRequest checked(CheckSourceRequest request) {
+        if (request.getSource().length() > MAX_SOURCE) {
+            throw RegistryException.invalid(
+                    "source", request.getSource().length() + " characters", "the address of a registry");
+        }
+        return request;
     }
 
     private <Q> void add(MethodDescriptor<Q, MoveStatus> method, Function<Q, MoveStatus> body) {

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FormReader {
 
+    /** Longer than any double with all its digits. */
+    private static final int MAX_DECIMAL_LENGTH = 2_048;
+
     private final NacosDecoder decoder;
 
     public FormReader(NacosDecoder decoder) {
@@ -124,11 +127,15 @@ public final class FormReader {
         }
         double weight;
         try {
-            weight = Double.parseDouble(text);
+            weight = decimal(text);
         } catch (NumberFormatException notANumber) {
             weight = Double.NaN;
         }
         return decoder.weight(weight);
+    }
+
+    private static double decimal(String text) {
+        return text.length() > MAX_DECIMAL_LENGTH ? Double.NaN : Double.parseDouble(text);
     }
 
     /** The metadata, or null if it is absent or {@code null}. */
@@ -188,7 +195,7 @@ public final class FormReader {
     public double threshold(Parameters parameters) {
         String text = parameters.text("protectThreshold", "0");
         try {
-            double threshold = Double.parseDouble(text);
+            double threshold = decimal(text);
             if (threshold >= 0 && threshold <= 1) {
                 return threshold;
             }

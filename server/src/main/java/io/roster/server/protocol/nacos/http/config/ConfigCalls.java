@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http.config;
 
+import com.google.common.base.CharMatcher;
 import io.grpc.netty.shaded.io.netty.handler.codec.DateFormatter;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigCommand;
@@ -18,6 +19,7 @@ import io.roster.server.protocol.nacos.http.call.NacosApi;
 import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.protocol.nacos.http.call.NacosError;
 import io.roster.server.protocol.nacos.model.ConfigNames;
+import io.roster.server.security.Role;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;
 import io.roster.server.transport.http.Parameters;
@@ -51,6 +53,13 @@ final class ConfigCalls extends NacosCalls {
 
     private static final long LEAST_HOLD_MS = 10_000;
     private static final int MAX_LISTENED = 10_000;
+
+    /** The entries of a poll, including those that are skipped. */
+    private static final int MAX_ENTRIES = 5 * MAX_LISTENED;
+
+    /** Of an entry: dataId, group, MD5 and namespace. */
+    private static final int MAX_FIELDS = 4;
+
     private static final char FIELD = 2;
     private static final char ENTRY = 1;
     private final ConfigPolls polls;
@@ -136,12 +145,13 @@ final class ConfigCalls extends NacosCalls {
 
     void publish(Exchange exchange) {
         ConfigKey key = reader.configKey(exchange.parameters());
+        configs.authorize(exchange.caller(), Role.WRITE, key, exchange.action());
         Parameters parameters = exchange.parameters();
         String text = parameters.values().get("content");
         if (text == null) {
             throw HttpError.missing("content");
         }
-        byte[] content = ConfigRules.content(text.getBytes(StandardCharsets.UTF_8), text.isBlank());
+        byte[] content = ConfigRules.content(text);
         // An empty value removes the tags.
         String tags = parameters
                 .values()
@@ -258,8 +268,11 @@ final class ConfigCalls extends NacosCalls {
             throw HttpError.illegal(
                     "Listening-Configs", "each entry should be dataId%02group%02md5%01, with the bytes 2 and 1.");
         }
+        if (CharMatcher.is(ENTRY).countIn(listened) > MAX_ENTRIES) {
+            throw RegistryException.exhausted("listened configurations", MAX_LISTENED, "send several requests");
+        }
         for (String entry : listened.split(String.valueOf(ENTRY), -1)) {
-            String[] fields = entry.split(String.valueOf(FIELD), -1);
+            String[] fields = entry.split(String.valueOf(FIELD), MAX_FIELDS + 1);
             if (fields.length < 3) {
                 continue;
             }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http.config;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigVersion;
@@ -11,7 +12,9 @@ import io.roster.server.protocol.nacos.model.NamePattern;
 import io.roster.server.transport.http.Parameters;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,8 +34,8 @@ final class ConfigSearch {
     private final Predicate<String> dataId;
     private final Predicate<String> group;
     private final String app;
-    private final List<String> types;
-    private final List<String> tags;
+    private final Set<String> types;
+    private final Set<String> tags;
 
     /** The parts of a text that the content must have, in this order. */
     private final List<String> parts;
@@ -45,14 +48,17 @@ final class ConfigSearch {
         this.dataId = wanted(parameters, "dataId");
         this.group = wanted(parameters, parameters.has("groupName") ? "groupName" : "group");
         this.app = parameters.text("appName", "");
-        this.types = list(parameters.text("type", parameters.text("types", "")), COMMA);
-        this.tags = list(parameters.text("configTags", parameters.text("config_tags", "")), COMMA);
-        this.parts = list(parameters.text("configDetail", parameters.text("config_detail", "")), Splitter.on('*'));
+        this.types = words(parameters, parameters.has("type") ? "type" : "types");
+        this.tags = words(parameters, parameters.has("configTags") ? "configTags" : "config_tags");
+        this.parts = parameters.list(parameters.has("configDetail") ? "configDetail" : "config_detail", '*');
         this.configs = configs;
     }
 
-    private static List<String> list(String text, Splitter splitter) {
-        return splitter.omitEmptyStrings().splitToList(text);
+    private static Set<String> words(Parameters parameters, String name) {
+        return parameters.list(name, ',').stream()
+                .map(CharMatcher.whitespace()::trimFrom)
+                .filter(word -> !word.isEmpty())
+                .collect(Collectors.toSet());
     }
 
     private static Predicate<String> wanted(Parameters parameters, String name) {
@@ -72,7 +78,7 @@ final class ConfigSearch {
                 && (app.isEmpty() || app.equals(current.attributes().app()))
                 && (types.isEmpty() || types.contains(current.attributes().type()))
                 && (tags.isEmpty()
-                        || list(current.attributes().tags(), COMMA).stream().anyMatch(tags::contains))
+                        || COMMA.splitToStream(current.attributes().tags()).anyMatch(tags::contains))
                 && (parts.isEmpty() || hasParts(content(current)));
     }
 

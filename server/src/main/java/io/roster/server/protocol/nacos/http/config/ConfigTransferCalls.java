@@ -38,6 +38,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The calls of consoles and tools that copy, change or remove several configurations. Thread: any. */
@@ -57,8 +58,11 @@ final class ConfigTransferCalls extends NacosCalls {
 
     /** The ids in a parameter: the revisions in which configurations were created; null if it is absent. */
     private static @Nullable Set<String> ids(Parameters parameters) {
-        String ids = parameters.find("ids");
-        return ids == null ? null : Set.copyOf(List.of(ids.replace(" ", "").split(",", -1)));
+        return parameters.has("ids")
+                ? parameters.list("ids", ',').stream()
+                        .map(id -> id.replace(" ", ""))
+                        .collect(Collectors.toSet())
+                : null;
     }
 
     /**
@@ -209,8 +213,7 @@ final class ConfigTransferCalls extends NacosCalls {
             JsonReader.read(
                     new String(exchange.body(), StandardCharsets.UTF_8),
                     json -> json.array(element -> {
-                        Map<String, String> fields = new HashMap<>();
-                        element.object((name, value) -> fields.put(name, value.text()));
+                        Map<String, String> fields = element.texts();
                         copies.put(fields.getOrDefault("cfgId", fields.getOrDefault("configId", "")), fields);
                     }));
         } catch (IOException malformed) {

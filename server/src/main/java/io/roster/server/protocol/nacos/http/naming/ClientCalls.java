@@ -13,6 +13,7 @@ import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.protocol.nacos.http.call.NacosError;
 import io.roster.server.protocol.nacos.http.call.Page;
 import io.roster.server.push.SubscriptionView;
+import io.roster.server.text.Text;
 import io.roster.server.transport.http.Exchange;
 
 /** The clients of the server, their registrations and subscriptions: versions 2 and 3. Thread: any. */
@@ -93,7 +94,7 @@ final class ClientCalls extends NacosCalls {
             return operator.client(exchange.caller(), id);
         } catch (RegistryException refusal) {
             if (refusal.code() == RegistryException.Code.NOT_FOUND) {
-                throw NacosError.notFound("clientId [ " + id + " ] not exist");
+                throw NacosError.notFound("clientId [ " + Text.shown(id) + " ] not exist");
             }
             throw refusal;
         }

@@ -110,7 +110,7 @@ final class MetricsCalls extends NacosCalls {
 
     /** The same in the format of Nacos: {@code /namespaceId/{id}/service/{name}}, both optional. */
     void targetsOfNacos(Exchange exchange) {
-        String[] parts = exchange.parameters().text(PATH, "").split("/", -1);
+        String[] parts = exchange.parameters().text(PATH, "").split("/", 5);
         String namespace = parts.length > 1 ? reader.namespaceId(parts[1]) : null;
         String service = parts.length > 3 ? parts[3] : null;
         sendTargets(exchange, namespace, service, (name, instance) -> Target.ofNacos(instance));

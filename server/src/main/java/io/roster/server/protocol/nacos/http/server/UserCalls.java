@@ -20,6 +20,7 @@ import io.roster.server.security.Accounts;
 import io.roster.server.security.Grant;
 import io.roster.server.security.PrincipalView;
 import io.roster.server.security.UserRole;
+import io.roster.server.text.Text;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.Parameters;
 import java.util.ArrayList;
@@ -263,7 +264,7 @@ final class UserCalls extends NacosCalls {
     }
 
     private static RegistryException notFound(String what) {
-        return RegistryException.notFound(what + " not found!");
+        return RegistryException.notFound(Text.shortened(what) + " not found!");
     }
 
     void listPermissions(Exchange exchange) {
