@@ -1,0 +1,100 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.it.limits;
+
+import com.sun.tools.attach.VirtualMachine;
+import io.roster.it.RosterProcess;
+import io.roster.server.security.ApiToken;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import javax.management.JMException;
+import javax.management.ObjectName;
+import javax.management.remote.JMXConnector;
+import javax.management.remote.JMXConnectorFactory;
+import javax.management.remote.JMXServiceURL;
+
+/** The real server with a heap of 256 MB and authentication, and what it has used so far. */
+final class SmallServer implements AutoCloseable {
+
+    static final ApiToken READER = ApiToken.random();
+    static final ApiToken OPERATOR = ApiToken.random();
+
+    private final int port = RosterProcess.freePorts();
+    private final RosterProcess process;
+    private final JMXConnector management;
+
+    @SuppressWarnings("BanJNDI") // Connects only to the process that it has started.
+    SmallServer(Path users) throws Exception {
+        // The server reads gigabytes, so the optimizing compiler pays. This variable overrides the command line.
+        process = RosterProcess.startOn(
+                port,
+                Map.of("_JAVA_OPTIONS", "-Xms256m -XX:TieredStopAtLevel=4 -Djava.rmi.server.hostname=127.0.0.1"),
+                "--users",
+                users.toString(),
+                "--startup-grace",
+                "0",
+                "--checked-networks",
+                "127.0.0.0/8");
+        try {
+            VirtualMachine machine = VirtualMachine.attach(Long.toString(process.pid()));
+            management = JMXConnectorFactory.connect(new JMXServiceURL(machine.startLocalManagementAgent()));
+            machine.detach();
+        } catch (Exception failure) {
+            process.close();
+            throw failure;
+        }
+    }
+
+    /** Writes a users file with both tokens. */
+    static Path users(Path folder) throws IOException {
+        return Files.writeString(folder.resolve("users.json"), """
+                {"tokens": [
+                  {"name": "reader", "sha256": "%s", "grants": [{"role": "read", "namespace": "*"}]},
+                  {"name": "operator", "sha256": "%s", "grants": [{"role": "operate", "namespace": "*"}]}
+                ]}
+                """.formatted(READER.sha256(), OPERATOR.sha256()));
+    }
+
+    HttpPort http() {
+        return new HttpPort(port);
+    }
+
+    GrpcPort connect() {
+        return new GrpcPort(port + 1_000);
+    }
+
+    long allocatedBytes() throws IOException {
+        try {
+            return (Long) management
+                    .getMBeanServerConnection()
+                    .getAttribute(new ObjectName(ManagementFactory.THREAD_MXBEAN_NAME), "TotalThreadAllocatedBytes");
+        } catch (JMException failure) {
+            throw new IllegalStateException("needs Java 17.0.9 or later", failure);
+        }
+    }
+
+    Duration cpuTime() throws IOException {
+        return ProcessHandle.of(process.pid())
+                .flatMap(running -> running.info().totalCpuDuration())
+                .orElseThrow(() -> new IOException("the server has stopped"));
+    }
+
+    /** The errors that the server has printed. */
+    List<String> errors() {
+        return process.output().stream()
+                .filter(line -> line.contains(" ERROR ") || line.contains("OutOfMemory"))
+                .toList();
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (process) {
+            management.close();
+        }
+    }
+}
