@@ -157,8 +157,11 @@ class RollingUpgradeIT {
         changes.addAll(ReleasedState.requests("changes.txt"));
         changes.add(publication("long", "x".repeat(5 << 20)));
         List<String> refused = sendBesideTheOldServer(changes);
+        // New servers may respond with more fields than the old one.
+        servers.useMessages(state.messages());
         assertThatAllHaveTheSameData(
                 state.calls("data.txt").stream().map(Call::request).toList());
+        servers.useMessages(ReleasedMessagesTest.today());
 
         upgrade(2);
         assertThatEachServerPublishes("all-new");

@@ -5,6 +5,7 @@ package io.roster.it.released;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.Descriptors.FileDescriptor;
 import io.roster.it.MemberCalls;
 import io.roster.it.RosterProcess;
 import io.roster.it.Timeouts;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -29,6 +31,7 @@ final class UpgradedServers implements AutoCloseable {
     private final List<Server> servers = new ArrayList<>();
     private final Map<Server, RosterProcess> processes = new ConcurrentHashMap<>();
     private final Map<Server, TextClient> clients = new HashMap<>();
+    private Collection<FileDescriptor> messages = ReleasedMessagesTest.today();
 
     private record Server(int port, int clusterPort, Path data, Path members) {}
 
@@ -114,11 +117,15 @@ final class UpgradedServers implements AutoCloseable {
         return process(servers.get(server)).output();
     }
 
-    /** A client of one server, with today's messages. */
+    /** From now on, the clients know only these messages. At first they know today's. */
+    void useMessages(Collection<FileDescriptor> known) {
+        closeClients();
+        messages = known;
+    }
+
     TextClient client(int server) {
         return clients.computeIfAbsent(
-                servers.get(server),
-                each -> new TextClient(each.port(), each.port() + 1_000, ReleasedMessagesTest.today()));
+                servers.get(server), each -> new TextClient(each.port(), each.port() + 1_000, messages));
     }
 
     private static Map<String, String> released(ReleasedState state) {
