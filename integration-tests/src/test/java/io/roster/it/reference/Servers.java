@@ -1,0 +1,163 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.it.reference;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.it.RosterProcess;
+import io.roster.it.Secured;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The three servers, numbered from 0, with authentication on. Used by one thread. */
+final class Servers {
+
+    /** The password of the users admin, prod and test. */
+    static final String PASSWORD = "secret";
+
+    /** An operator's token, which spares the fixture's own calls the cost of a login. */
+    static final String TOKEN = "roster_reference-deployment";
+
+    private static final int SIZE = 3;
+
+    private static final String USERS = """
+            {
+              "users": [
+                {"name": "admin", "password": "%1$s", "grants": [{"role": "operate", "namespace": "*"}]},
+                {"name": "prod", "password": "%1$s", "grants": [{"role": "write", "namespace": "prod"}]},
+                {"name": "test", "password": "%1$s", "grants": [{"role": "write", "namespace": "test"}]}
+              ],
+              "tokens": [{"name": "fixture", "sha256": "%2$s", "grants": [{"role": "operate", "namespace": "*"}]}]
+            }
+            """;
+
+    private final Path folder;
+    private final Path users;
+    private final Path key;
+    private final List<Integer> ports = freePorts();
+    private final List<Integer> clusterPorts = freePorts();
+    private final List<Api> apis = ports.stream().map(Api::new).toList();
+    private final Map<Integer, RosterProcess> processes = new TreeMap<>();
+
+    /** Starts nothing yet. */
+    Servers(Path folder) throws Exception {
+        this.folder = folder;
+        String passwordHash = Secured.command(PASSWORD + '\n', "hash-password").strip();
+        byte[] tokenHash = MessageDigest.getInstance("SHA-256").digest(TOKEN.getBytes(StandardCharsets.UTF_8));
+        users = Files.writeString(
+                folder.resolve("users.json"),
+                USERS.formatted(passwordHash, HexFormat.of().formatHex(tokenHash)));
+        key = Files.writeString(folder.resolve("token.key"), "A".repeat(44));
+    }
+
+    /** The main ports. */
+    List<Integer> ports() {
+        return ports;
+    }
+
+    List<Integer> running() {
+        return List.copyOf(processes.keySet());
+    }
+
+    /** One server, without a proxy. */
+    Api api(int server) {
+        return apis.get(server);
+    }
+
+    RosterProcess process(int server) {
+        return Objects.requireNonNull(processes.get(server), "this server is down");
+    }
+
+    /** Sends SIGKILL and waits for the end of the process. */
+    void kill(int server) throws InterruptedException, IOException {
+        process(server).kill();
+        onEnd(server);
+    }
+
+    /** Sends SIGTERM and waits for the end of the process. */
+    void stop(int server) throws InterruptedException, IOException {
+        process(server).stop();
+        onEnd(server);
+    }
+
+    /** Starts a server that was killed or stopped, with its data, and waits until it is a full member again. */
+    void start(int server) {
+        assertThat(running()).as("the running servers").doesNotContain(server);
+        launch(server);
+        awaitReady();
+    }
+
+    /** Starts all servers that are down. */
+    void startAll() {
+        for (int server = 0; server < SIZE; server++) {
+            if (!processes.containsKey(server)) {
+                launch(server);
+            }
+        }
+        awaitReady();
+    }
+
+    /** Waits until the running servers are ready, connected to each other, and past their startup grace. */
+    void awaitReady() {
+        for (int server : running()) {
+            Api api = api(server);
+            Wait.until("readiness of server " + server, api::isReady);
+            Wait.untilAsserted(
+                    "the members of server " + server,
+                    () -> assertThat(api.list("Operator/ListMembers", "{}", "members"))
+                            .filteredOn(member -> member.path("state").asText().equals("STATE_CONNECTED"))
+                            .hasSize(running().size() - 1));
+            Wait.until(
+                    "the end of startup grace on server " + server,
+                    () -> api.call("Operator/GetServer", "{}")
+                                    .path("startupGraceMs")
+                                    .asLong()
+                            == 0);
+        }
+    }
+
+    /** Kills the servers, and saves their logs. */
+    void close() throws InterruptedException, IOException {
+        for (int server : running()) {
+            kill(server);
+        }
+    }
+
+    private static List<Integer> freePorts() {
+        return Stream.generate(RosterProcess::freePorts).limit(SIZE).toList();
+    }
+
+    private void launch(int server) {
+        String members = clusterPorts.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+        RosterProcess process = RosterProcess.startOn(
+                ports.get(server),
+                "--cluster-port=" + clusterPorts.get(server),
+                "--cluster-members=" + members,
+                "--cluster-advertise=" + LoadBalancer.IP,
+                "--data-dir=" + folder.resolve("server-" + server),
+                "--users=" + users,
+                "--token-key=" + key,
+                "--startup-grace=2000");
+        processes.put(server, process);
+    }
+
+    private void onEnd(int server) throws IOException {
+        Files.write(
+                folder.resolve("server-" + server + ".log"),
+                process(server).output(),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
+        processes.remove(server);
+    }
+}
