@@ -115,7 +115,18 @@ final class RegistrationWindows {
 
     /** The time after which nothing is listed of a client that ended at this time. */
     private long removedBy(String client, long atNs) {
-        return atNs == Span.FOREVER ? Span.FOREVER : latestRemoval(client, atNs);
+        if (atNs == Span.FOREVER) {
+            return Span.FOREVER;
+        }
+        // A stream that breaks soon after a restart is a failed reconnect: its client stays for the startup grace,
+        // which the reconnects of other clients extend.
+        boolean mayBreak = timeline.isKilled(client)
+                || disturbances(client, atNs - rules.departureNs()).findAny().isPresent();
+        boolean isAfterRestart = timeline.runs().stream()
+                .skip(1)
+                .map(run -> atNs - run.span().fromNs())
+                .anyMatch(sinceNs -> sinceNs >= 0 && sinceNs < 4 * rules.probationNs());
+        return Span.later(latestRemoval(client, atNs), mayBreak && isAfterRestart ? 2 * rules.probationNs() : 0);
     }
 
     /** The time after which even data held back on another connection has no effect any more. */
