@@ -7,8 +7,6 @@ import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -50,32 +48,17 @@ final class Buf {
         return new Stream(start(method, body));
     }
 
-    /** Makes a call over TLS with a token. */
-    Result call(String method, String body, Path authority, String token) throws IOException, InterruptedException {
-        String header = "authorization: Bearer " + token;
-        Process process = start(
-                "https",
-                method,
-                body,
-                List.of("--cacert", authority.toString(), "-H", header, "--reflect-header", header));
-        return result(process);
-    }
-
     private Process start(String method, String body) throws IOException {
-        return start("http", method, body, List.of("--http2-prior-knowledge"));
-    }
-
-    private Process start(String scheme, String method, String body, List<String> more) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
+        List<String> command = List.of(
                 System.getProperty("roster.buf", "node_modules/.bin/buf"),
                 "curl",
                 "--protocol",
                 "grpc",
                 "--reflect",
-                scheme + "://127.0.0.1:" + grpcPort + "/" + method,
+                "--http2-prior-knowledge",
+                "http://127.0.0.1:" + grpcPort + "/" + method,
                 "-d",
-                body));
-        command.addAll(more);
+                body);
         return new ProcessBuilder(command).start();
     }
 

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,8 +22,7 @@ class ClusterDurableIT {
 
     private static final int SIZE = 3;
     private static final int ROUNDS = Integer.getInteger("roster.cluster.rounds", 2);
-    private static final long SEED =
-            Long.getLong("roster.cluster.seed", ThreadLocalRandom.current().nextInt(1_000_000));
+    private static final long SEED = Seed.VALUE;
 
     private final Random random = new Random(SEED);
     private ClusterProcesses cluster;
@@ -44,7 +42,7 @@ class ClusterDurableIT {
 
     @Test
     void killedMembersLoseNoAcknowledgedChange() throws Exception {
-        System.out.println("-Droster.cluster.seed=" + SEED + " -Droster.cluster.rounds=" + ROUNDS);
+        System.out.println("-Droster.seed=" + SEED + " -Droster.cluster.rounds=" + ROUNDS);
         writers.check();
         for (int round = 0; round < ROUNDS; round++) {
             writers.start();

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.it;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,11 +40,12 @@ enum ClusterFault {
     /** A regular expression for the kinds of faults that a run of the tests makes. */
     private static final String CHOSEN = System.getProperty("roster.cluster.kinds", ".*");
 
-    /** All kinds that this machine allows, in a random order. */
+    /** The chosen kinds in a random order. The test is skipped if this machine does not allow one. */
     static List<ClusterFault> shuffled(Random random) throws Exception {
         List<ClusterFault> kinds = new ArrayList<>();
         for (ClusterFault kind : values()) {
-            if (kind.name().matches(CHOSEN) && kind.isPossible()) {
+            if (kind.name().matches(CHOSEN)) {
+                kind.assumePossible();
                 kinds.add(kind);
             }
         }
@@ -50,12 +53,9 @@ enum ClusterFault {
         return kinds;
     }
 
-    private boolean isPossible() throws Exception {
-        return switch (this) {
-            case WRONG_CLOCK -> WrongClock.isAvailable();
-            case FULL_DISK -> RosterProcess.canHaveDisk();
-            default -> true;
-        };
+    private void assumePossible() throws Exception {
+        assumeTrue(this != WRONG_CLOCK || WrongClock.isAvailable(), "faketime is not installed");
+        assumeTrue(this != FULL_DISK || RosterProcess.canHaveDisk(), "this system allows no mount namespaces");
     }
 
     /**

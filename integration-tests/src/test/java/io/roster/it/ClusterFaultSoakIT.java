@@ -4,7 +4,6 @@ package io.roster.it;
 
 import java.util.Iterator;
 import java.util.Random;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,16 +15,16 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * one line of figures for each kind.
  */
 @Tag("long")
+@Tag("pre-release")
 @EnabledIfSystemProperty(named = "roster.soak.minutes", matches = "\\d+")
 class ClusterFaultSoakIT {
 
-    private static final long SEED =
-            Long.getLong("roster.cluster.seed", ThreadLocalRandom.current().nextInt(1_000_000));
+    private static final long SEED = Seed.VALUE;
 
     @Test
     @Timeout(value = 25, unit = TimeUnit.HOURS)
     void allPromisesHoldForTheConfiguredTime() throws Exception {
-        System.out.println("-Droster.cluster.seed=" + SEED);
+        System.out.println("-Droster.seed=" + SEED);
         long endNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(Long.getLong("roster.soak.minutes", 5));
         Random random = new Random(SEED);
         try (ClusterFaultRun run = new ClusterFaultRun(SEED, ClusterFault.Form.LONG)) {

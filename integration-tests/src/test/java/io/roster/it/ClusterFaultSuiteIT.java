@@ -9,7 +9,6 @@ import io.roster.proto.v1.AckLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -37,15 +36,14 @@ class ClusterFaultSuiteIT {
 
     private static final int SOME = 3;
 
-    private static final long SEED =
-            Long.getLong("roster.cluster.seed", ThreadLocalRandom.current().nextInt(1_000_000));
+    private static final long SEED = Seed.VALUE;
 
     /** In a test of the test, the servers are not disturbed. */
     private static final Random NOT_USED = new Random(0);
 
     @Test
     void allPromisesHold() throws Exception {
-        System.out.println("-Droster.cluster.seed=" + SEED);
+        System.out.println("-Droster.seed=" + SEED);
         List<ClusterFault> kinds = ClusterFault.shuffled(new Random(SEED));
         try (ClusterFaultRun run = new ClusterFaultRun(SEED, ClusterFault.Form.SHORT)) {
             run.startClients();

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
@@ -212,6 +211,7 @@ final class ConfigClients implements AutoCloseable {
                 String unused = client.program().ask("listen " + SHARED, "listening " + SHARED);
             }
         }
+        awaitWritable();
         AtomicInteger number = new AtomicInteger();
         await().atMost(Timeouts.PROCESS)
                 .pollInterval(Duration.ofSeconds(1))
@@ -228,23 +228,26 @@ final class ConfigClients implements AutoCloseable {
         return clients;
     }
 
-    /** Publishes the shared configuration with the first client that can; repeats it while no server answers. */
+    /** Publishes the shared configuration, once. */
     void publish(String content) {
-        ConfigClient first = clients.values().iterator().next();
-        await().atMost(Timeouts.PROCESS).ignoreExceptions().until(() -> {
-            first.publish(SHARED, content);
-            return true;
-        });
+        publisher().publish(SHARED, content);
+    }
+
+    /** Waits for the end of the outage that follows the start or the crash of a server. */
+    void awaitWritable() {
+        await("the publisher is connected, and the Raft log has a leader")
+                .atMost(Timeouts.PROCESS)
+                .ignoreException(IllegalStateException.class)
+                .untilAsserted(() -> publisher().publish("probe", Long.toString(System.nanoTime())));
+    }
+
+    private ConfigClient publisher() {
+        return clients.values().iterator().next();
     }
 
     /** Waits until this is the last content that each listener has received. */
     void awaitContent(String content) {
         await().atMost(Timeouts.PROCESS).until(() -> others(content::equals), Map::isEmpty);
-    }
-
-    /** {@link #awaitContent} without the Rust client. */
-    void awaitContentOfMost(String content) {
-        await().atMost(Timeouts.PROCESS).until(() -> others(content::equals).keySet(), Set.of(RUST)::containsAll);
     }
 
     /** The last contents of all listeners that have another one. */

@@ -10,7 +10,6 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.roster.proto.v1.ConfigGrpc;
 import io.roster.proto.v1.ConfigKey;
 import io.roster.proto.v1.PublishConfigRequest;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,8 +22,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
@@ -34,6 +36,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  */
 @Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConfigClusterClientsIT {
 
     private static final int ROUNDS = Integer.getInteger("roster.config.reads", 10);
@@ -60,6 +63,7 @@ class ConfigClusterClientsIT {
      */
     @Execution(ExecutionMode.SAME_THREAD)
     @Test
+    @Order(1)
     void noClientReadsAnOldContentAfterAnotherHasPublished() throws Exception {
         try (ConfigCalls.RosterGrpc grpc =
                 new ConfigCalls.RosterGrpc(cluster.server(1).grpcPort())) {
@@ -72,7 +76,7 @@ class ConfigClusterClientsIT {
                 for (int round = 0; round < ROUNDS; round++) {
                     for (Map.Entry<String, ConfigClient> publisher : all.entrySet()) {
                         String content = publisher.getKey().replace(' ', '-') + '-' + round;
-                        publish(publisher.getValue(), content);
+                        publisher.getValue().publish("read", content);
                         List<Callable<String>> reads = new ArrayList<>();
                         all.forEach((name, reader) -> reads.add(() -> name + " read " + reader.get("read")));
                         for (Future<String> read : readers.invokeAll(reads)) {
@@ -87,17 +91,6 @@ class ConfigClusterClientsIT {
             }
             assertThat(wrong).isEmpty();
         }
-    }
-
-    /** On a busy machine, a Nacos client can give up after 3 s, which is shorter than the limits of this test. */
-    private static void publish(ConfigClient client, String content) {
-        await().atMost(Timeouts.PROCESS)
-                .pollDelay(Duration.ZERO)
-                .ignoreException(IllegalStateException.class)
-                .until(() -> {
-                    client.publish("read", content);
-                    return true;
-                });
     }
 
     @Execution(ExecutionMode.SAME_THREAD)
@@ -180,11 +173,13 @@ class ConfigClusterClientsIT {
     /** Each server is killed once, so each client loses the one it is connected to. */
     @Execution(ExecutionMode.SAME_THREAD)
     @Test
+    @Order(Integer.MAX_VALUE) // It leaves clients that are still reconnecting.
     void allListenersGetTheNextChangeWhenAServerIsKilled() throws Exception {
         for (int i = 0; i < 3; i++) {
             cluster.kill(i);
+            clients.awaitWritable();
             clients.publish("limit=without-" + i);
-            clients.awaitContentOfMost("limit=without-" + i);
+            clients.awaitContent("limit=without-" + i);
             cluster.restart(i);
         }
         clients.awaitContent("limit=without-2");

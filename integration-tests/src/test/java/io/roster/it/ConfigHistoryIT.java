@@ -25,7 +25,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -39,8 +38,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class ConfigHistoryIT {
 
-    private static final long SEED =
-            Long.getLong("roster.config.seed", ThreadLocalRandom.current().nextInt(1_000_000));
+    private static final long SEED = Seed.VALUE;
     private static final int ROUNDS = Integer.getInteger("roster.config.rounds", 2);
     private static final int WRITERS = 3;
     private static final long ROUND_MS = 1_500;
@@ -173,7 +171,7 @@ class ConfigHistoryIT {
     }
 
     private void check(Fault fault) throws Exception {
-        System.out.println("-Droster.config.seed=" + SEED + " -Droster.config.rounds=" + ROUNDS);
+        System.out.println("-Droster.seed=" + SEED + " -Droster.config.rounds=" + ROUNDS);
         Random random = new Random(SEED);
         List<Thread> threads = new ArrayList<>();
         List<Counter> counters = new ArrayList<>();

@@ -59,6 +59,7 @@ class ConfigSecuredClientsIT {
     }
 
     private static void checkAll(ConfigClients clients) {
+        clients.awaitWritable();
         clients.publish("limit=after");
         clients.awaitContent("limit=after");
         clients.clients()

@@ -21,7 +21,8 @@ class DocumentationIT {
 
     static List<Document> documents() throws IOException {
         return Document.all().stream()
-                .filter(document -> !document.blocks().isEmpty())
+                .filter(document -> document.blocks().stream()
+                        .anyMatch(block -> block.language().equals("sh")))
                 // It compares builds that are not here. BenchIT runs every workload.
                 .filter(document -> !document.path().endsWith("BENCHMARKS.md"))
                 .toList();

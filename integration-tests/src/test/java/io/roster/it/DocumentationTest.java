@@ -87,6 +87,24 @@ class DocumentationTest {
     }
 
     @Test
+    void printedDependenciesAreLibrariesOfThisVersion() throws IOException {
+        String bom = Files.readString(Document.ROOT.resolve("client-sdk/bom/pom.xml"));
+        String manual = documents().stream()
+                .flatMap(document -> document.lines().stream())
+                .collect(Collectors.joining("\n"))
+                .replaceAll("</groupId>\\s*<artifactId>|</artifactId>\\s*<version>", ":");
+
+        assertThat(Pattern.compile("io\\.roster:([\\w-]+):([\\d.]+)")
+                        .matcher(manual)
+                        .results())
+                .isNotEmpty()
+                .allSatisfy(printed -> {
+                    assertThat(bom).contains("<artifactId>" + printed.group(1) + "</artifactId>");
+                    assertThat(printed.group(2)).isEqualTo(Packages.VERSION);
+                });
+    }
+
+    @Test
     void aNewcomerGetsEachAnswerWithAtMostSevenClasses() throws IOException {
         List<String> answers = Stream.of(Files.readString(Document.ROOT.resolve("server/docs/where-to-begin.md"))
                         .split("\n## ", -1))

@@ -31,7 +31,6 @@ import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,8 +40,7 @@ import org.junit.jupiter.api.Test;
 class DurableIT {
 
     private static final int ROUNDS = Integer.getInteger("roster.durable.rounds", 6);
-    private static final long SEED =
-            Long.getLong("roster.durable.seed", ThreadLocalRandom.current().nextInt(1_000_000));
+    private static final long SEED = Seed.VALUE;
     private static final int WRITERS = 4;
 
     /** A little more than the log reserves for a new file. */
@@ -53,7 +51,7 @@ class DurableIT {
 
     @Test
     void aKillAtAnyMomentLosesNoAcknowledgedChange() throws Exception {
-        System.out.println("-Droster.durable.seed=" + SEED + " -Droster.durable.rounds=" + ROUNDS);
+        System.out.println("-Droster.seed=" + SEED + " -Droster.durable.rounds=" + ROUNDS);
         Random random = new Random(SEED);
         List<DurableWriter> writers = new ArrayList<>();
         for (int i = 0; i < WRITERS; i++) {

@@ -58,6 +58,7 @@ public final class ExternalProgram implements AutoCloseable {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",
                 "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
                 "-Duser.home=" + home));
         command.addAll(options);
         command.addAll(List.of("-cp", classPath, mainClass));

@@ -94,7 +94,7 @@ class HeldMemoryIT {
     private RosterProcess server;
 
     HeldMemoryIT(@TempDir Path folder) throws Exception {
-        long seed = Long.getLong("roster.seed", System.nanoTime());
+        long seed = Seed.VALUE;
         System.out.println("HeldMemoryIT: -Droster.seed=" + seed);
         random = new Random(seed);
         users = Files.writeString(folder.resolve("users.json"), users());

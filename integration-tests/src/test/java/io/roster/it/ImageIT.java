@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * read-only root. The server listens on all addresses, so the test needs a network that has only loopback.
  */
 @Tag("long")
+@Tag("pre-release")
 @EnabledIfSystemProperty(named = Packages.BUILT, matches = "true")
 class ImageIT {
 

@@ -4,7 +4,6 @@ package io.roster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -14,14 +13,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 class NewClusterIT {
 
-    /** A pause of the whole machine can spoil one attempt. A slow start of the log spoils all. */
     @Test
     void theFirstPublicationOfANacosClientSucceeds() {
-        assertThat(IntStream.range(0, 3).anyMatch(attempt -> publishesToANewCluster()))
-                .isTrue();
-    }
-
-    private static boolean publishesToANewCluster() {
         try (ClusterProcesses cluster = new ClusterProcesses(3);
                 ExternalProgram client = ExternalProgram.java(
                         "test-classes",
@@ -29,10 +22,8 @@ class NewClusterIT {
                         NacosConfigProgram.class.getName(),
                         "127.0.0.1:" + cluster.server(1).port())) {
             assertThat(client.ask("get app.yaml", "got app.yaml=")).isEqualTo("null");
-            return client.ask("publish app.yaml first", "published app.yaml=").equals("first");
-        } catch (IllegalStateException refused) {
-            System.out.println("NewClusterIT: " + refused.getMessage());
-            return false;
+            assertThat(client.ask("publish app.yaml first", "published app.yaml="))
+                    .isEqualTo("first");
         }
     }
 }

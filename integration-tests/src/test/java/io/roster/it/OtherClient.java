@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The Nacos clients of other languages than Java. {@code build-client-programs} makes the programs for Go and Python. */
 public enum OtherClient {
@@ -35,12 +34,6 @@ public enum OtherClient {
 
     private static Path path(String name) {
         return ProgramHome.PROGRAMS.resolve("client-programs").resolve(name).toAbsolutePath();
-    }
-
-    static List<OtherClient> installed() {
-        return Stream.of(values())
-                .filter(client -> client.made.isEmpty() || Files.exists(path(client.made)))
-                .toList();
     }
 
     List<String> command() {

@@ -113,7 +113,7 @@ class OtherClientsIT {
         assertThat(consumer.ask("get limits")).isEqualTo("0");
         consumer.ask("listen limits");
         for (String content : List.of("一", "2")) {
-            provider.insist("publish limits " + content);
+            provider.ask("publish limits " + content);
             consumer.awaitReceived("limits", content);
         }
 
@@ -172,7 +172,7 @@ class OtherClientsIT {
     void clientsLiveThroughRestartsOfTheirServer() throws Exception {
         int port = RosterProcess.freePorts();
         RosterProcess server = server(port, "data");
-        List<ClientProgram> programs = programs(OtherClient.installed(), "127.0.0.1:" + port);
+        List<ClientProgram> programs = programs(List.of(OtherClient.values()), "127.0.0.1:" + port);
         join(programs);
 
         server.stop();
@@ -199,7 +199,7 @@ class OtherClientsIT {
     @Test
     void clientsMoveBetweenServersThatEnd() throws Exception {
         MovingCluster cluster = started(new MovingCluster(folder, network.ofServer(), security));
-        List<ClientProgram> programs = programs(OtherClient.installed(), cluster.addresses());
+        List<ClientProgram> programs = programs(List.of(OtherClient.values()), cluster.addresses());
         join(programs);
 
         for (int i = 0; i < MovingCluster.SIZE; i++) {

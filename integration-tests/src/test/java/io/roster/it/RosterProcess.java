@@ -86,13 +86,8 @@ public final class RosterProcess implements AutoCloseable {
             command.addAll(List.of("unshare", "-rm", "sh", "-c", SMALL_DISK + " && exec \"$@\"", "sh"));
         }
         String jar = environment.getOrDefault(SERVER_JAR, ServerProgram.JAR.toString());
-        command.addAll(List.of(
-                ServerProcess.java(),
-                "-Xmx256m",
-                "-XX:TieredStopAtLevel=1",
-                // The class archive halves the time of a start. Without a usable one, the JVM would print a warning.
-                "-XX:SharedArchiveFile=" + jar.replace(".jar", ".jsa"),
-                "-Xlog:disable"));
+        command.addAll(List.of(ServerProcess.java(), "-Xmx256m"));
+        command.addAll(ServerProgram.quickStart(jar));
         String changed = environment.get(CHANGED_CLASSES);
         command.addAll(
                 changed == null

@@ -20,9 +20,17 @@ public final class ServerProgram {
 
     /** The program with these arguments: a server or a command. */
     static ProcessBuilder with(String... arguments) {
-        List<String> command = new ArrayList<>(List.of(ServerProcess.java(), "-Xmx256m", "-jar", JAR.toString()));
+        List<String> command = new ArrayList<>(List.of(ServerProcess.java(), "-Xmx256m"));
+        command.addAll(quickStart(JAR.toString()));
+        command.addAll(List.of("-jar", JAR.toString()));
         command.addAll(List.of(arguments));
         return process(command, Map.of());
+    }
+
+    /** JVM options for a short run of a server's jar. Without a usable CDS archive, the JVM would log a warning. */
+    static List<String> quickStart(String jar) {
+        return List.of(
+                "-XX:TieredStopAtLevel=1", "-XX:SharedArchiveFile=" + jar.replace(".jar", ".jsa"), "-Xlog:disable");
     }
 
     /**

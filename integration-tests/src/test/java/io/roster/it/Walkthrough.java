@@ -35,14 +35,11 @@ final class Walkthrough implements AutoCloseable {
     private static final String INPUT = "input";
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    /** On a busy machine a program may end because an operation took too long; then it is started again. */
-    private static final int ATTEMPTS = 3;
 
     private static final String SERVER = "-jar server/target/roster-server.jar";
     private static final String BENCHMARK = "-jar integration-tests/target/roster-bench.jar";
 
-    private static final Pattern GRPCURL = Pattern.compile("grpcurl (?:-plaintext|-cacert (\\S+)) "
-            + "(?:-H \"authorization: Bearer \\$TOKEN\" )?-d '(\\{.*})' 127\\.0\\.0\\.1:9848 ([\\w.]+/\\w+)");
+    private static final Pattern DECISION = Pattern.compile(".*roster held (\\S+) --decide .*");
     private static final Pattern ASSIGNMENT = Pattern.compile("([A-Z_]+)=.*");
     private static final Pattern PROGRAM = Pattern.compile("java -cp \\S+ (\\w+\\.java)");
     /** What a program prints: the address of its instance of orders, contents that it publishes, a service that it calls, a text. */
@@ -62,7 +59,8 @@ final class Walkthrough implements AutoCloseable {
             "--subscribers=2",
             "--rounds=1",
             "--warmup=0",
-            "--seconds=0.1");
+            "--seconds=0.1",
+            "--jvm-arg=-XX:TieredStopAtLevel=1");
 
     private final Path folder;
     private final int port = RosterProcess.freePorts();
@@ -96,9 +94,8 @@ final class Walkthrough implements AutoCloseable {
             }
             case "java" -> save(last("public class (\\w+)", block.text()) + ".java", block.text());
             case "json" -> save(last("`(\\S+\\.json)`", block.before()), withCredentials(block.text()));
-            // The tests of the packages install and use them. DayTest runs the blocks of a console.
-            case "console", "text", "shell", "xml", "kotlin", "properties" ->
-                assertThat(block.text()).isNotBlank();
+            // These are not run here. CONTRIBUTING.md says which tests read them.
+            case "console", "text", "shell", "xml", "kotlin", "properties" -> {}
             default ->
                 throw new AssertionError("a block of " + block.language() + " (expected: sh, java, json, or text for"
                         + " drawings and output): " + block.text());
@@ -162,34 +159,38 @@ final class Walkthrough implements AutoCloseable {
             shell(command);
         } else if (command.startsWith("curl ")) {
             needServer();
-            eventually(() -> shell(command));
+            shell(command);
         } else if (command.startsWith("server/target/roster watch ")) {
             needServer();
             Path watched = folder.resolve("watched");
             programs.add(start("exec " + command, watched));
-            eventually(() -> assertThat(watched).content().contains("revision"));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(watched).content().contains("revision"));
         } else if (command.startsWith("server/target/roster ")) {
             needServer();
-            eventually(() -> assertThat(shell(command)).isNotBlank());
+            awaitPrecondition(command);
+            assertThat(shell(command)).isNotBlank();
         } else if (command.startsWith("dig ")) {
-            if (DebianProgram.isInstalled("dig")) {
-                eventually(() -> assertThat(shell(command)).isNotBlank());
-            }
+            assertThat(shell(command.replaceFirst("dig", DebianProgram.find("dig"))))
+                    .containsAnyOf("127.0.0.1", " " + port + " ")
+                    .doesNotContain(";;");
         } else if (command.startsWith("grpcurl ")) {
             needServer();
-            eventually(() -> grpcurl(command));
+            assertThat(shell(OtherClient.program("grpcurl") + command.substring("grpcurl".length())))
+                    .startsWith("{");
         } else if (!command.isBlank()) {
             throw new AssertionError("a command that this test cannot run: " + command);
         }
     }
 
-    private interface Step {
-        void run() throws Exception;
-    }
-
-    /** Repeats a step for a while: what a command refers to may still be on its way, as it may be for a reader. */
-    private static void eventually(Step step) {
-        await().atMost(TIMEOUT).untilAsserted(step::run);
+    /** Waits for the state that a command refers to, if the steps before it reach that state only after they end. */
+    private void awaitPrecondition(String command) {
+        Matcher decision = DECISION.matcher(command);
+        if (decision.matches()) {
+            await("suspended evictions of " + decision.group(1))
+                    .atMost(TIMEOUT)
+                    .until(() -> shell("server/target/roster held").contains(decision.group(1)));
+        }
     }
 
     /** A build within the build would replace the jars of running tests; this checks that modules and profiles exist. */
@@ -296,38 +297,14 @@ final class Walkthrough implements AutoCloseable {
                 .toList();
         assertThat(shown).as("what %s prints", source).isNotEmpty();
         Path output = folder.resolve(source + ".log");
-        for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
-            Process program = start("exec " + command, output);
-            programs.add(program);
-            await().atMost(TIMEOUT)
-                    .until(() -> !program.isAlive() || shown.stream().allMatch(Files.readString(output)::contains));
-            if (program.isAlive() || program.exitValue() == 0) {
-                break;
-            }
-        }
-        assertThat(Files.readString(output)).contains(shown);
-    }
-
-    private void grpcurl(String line) throws Exception {
-        Matcher command = GRPCURL.matcher(line);
-        assertThat(command.matches())
-                .as("a grpcurl command that this test can run: %s", line)
+        Process program = start("exec " + command, output);
+        programs.add(program);
+        await().atMost(TIMEOUT)
+                .until(() -> !program.isAlive() || shown.stream().allMatch(Files.readString(output)::contains));
+        assertThat(program.isAlive() || program.exitValue() == 0)
+                .as("%s: %s", command, Files.readString(output))
                 .isTrue();
-        String authority = command.group(1);
-        String body = onFreePorts(command.group(2));
-        String method = command.group(3);
-        Buf buf = new Buf(port + 1_000);
-        if (method.endsWith("/Watch")) {
-            try (Buf.Stream watch = buf.stream(method, body)) {
-                assertThat(watch.next(TIMEOUT.toMillis()).has("snapshot")).isTrue();
-            }
-            return;
-        }
-        Buf.Result result = authority == null
-                ? buf.call(method, body)
-                : buf.call(method, body, folder.resolve(authority), variables.getOrDefault("TOKEN", ""));
-        assertThat(result.error()).as(line).isEmpty();
-        assertThat(result.exitCode()).as(line).isZero();
+        assertThat(Files.readString(output)).contains(shown);
     }
 
     /** Runs a command to its end, which must be a good one, and returns what it has printed. */
@@ -343,7 +320,8 @@ final class Walkthrough implements AutoCloseable {
     }
 
     private Process start(String command, Path output) throws IOException {
-        ProcessBuilder builder = ServerProgram.process(List.of("sh", "-c", onFreePorts(command)), variables)
+        ProcessBuilder builder = ServerProgram.process(
+                        List.of("sh", "-c", onFreePorts(withQuickStart(command))), variables)
                 .directory(folder.toFile())
                 .redirectInput(folder.resolve(INPUT).toFile())
                 .redirectOutput(ProcessBuilder.Redirect.to(output.toFile()));
@@ -355,6 +333,13 @@ final class Walkthrough implements AutoCloseable {
         environment.put("ROSTER_SERVER", "127.0.0.1:" + (port + 1_000));
         environment.put("CURL_HOME", folder.toString());
         return builder.start();
+    }
+
+    private static String withQuickStart(String command) {
+        return command.replace(
+                        SERVER,
+                        String.join(" ", ServerProgram.quickStart("server/target/roster-server.jar")) + ' ' + SERVER)
+                .replace("java -cp ", "java -XX:TieredStopAtLevel=1 -cp ");
     }
 
     @Override

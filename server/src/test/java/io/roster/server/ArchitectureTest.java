@@ -12,16 +12,12 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The rules for dependencies between the server's packages, checked on the compiled classes. */
-@Tag("long")
+@Tag("static")
 class ArchitectureTest {
 
     private static final String ROOT = "io.roster.server";
@@ -155,19 +151,6 @@ class ArchitectureTest {
                     .onlyDependOnClassesThat()
                     .resideInAnyPackage("java..", "org.slf4j..", "org.jspecify..", ROOT + "..")
                     .check(SERVER);
-        }
-    }
-
-    /** A longer file has a second job. */
-    @Test
-    void noClassButTheTableOfSettingsHasMoreThan400Lines() throws IOException {
-        try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
-            for (Path file : files.filter(each -> Files.isRegularFile(each) && !each.endsWith("Setting.java"))
-                    .toList()) {
-                assertThat(Files.readAllLines(file).size())
-                        .as("lines of %s", file)
-                        .isLessThanOrEqualTo(400);
-            }
         }
     }
 

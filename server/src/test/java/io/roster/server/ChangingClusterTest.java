@@ -209,14 +209,20 @@ class ChangingClusterTest {
                 .setContent("x".repeat(10 << 20))
                 .build();
 
-        for (int attempt = 1; !isPublished(second, longest); attempt++) {
-            assertThat(attempt).as("attempts while the log is created").isLessThan(10);
-        }
+        // The first change creates the Raft log, once the members are connected.
+        eventually(() -> isPublished(
+                second, longest.toBuilder().setContent("short").setForce(true).build()));
 
-        eventually(() -> ConfigGrpc.newBlockingStub(first)
+        long revision = ConfigGrpc.newBlockingStub(second)
+                .publish(longest.toBuilder().setForce(true).build())
+                .getRevision();
+
+        eventually(() ->
+                ConfigGrpc.newBlockingStub(first)
                         .list(ListConfigsRequest.getDefaultInstance())
-                        .getConfigsCount()
-                == 1);
+                        .getConfigsList()
+                        .stream()
+                        .anyMatch(config -> config.getRevision() == revision));
     }
 
     private static boolean isPublished(ManagedChannel server, PublishConfigRequest request) {

@@ -5,13 +5,13 @@ package io.roster.it.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.roster.it.Seed;
 import io.roster.it.faults.Plan.ServerFault;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,12 +20,12 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The long form: runs with consecutive seeds for a number of minutes, and prints one line of results. */
 @Tag("long")
+@Tag("pre-release")
 @EnabledIfSystemProperty(named = "roster.soak.minutes", matches = "\\d+")
 class FaultSoakIT {
 
     private static final long LONGEST_MINUTES = 24 * 60;
-    private static final long FIRST_SEED =
-            Long.getLong("roster.fault.seed", ThreadLocalRandom.current().nextInt(1_000_000));
+    private static final long FIRST_SEED = Seed.VALUE;
     private static final List<ServerFault> SERVER_FAULTS = List.of(ServerFault.values());
     private static final Path TARGET = Path.of("target");
 

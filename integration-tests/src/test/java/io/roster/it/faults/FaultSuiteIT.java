@@ -4,6 +4,7 @@ package io.roster.it.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.it.Seed;
 import io.roster.it.faults.Plan.ServerFault;
 import io.roster.it.history.Violation;
 import java.nio.file.Path;
@@ -12,7 +13,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -24,8 +24,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated // Its bounds are times.
 class FaultSuiteIT {
 
-    private static final long SEED =
-            Long.getLong("roster.fault.seed", ThreadLocalRandom.current().nextInt(1_000_000));
+    private static final long SEED = Seed.VALUE;
     private static final Path TARGET = Path.of("target");
 
     /** One server is killed, another one is paused. Neither needs much of the machine, so both run at the same time. */
@@ -46,7 +45,7 @@ class FaultSuiteIT {
     private static @Nullable Void allGuaranteesHold(ServerFault serverFault) throws Exception {
         Plan plan = Plan.of(
                 SEED, new Plan.Options(12_000, serverFault, 350, 2_500, serverFault == ServerFault.PAUSE, false));
-        System.out.println("fault suite: -Droster.fault.seed=" + SEED + ' ' + plan.options());
+        System.out.println("fault suite: -Droster.seed=" + SEED + ' ' + plan.options());
         Report report = FaultRun.run(plan);
         System.out.println("fault suite: " + report.describe());
         if (!report.violations().isEmpty()) {
@@ -55,7 +54,7 @@ class FaultSuiteIT {
                     .map(Violation::toString)
                     .collect(Collectors.joining("\n"));
             assertThat(report.violations())
-                    .as("-Droster.fault.seed=%s, history and plan in %s:%n%s", SEED, report.write(TARGET), words)
+                    .as("-Droster.seed=%s, history and plan in %s:%n%s", SEED, report.write(TARGET), words)
                     .isEmpty();
         }
         return null;

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.it.RosterProcess;
+import io.roster.it.Seed;
 import io.roster.it.faults.Strangers.Kind;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated // It needs all of a small machine.
 class StrangersIT {
 
-    private static final long SEED = Long.getLong("roster.fault.seed", System.nanoTime() % 1_000_000);
+    private static final long SEED = Seed.VALUE;
     private static final long LENGTH_S =
             TimeUnit.MINUTES.toSeconds(Math.min(Long.getLong("roster.soak.minutes", 0), 60));
     private static final long SHORT_S = 20;
@@ -75,7 +76,7 @@ class StrangersIT {
 
     @Test
     void ordinaryProgramsDoNotNoticeThem(@TempDir Path folder) throws Exception {
-        System.out.println("strangers: -Droster.fault.seed=" + SEED);
+        System.out.println("strangers: -Droster.seed=" + SEED);
         Path users = Files.writeString(
                 folder.resolve("users.json"),
                 "{\"tokens\": [%s, %s]}"
@@ -109,9 +110,7 @@ class StrangersIT {
             System.out.println("strangers: " + answers + programs.describe());
             List<String> output = server.output();
             assertThat(failures)
-                    .as(
-                            "-Droster.fault.seed=%s, last lines: %s",
-                            SEED, output.subList(output.size() - 5, output.size()))
+                    .as("-Droster.seed=%s, last lines: %s", SEED, output.subList(output.size() - 5, output.size()))
                     .isEmpty();
             assertThat(ProcessHandle.of(server.pid())).as("the server").isPresent();
         }

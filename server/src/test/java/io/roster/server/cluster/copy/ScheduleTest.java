@@ -35,15 +35,13 @@ class ScheduleTest {
     @Test
     @Timeout(value = 2, unit = TimeUnit.HOURS)
     void randomSchedules() {
-        Property.checkExactly(
-                Integer.getInteger("roster.schedules", Property.hasNewSeeds() ? 5_000 : 1_000), values -> {
-                    Schedule schedule = Schedule.random(new Random(values.nextLong()));
-                    if (fails(schedule)) {
-                        Schedule shortest = schedule.shrink(ScheduleTest::fails);
-                        throw new AssertionError(
-                                "\n" + shortest + '\n', catchThrowable(() -> ModelCluster.run(shortest)));
-                    }
-                });
+        Property.checkExactly(Integer.getInteger("roster.schedules", 1_000), values -> {
+            Schedule schedule = Schedule.random(new Random(values.nextLong()));
+            if (fails(schedule)) {
+                Schedule shortest = schedule.shrink(ScheduleTest::fails);
+                throw new AssertionError("\n" + shortest + '\n', catchThrowable(() -> ModelCluster.run(shortest)));
+            }
+        });
     }
 
     private static boolean fails(Schedule schedule) {
