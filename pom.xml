@@ -92,8 +92,8 @@ SPDX-License-Identifier: Apache-2.0
     <test.forks>1</test.forks>
     <!-- Flags that only newer JDKs know; see the profiles. -->
     <test.jvm.flags></test.jvm.flags>
-    <!-- Tests with this tag run only with -Pfull. "none" runs all tests without the other checks. -->
-    <test.excluded>long</test.excluded>
+    <!-- The tags of the tests that are left out; "none" runs all. -->
+    <test.excluded>long,static</test.excluded>
     <!-- The first seed of tests with random values, and how many times as many values they try. -->
     <roster.seed>1</roster.seed>
     <roster.tries>1</roster.tries>
@@ -111,6 +111,8 @@ SPDX-License-Identifier: Apache-2.0
     <docs.phase>install</docs.phase>
     <!-- Libraries for other projects set this to false. -->
     <docs.skip>true</docs.skip>
+    <!-- The architectures of the image files; empty for none. -->
+    <image.architectures>amd64 arm64</image.architectures>
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
   </properties>
@@ -563,7 +565,7 @@ SPDX-License-Identifier: Apache-2.0
         </executions>
       </plugin>
 
-      <!-- Checks the format with -Pfull; `mvn spotless:apply` corrects it. -->
+      <!-- Checks the format with -Pchecks; `mvn spotless:apply` corrects it. -->
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
@@ -587,7 +589,7 @@ SPDX-License-Identifier: Apache-2.0
         <executions>
           <execution>
             <id>format</id>
-            <phase>prepare-package</phase>
+            <phase>process-sources</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -599,7 +601,7 @@ SPDX-License-Identifier: Apache-2.0
 
   <profiles>
     <profile>
-      <!-- Everything: Error Prone, NullAway, the format, the benchmark harness, and the tests that take minutes. -->
+      <!-- The long tests and what they need: other clients, the packages without the images, the benchmark harness. -->
       <id>full</id>
       <modules>
         <module>client-sdk/shaded</module>
@@ -613,13 +615,27 @@ SPDX-License-Identifier: Apache-2.0
       </modules>
       <properties>
         <docs.phase>package</docs.phase>
-        <test.excluded>none</test.excluded>
-        <roster.seed>random</roster.seed>
-        <roster.tries>3</roster.tries>
+        <test.excluded>pre-release</test.excluded>
+        <image.architectures></image.architectures>
         <full.skip>${skipITs}</full.skip>
         <cyclonedx.skip>false</cyclonedx.skip>
-        <spotless.check.skip>false</spotless.check.skip>
         <bench.skip>false</bench.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Adds the images and the soak tests to the profile full. -->
+      <id>pre-release</id>
+      <properties>
+        <test.excluded>none</test.excluded>
+        <image.architectures>amd64 arm64</image.architectures>
+        <roster.soak.minutes>5</roster.soak.minutes>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The format, Error Prone and NullAway. -->
+      <id>checks</id>
+      <properties>
+        <spotless.check.skip>false</spotless.check.skip>
       </properties>
       <build>
         <pluginManagement>

@@ -222,8 +222,7 @@ SPDX-License-Identifier: Apache-2.0
               </target>
             </configuration>
           </execution>
-          <!-- Compiles the Spring Cloud, Dubbo and maintainer programs, each in target/<program> with its jars: their libraries
-               clash with each other and with ours. Builds the released servers and the programs in Go and Python, too. -->
+          <!-- The programs of the long tests. They are cached outside the working tree, and linked into target. -->
           <execution>
             <id>make-programs</id>
             <phase>pre-integration-test</phase>
@@ -232,46 +231,17 @@ SPDX-License-Identifier: Apache-2.0
             </goals>
             <configuration>
               <skip>${full.skip}</skip>
-              <target xmlns:unless="ant:unless" xmlns:if="ant:if">
-                <condition property="mvn" value="mvn.cmd" else="mvn">
-                  <os family="windows"/>
-                </condition>
+              <target xmlns:if="ant:if">
                 <condition property="offline">
                   <istrue value="${settings.offline}"/>
                 </condition>
-                <macrodef name="make">
-                  <attribute name="program"/>
-                  <attribute name="name" default="@{program}"/>
-                  <attribute name="profile" default="!none"/>
-                  <attribute name="target" default="${project.build.directory}/@{name}"/>
-                  <sequential>
-                    <uptodate property="made.@{name}" targetfile="@{target}/made">
-                      <srcfiles dir="${project.basedir}/src/test/@{program}"/>
-                    </uptodate>
-                    <delete unless:set="made.@{name}" dir="@{target}"/>
-                    <exec unless:set="made.@{name}" executable="${maven.home}/bin/${mvn}" failonerror="true"
-                          dir="${project.basedir}/src/test/@{program}">
-                      <arg line="-B -ntp -q"/>
-                      <arg if:set="offline" value="-o"/>
-                      <arg value="-P@{profile}"/>
-                      <arg value="-Dprogram.directory=@{target}"/>
-                      <arg value="compile"/>
-                      <arg value="dependency:copy-dependencies"/>
-                    </exec>
-                    <touch unless:set="made.@{name}" file="@{target}/made"/>
-                  </sequential>
-                </macrodef>
-                <make program="spring-program"/>
-                <make program="spring-program" name="spring-3-program" profile="spring-boot-3"/>
-                <make program="dubbo-program"/>
-                <make program="maintainer-program"/>
                 <exec executable="bash" failonerror="true">
                   <arg value="${project.basedir}/src/test/build-client-programs"/>
                   <arg value="${project.build.directory}/client-programs"/>
                 </exec>
                 <exec executable="bash" failonerror="true">
-                  <arg value="${project.basedir}/src/test/build-released-servers"/>
-                  <arg value="${project.build.directory}/released-servers"/>
+                  <arg value="${project.basedir}/src/test/build-java-programs"/>
+                  <arg value="${project.build.directory}"/>
                   <arg value="${maven.home}/bin/mvn"/>
                   <arg if:set="offline" value="-o"/>
                 </exec>
@@ -341,6 +311,7 @@ SPDX-License-Identifier: Apache-2.0
             <roster.bench.jar>${project.build.directory}/roster-bench.jar</roster.bench.jar>
             <roster.packages>${roster.packages}</roster.packages>
             <roster.buf>${project.basedir}/node_modules/.bin/buf</roster.buf>
+            <roster.seed>${roster.seed}</roster.seed>
             <roster.soak.minutes>${roster.soak.minutes}</roster.soak.minutes>
             <roster.all.clients>${roster.all.clients}</roster.all.clients>
           </systemPropertyVariables>

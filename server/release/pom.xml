@@ -21,8 +21,6 @@ SPDX-License-Identifier: Apache-2.0
 
   <properties>
     <release>${maven.multiModuleProjectDirectory}/target/release</release>
-    <!-- The architectures of the image files; empty for none. -->
-    <image.architectures>amd64 arm64</image.architectures>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
