@@ -13,6 +13,7 @@ import com.google.common.collect.Streams;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ContentDigest;
 import io.roster.server.config.GrayRule;
 import io.roster.server.move.ConfigSource;
@@ -224,7 +225,7 @@ final class NacosConfigs implements ConfigSource {
         }
         GrayRule rule = version.rule();
         Map<String, String> headers = rule != null
-                ? Map.of("betaIps", rule.expression())
+                ? Map.of("betaIps", ConfigRules.inOneLine(rule.expression()))
                 : replaced == null
                         ? Map.of()
                         : Map.of("casMd5", ContentDigest.of(replaced.bytes()).md5Text());
