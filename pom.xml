@@ -92,6 +92,8 @@ SPDX-License-Identifier: Apache-2.0
     <test.forks>1</test.forks>
     <!-- Flags that only newer JDKs know; see the profiles. -->
     <test.jvm.flags></test.jvm.flags>
+    <!-- If set, only tests with this tag run. Unlike -Dgroups, it spares the tests of the sample programs. -->
+    <test.included></test.included>
     <!-- The tags of the tests that are left out; "none" runs all. -->
     <test.excluded>long,static</test.excluded>
     <!-- The first seed of tests with random values, and how many times as many values they try. -->
@@ -432,6 +434,7 @@ SPDX-License-Identifier: Apache-2.0
             <forkCount>${test.forks}</forkCount>
             <reuseForks>true</reuseForks>
             <trimStackTrace>true</trimStackTrace>
+            <groups>${test.included}</groups>
             <excludedGroups>${test.excluded}</excludedGroups>
             <systemPropertyVariables>
               <roster.seed>${roster.seed}</roster.seed>
@@ -448,6 +451,7 @@ SPDX-License-Identifier: Apache-2.0
             <forkCount>1</forkCount>
             <reuseForks>true</reuseForks>
             <trimStackTrace>true</trimStackTrace>
+            <groups>${test.included}</groups>
             <excludedGroups>${test.excluded}</excludedGroups>
             <argLine>${test.jvm} -Xmx${test.heap} -ea ${test.jvm.flags}</argLine>
           </configuration>
