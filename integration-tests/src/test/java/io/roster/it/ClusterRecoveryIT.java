@@ -222,10 +222,19 @@ class ClusterRecoveryIT {
         link.cut(CloseMode.RESET);
     }
 
-    /** Registers an instance that lives without heartbeats. */
+    /**
+     * Registers an instance that its server lists without heartbeats. The others keep it for its heartbeat timeout when they lose
+     * that server, so this timeout is short.
+     */
     private static void register(ClusterProcesses cluster, int server) {
         try (MemberCalls calls = new MemberCalls(cluster.server(server).grpcPort())) {
-            calls.register("orders", "127.0.1." + server, Duration.ofMinutes(10), AckLevel.ACK_LEVEL_LOCAL);
+            calls.register(
+                    "orders",
+                    io.roster.proto.v1.Instance.newBuilder()
+                            .setIp("127.0.1." + server)
+                            .putMetadata("preserved.heart.beat.timeout", "8000")
+                            .putMetadata("preserved.ip.delete.timeout", "600000"),
+                    AckLevel.ACK_LEVEL_LOCAL);
         }
     }
 

@@ -64,7 +64,7 @@ public final class MemberCalls implements AutoCloseable {
                 level);
     }
 
-    private void register(String service, Instance.Builder instance, AckLevel level) {
+    void register(String service, Instance.Builder instance, AckLevel level) {
         var unused = registry()
                 .registerInstance(RegisterInstanceRequest.newBuilder()
                         .setService(ref(service))
