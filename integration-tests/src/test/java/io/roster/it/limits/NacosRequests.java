@@ -21,7 +21,7 @@ import java.util.Set;
 
 /**
  * The requests of the Nacos gRPC protocol. They have no descriptors: each string in the server's code is tried as a field, and
- * the error for a wrong value tells its type.
+ * the error for a wrong value names its type.
  */
 final class NacosRequests {
 

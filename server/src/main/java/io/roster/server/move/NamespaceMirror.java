@@ -88,7 +88,7 @@ final class NamespaceMirror extends Item {
         Namespace there =
                 listed != null && listed.name().isEmpty() ? new Namespace(id, id, listed.description()) : listed;
         if (there == null ? mirror.agreed().get(what) != Agreed.ABSENT : here == null && change != null) {
-            // An operator has removed it on one side. A removal here stays pending, which tells it from a loss.
+            // An operator has removed it on one side. A removal here stays pending, unlike lost data.
             return List.of();
         }
         // One that only has services here is in no list.
