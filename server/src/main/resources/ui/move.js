@@ -13,7 +13,7 @@ function Findings({ caption, findings = [], empty }) {
   return html`<section class="card"><h2>${caption}</h2>
     <${Table} caption=${caption} rows=${findings.map((each, key) => ({ ...each, key }))} empty=${empty} columns=${[
       [t('Kind'), (row) => html`<span class=${row.kind === 'KIND_PROBLEM' ? 'bad' : ''}>${kinds()[row.kind]}</span>`],
-      [t('About'), (row) => row.subject],
+      [t('About'), (row) => fromServer(row.subject ?? '')],
       [t('Reason'), (row) => fromServer(row.text)],
     ]} /></section>`;
 }

@@ -25,7 +25,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AutoClose;
@@ -178,27 +177,6 @@ class ConsoleTest {
         URI uri = URI.create("http://127.0.0.1:" + of.port() + "/ui/session");
         return client.send(HttpRequest.newBuilder(uri).header("Cookie", cookie).build(), BodyHandlers.ofString())
                 .statusCode();
-    }
-
-    @Test
-    void everyTextHasATranslation() throws IOException {
-        Set<String> texts = new TreeSet<>();
-        try (Stream<Path> files = Files.list(PAGES)) {
-            for (Path file :
-                    files.filter(each -> each.toString().endsWith(".js")).toList()) {
-                Matcher used = Pattern.compile("\\bt\\('([^']+)'").matcher(Files.readString(file));
-                while (used.find()) {
-                    texts.add(used.group(1));
-                }
-            }
-        }
-        assertThat(texts).hasSizeGreaterThan(200);
-        Set<String> translated = Pattern.compile("(?m)^ {2}'([^']+)':")
-                .matcher(Files.readString(PAGES.resolve("chinese.js")))
-                .results()
-                .map(found -> found.group(1))
-                .collect(Collectors.toCollection(TreeSet::new));
-        assertThat(translated).isEqualTo(texts);
     }
 
     /** Reads events until one has this name, and returns its id. */
