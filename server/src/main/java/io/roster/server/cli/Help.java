@@ -13,35 +13,35 @@ import picocli.CommandLine;
 final class Help {
 
     static final String COMMANDS = """
-        Usage: roster COMMAND [OPTIONS]                       More about one: roster help COMMAND
+        Usage: roster COMMAND [OPTIONS]                       Help for a command: roster help COMMAND
 
-        Services
-          search WORD                find by name, address, application or metadata; --problems
-          services, instances, watch list the services; the instances of one; follow its list
-          register, deregister       add or remove an instance that runs no client
-          override                   set the weight or metadata of an instance
-          drain, undrain             take an instance, --ip, --zone or --app out of traffic; bring it back
-          service set|delete, held   rules of a service; removals that self-preservation holds back
-        Answers
-          explain, why, changes      why an instance is listed or not; why a call failed; recent changes
-          subscribers, callers       who has the current list; which applications subscribe
-          rehearse stop              what the services would lose with an --ip, --zone or --app
-          unused, addresses, versions     typing errors; wrong addresses; clients with known faults
-        Configurations
+        Service discovery
+          service list|get|set|delete     list services; show one; set its traffic rules; delete it
+          search WORD                     find by name, address, application or metadata; --problems
+          instances, watch                list the instances of a service; follow their changes
+          register, deregister, override  add or remove an instance; override its weight or metadata
+          drain, undrain                  take instances out of traffic (see --dry-run); bring them back
+          held                            evictions that self-preservation has suspended
+        Troubleshooting
+          explain, why, changes           why an instance gets no traffic; why a call failed; history
+          subscribers, callers            which clients have the current list; consumers of a service
+          unused, addresses, versions     unused services; wrong addresses; clients with known bugs
+        Configuration management
           config get|put|edit|list|listeners|history|diff|rollback|delete|import|export
-          rollout start|status|stop|finish     publish in steps, and withdraw if programs fail
-        A running server or cluster
-          status, members, clients   its state; its servers; its clients
+          rollout start|status|stop|finish     canary rollout with automatic rollback
+        Administration
+          status, members, clients        server status; cluster members; connected clients
           namespace list|create|delete,  user list|set|delete,  token list|create|delete
-          login, logout, call        remember the server and the login; forget them; call the API
-          move check|start|status|clients|back|finish     mirror a Nacos, and take over its clients
+          login, logout, call             save the server and login; forget them; call the API
+          migrate check|start|status|clients|back|finish     migrate from Nacos or another Roster
         On this machine
-          server, backup, restore, recover     start a server; copy and repair its data
-          hash-password, new-token   make entries for its users file
-          completion, version, help  a script for bash, zsh or fish; the version; this text
+          server, backup, restore, recover     start a server; back up, restore or repair its data
+          hash-password, new-token        create entries for the users file
+          completion, version, help       completion for bash, zsh or fish; the version; this help
 
-        Options: --server ADDRESS, --tls, --ca FILE, --user NAME, --token-file FILE, --json,
-        -n NAMESPACE, -g GROUP. Each is also a variable: ROSTER_SERVER, ROSTER_NAMESPACE and so on.
+        Aliases: services (service list), move (migrate), rehearse stop (drain --dry-run).
+        Options: --server ADDRESS, --tls, --ca FILE, --user NAME, --token-file FILE, -o json (or --json),
+        -n NAMESPACE, -g GROUP. As variables: ROSTER_SERVER, ROSTER_JSON, ROSTER_NAMESPACE and so on.
         """;
 
     private static final int WIDTH = 100;

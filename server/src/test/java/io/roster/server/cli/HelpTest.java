@@ -17,7 +17,9 @@ class HelpTest {
     void oneScreenNamesEveryCommand() {
         assertThat(Help.COMMANDS.lines()).hasSizeLessThan(30).allMatch(line -> line.length() <= 100);
         for (String name : ClientCommands.names()) {
-            assertThat(Help.COMMANDS).containsPattern("\\b" + name.replace(" ", " [a-z|]*") + "\\b");
+            assertThat(Help.COMMANDS)
+                    .containsPattern(
+                            "\\b" + name.replaceFirst("^move .*", "move").replace(" ", " [a-z|]*") + "\\b");
         }
     }
 

@@ -159,7 +159,7 @@ final class AccessCommands {
     static final class Login extends ServerCommand {
         @Override
         void run(Connection server, PrintWriter out) throws IOException {
-            invocation.warnOfIgnored("for login", "--json");
+            invocation.warnOfIgnored("for login", "--json", "--output");
             var unused = server.registry()
                     .listServices(ListServicesRequest.newBuilder()
                             .setNamespace("*")

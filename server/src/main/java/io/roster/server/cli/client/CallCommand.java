@@ -44,7 +44,7 @@ final class CallCommand extends ServerCommand {
     @Override
     void run(Connection server, PrintWriter out) {
         if (method.isEmpty()) {
-            invocation.warnOfIgnored("without METHOD", "--json", "--token-file");
+            invocation.warnOfIgnored("without METHOD", "--json", "--output", "--token-file");
             names().forEach(out::println);
             return;
         }

@@ -27,13 +27,18 @@ public final class ClientCommands {
     public static final List<String> COMMON_OPTIONS =
             List.of("--server", "--tls", "--ca", "--token-file", "--user", "--json", "--namespace", "--group");
 
-    private static final List<String> FLAGS = List.of("--tls", "--json");
+    private static final List<String> FLAGS = List.of("--tls", "--json", "-ojson");
+
+    /** Other spellings of common options. They have no variables of their own. */
+    private static final List<String> ALIASES = List.of("-n", "-g", "-o", "-ojson", "--output");
 
     private static final Map<String, Class<? extends ServerCommand>> ALL = new LinkedHashMap<>();
 
     static {
         ALL.put("search", SearchCommand.class);
+        ALL.put("service list", ServicesCommand.class);
         ALL.put("services", ServicesCommand.class);
+        ALL.put("service get", ServiceCommands.Get.class);
         ALL.put("instances", InstancesCommand.class);
         ALL.put("watch", WatchCommand.class);
         ALL.put("subscribers", SubscribersCommand.class);
@@ -81,12 +86,14 @@ public final class ClientCommands {
         ALL.put("token list", AccessCommands.ListAll.class);
         ALL.put("token create", AccessCommands.CreateToken.class);
         ALL.put("token delete", AccessCommands.DeleteToken.class);
-        ALL.put("move check", MoveCommands.Check.class);
-        ALL.put("move start", MoveCommands.Start.class);
-        ALL.put("move status", MoveCommands.Status.class);
-        ALL.put("move clients", MoveCommands.Clients.class);
-        ALL.put("move back", MoveCommands.Back.class);
-        ALL.put("move finish", MoveCommands.Finish.class);
+        for (String word : List.of("migrate", "move")) {
+            ALL.put(word + " check", MoveCommands.Check.class);
+            ALL.put(word + " start", MoveCommands.Start.class);
+            ALL.put(word + " status", MoveCommands.Status.class);
+            ALL.put(word + " clients", MoveCommands.Clients.class);
+            ALL.put(word + " back", MoveCommands.Back.class);
+            ALL.put(word + " finish", MoveCommands.Finish.class);
+        }
         ALL.put("login", AccessCommands.Login.class);
         ALL.put("call", CallCommand.class);
     }
@@ -119,7 +126,7 @@ public final class ClientCommands {
         while (index < arguments.size()) {
             String word = arguments.get(index);
             String option = word.split("=", 2)[0];
-            if (!COMMON_OPTIONS.contains(option) && !option.equals("-n") && !option.equals("-g")) {
+            if (!COMMON_OPTIONS.contains(option) && !ALIASES.contains(option)) {
                 break;
             }
             index += FLAGS.contains(option) || !word.equals(option) ? 1 : 2;
@@ -189,14 +196,32 @@ public final class ClientCommands {
         // Loading the messages and building the parser are the slow steps, so they run side by side.
         CompletableFuture<?> messages =
                 CompletableFuture.supplyAsync(ServerSummary::getDescriptor, task -> new Thread(task).start());
-        CommandLine parser = parser(name).setErr(err);
-        if (parser.parseArgs(after(name, arguments)).isUsageHelpRequested()) {
+        CommandLine parser = parse(name, after(name, arguments)).setErr(err);
+        if (parser.isUsageHelpRequested()) {
             parser.usage(out);
             out.flush();
             return 0;
         }
         messages.join();
         return parser.<ServerCommand>getCommand().execute(out, err);
+    }
+
+    private static CommandLine parse(String name, String[] arguments) {
+        CommandLine parser = parser(name);
+        try {
+            parser.parseArgs(arguments);
+        } catch (CommandLine.MissingParameterException missing) {
+            // Picocli takes the value in -m "-old entries" for the option -o. Scripts that predate -o may have such
+            // values.
+            parser = parser(name);
+            parser.getCommandSpec().remove(parser.getCommandSpec().findOption("--output"));
+            try {
+                parser.parseArgs(arguments);
+            } catch (CommandLine.ParameterException stillWrong) {
+                throw missing;
+            }
+        }
+        return parser;
     }
 
     /** Forgets what {@code roster login} has saved. */

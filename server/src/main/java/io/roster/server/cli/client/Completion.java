@@ -67,7 +67,9 @@ public final class Completion {
         List<String> before = ClientCommands.commandFirst(typed.subList(0, Math.max(0, typed.size() - 1)));
         String name = ClientCommands.nameIn(before);
         Stream<String> all;
-        if (name != null) {
+        if (typed.size() > 1 && List.of("-o", "--output").contains(typed.get(typed.size() - 2))) {
+            all = Stream.of("json");
+        } else if (name != null) {
             all = ofCommand(name, before, last);
         } else if (before.isEmpty() || before.equals(List.of("help"))) {
             all = Stream.concat(others.stream(), ClientCommands.names().stream().map(each -> each.split(" ", 2)[0]));
@@ -96,6 +98,9 @@ public final class Completion {
                 before.get(before.size() - 1).startsWith("-") ? spec.findOption(before.get(before.size() - 1)) : null;
         String label;
         if (option != null && option.arity().min() > 0) {
+            if (option.type().isEnum()) {
+                return Stream.of(option.type().getEnumConstants()).map(String::valueOf);
+            }
             label = option.longestName().equals("--namespace") ? "NAMESPACE" : "";
         } else {
             label = position < spec.positionalParameters().size()

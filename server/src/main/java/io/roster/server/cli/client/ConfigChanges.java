@@ -89,7 +89,7 @@ final class ConfigChanges {
                 isKept = true;
                 String content = readText(draft.toString());
                 if (content.equals(before.getContent())) {
-                    invocation.warnOfIgnored("if nothing is published", "--json", "--message");
+                    invocation.warnOfIgnored("if nothing is published", "--json", "--output", "--message");
                     out.println("Nothing has changed.");
                 } else {
                     print(

@@ -123,7 +123,7 @@ final class ConfigQueries {
 
         @Override
         void run(Connection server, PrintWriter out) {
-            invocation.warnOfIgnored("here: the output is a unified diff", "--json");
+            invocation.warnOfIgnored("here: the output is a unified diff", "--json", "--output");
             List<Long> revisions = versions(server).stream()
                     .filter(each -> !each.getRemoved())
                     .map(Configuration::getRevision)

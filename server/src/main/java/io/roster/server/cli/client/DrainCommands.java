@@ -9,8 +9,6 @@ import io.roster.proto.v1.DrainResponse;
 import io.roster.proto.v1.InstanceKey;
 import io.roster.proto.v1.ListDrainsRequest;
 import io.roster.proto.v1.ListDrainsResponse;
-import io.roster.proto.v1.RehearseRequest;
-import io.roster.proto.v1.ServiceEffect;
 import io.roster.proto.v1.ServiceRef;
 import io.roster.proto.v1.UndrainRequest;
 import java.io.PrintWriter;
@@ -40,6 +38,12 @@ final class DrainCommands {
         @Parameters(index = "1", arity = "0..1", paramLabel = "IP:PORT", description = "The address of that instance.")
         private String address = "";
 
+        @Option(
+                names = "--dry-run",
+                description =
+                        "With --ip, --zone or --app: show what each service would lose, and change nothing. Exits with 3 if one would lose more than half of its healthy instances.")
+        private boolean isDryRun;
+
         @Option(names = "--keep-listed", description = "Set the weight of that instance to 0 instead of disabling it.")
         private boolean isKeptListed;
 
@@ -61,7 +65,14 @@ final class DrainCommands {
                 throw invocation.wrong(
                         "which instances? (expected: SERVICE IP:PORT, or only one of --ip, --zone and --app)");
             }
-            if (!(isSelecting() ? drainAll(server, out) : drainOne(server, out))) {
+            if (isDryRun) {
+                if (!isSelecting()) {
+                    throw invocation.wrong(
+                            "--dry-run does not take SERVICE IP:PORT; nothing was changed (expected: one of --ip, --zone and --app)");
+                }
+                invocation.warnOfIgnored("with --dry-run", "--force", "--timeout");
+                dryRun(server, out);
+            } else if (!(isSelecting() ? drainAll(server, out) : drainOne(server, out))) {
                 throw new CommandException("not all subscribers know yet; repeat the command to wait again");
             }
         }
@@ -165,12 +176,7 @@ final class DrainCommands {
 
         @Override
         void run(Connection server, PrintWriter out) {
-            DrainEffect effect = send(selector -> server.drains()
-                    .rehearse(RehearseRequest.newBuilder().setSelector(selector).build()));
-            print(effect, out);
-            if (effect.getServices(0).getLoss() != ServiceEffect.Loss.LOSS_UNSPECIFIED) {
-                throw CommandException.found("some services would lose more than half of their healthy instances");
-            }
+            dryRun(server, out);
         }
     }
 }

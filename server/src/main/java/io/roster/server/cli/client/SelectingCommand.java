@@ -7,6 +7,7 @@ import io.grpc.StatusRuntimeException;
 import io.roster.proto.v1.DrainEffect;
 import io.roster.proto.v1.DrainScope;
 import io.roster.proto.v1.InstanceSelector;
+import io.roster.proto.v1.RehearseRequest;
 import io.roster.proto.v1.ScopedSelector;
 import io.roster.proto.v1.ServiceEffect;
 import io.roster.server.core.model.InstanceKey;
@@ -51,6 +52,16 @@ abstract class SelectingCommand extends ServerCommand {
 
     final boolean isSelecting() {
         return !(ip + zone + app).isEmpty();
+    }
+
+    /** Shows the effect of a drain. It has a call of its own: an older server would ignore a new field, and drain. */
+    final void dryRun(Connection server, PrintWriter out) {
+        DrainEffect effect = send(selector -> server.drains()
+                .rehearse(RehearseRequest.newBuilder().setSelector(selector).build()));
+        print(effect, out);
+        if (effect.getServices(0).getLoss() != ServiceEffect.Loss.LOSS_UNSPECIFIED) {
+            throw CommandException.found("some services would lose more than half of their healthy instances");
+        }
     }
 
     /** Makes a call with the selector. */

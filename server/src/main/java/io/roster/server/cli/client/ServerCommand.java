@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.HexFormat;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -38,8 +39,18 @@ abstract class ServerCommand {
             description = "Show this help.")
     boolean isHelp;
 
-    @Option(names = "--json", description = "Print the answer of the server as JSON, as the gRPC API defines it.")
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "json",
+            description = "Print the server's response as JSON, as the gRPC API defines it.")
+    private @Nullable Format format;
+
+    @Option(names = "--json", description = "Same as -o json.")
     private boolean isJson;
+
+    private enum Format {
+        json
+    }
 
     /** Sends the requests and prints the answers. */
     abstract void run(Connection server, PrintWriter out) throws IOException;
@@ -110,7 +121,7 @@ abstract class ServerCommand {
 
     /** Whether answers are printed as JSON. */
     final boolean isJson() {
-        return isJson;
+        return isJson || format == Format.json;
     }
 
     /** A message as JSON in one line or, for people, in several ones. */
@@ -140,12 +151,12 @@ abstract class ServerCommand {
 
     /** Prints the answer as JSON if that was asked for, else the text. */
     final void print(MessageOrBuilder answer, String text, PrintWriter out) {
-        out.println(isJson ? json(answer, true) : Table.printable(text));
+        out.println(isJson() ? json(answer, true) : Table.printable(text));
     }
 
     /** Prints the answer as JSON if that was asked for, else the table. */
     final void print(MessageOrBuilder answer, Table table, PrintWriter out) {
-        if (isJson) {
+        if (isJson()) {
             out.println(json(answer, true));
         } else {
             table.print(out);

@@ -7,6 +7,7 @@ import io.grpc.StatusRuntimeException;
 import io.roster.proto.v1.GetServiceRequest;
 import io.roster.proto.v1.ListServicesRequest;
 import io.roster.proto.v1.ServiceRef;
+import io.roster.proto.v1.ServiceSummary;
 import io.roster.server.text.Suggestion;
 import java.util.List;
 import picocli.CommandLine.Mixin;
@@ -27,8 +28,13 @@ final class ServiceArgument {
 
     /** Fails if the service does not exist. */
     void requireIn(Connection server) {
+        var unused = summaryIn(server);
+    }
+
+    /** Reads the service; fails with a suggestion if it does not exist. */
+    ServiceSummary summaryIn(Connection server) {
         try {
-            var unused = server.registry()
+            return server.registry()
                     .getService(GetServiceRequest.newBuilder().setService(ref()).build());
         } catch (StatusRuntimeException refusal) {
             if (refusal.getStatus().getCode() != Status.Code.NOT_FOUND) {

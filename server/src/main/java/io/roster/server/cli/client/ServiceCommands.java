@@ -14,6 +14,7 @@ import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,6 +24,40 @@ import picocli.CommandLine.Option;
 final class ServiceCommands {
 
     private ServiceCommands() {}
+
+    @Command(description = "Shows a service with its instance counts and settings.")
+    static final class Get extends ServerCommand {
+
+        @Mixin
+        private final ServiceArgument service = new ServiceArgument();
+
+        @Override
+        void run(Connection server, PrintWriter out) {
+            ServiceSummary summary = service.summaryIn(server);
+            Table table = new Table("FIELD", "VALUE");
+            table.row("service", summary.getService().getName());
+            table.row("namespace", summary.getService().getNamespace());
+            table.row("group", summary.getService().getGroup());
+            if (!summary.getInheritedFrom().isEmpty()) {
+                table.row("inherited from", summary.getInheritedFrom());
+            }
+            table.row("instances", counts(summary.getInstances(), summary.getHealthyInstances()));
+            summary.getClustersList()
+                    .forEach(each -> table.row(
+                            "cluster " + each.getName(), counts(each.getInstances(), each.getHealthyInstances())));
+            table.row("revision", summary.getRevision());
+            table.row(
+                    "protection threshold",
+                    summary.getProtectionThreshold() + (summary.getProtected() ? " (reached)" : ""));
+            table.row("self-preservation", summary.getSelfPreservation() ? "active" : "inactive");
+            table.row("metadata", new TreeMap<>(summary.getDeclaration().getMetadataMap()));
+            print(summary, table, out);
+        }
+
+        private static String counts(int enabled, int healthy) {
+            return enabled + " enabled, " + healthy + " healthy";
+        }
+    }
 
     @Command(
             description = "Sets the rules of a service about its traffic, or shows them. The value off removes a rule.")

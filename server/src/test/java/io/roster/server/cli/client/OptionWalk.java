@@ -21,6 +21,8 @@ final class OptionWalk {
     private static final List<String> CONNECTING =
             List.of("--server", "--tls", "--ca", "--token-file", "--user", "--help");
 
+    private static final List<String> JSON = List.of("--json", "--output");
+
     private final String command;
     private final String arguments;
     private final Map<String, String> typed = new TreeMap<>();
@@ -85,12 +87,11 @@ final class OptionWalk {
     }
 
     private static boolean isOwn(OptionSpec option) {
-        return !CONNECTING.contains(option.longestName())
-                && !option.longestName().equals("--json");
+        return !CONNECTING.contains(option.longestName()) && !JSON.contains(option.longestName());
     }
 
     private boolean hasEffect(String option, Map<String, String> all) {
-        if (option.equals("--json")) {
+        if (JSON.contains(option)) {
             // Some commands give scripts JSON even without it.
             return run(all).result().out().matches("(?s)\\{.*}\\R");
         }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.client;
 
+import static io.roster.server.fixture.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.io.Resources;
@@ -119,19 +120,23 @@ class OptionsTest {
                     .replace("SOURCE", "nacos://127.0.0.1:" + source.port() + "?grpc=" + source.port());
             String name = nameIn(form);
             if (name.equals("held")) {
-                awaitSuspendedEvictions();
+                eventually("evictions are suspended", () -> works("held").out().contains("lost"));
             }
             boolean isStream = name.equals("watch");
             // The server rejects --stop while it sends no clients, so that form gets the status of the one before.
             if (!isStream && !form.endsWith("--stop")) {
                 works(form);
             }
+            String alias = form.replaceFirst("^migrate", "move").replaceFirst("^service list", "services");
+            if (!alias.equals(form)) {
+                assertThat(replay(alias)).as(alias).isEqualTo(replay(form));
+            }
             problems.addAll(new OptionWalk(name, form, this::sample, isStream ? this::stream : this::replay)
                     .problems(accepted));
         }
 
         assertThat(String.join("\n", problems)).isEmpty();
-        assertThat(ClientCommands.names().stream()
+        assertThat(names().stream()
                         .flatMap(name -> ClientCommands.parser(name).getCommandSpec().options().stream()
                                 .map(option -> name + ' ' + option.longestName()))
                         .filter(each -> !accepted.contains(each)))
@@ -142,7 +147,7 @@ class OptionsTest {
     @Test
     void eachCommandHasAFormWithAndOneWithoutItsOptionalArguments() throws IOException {
         List<String> forms = forms();
-        for (String name : ClientCommands.names()) {
+        for (String name : names()) {
             List<PositionalParamSpec> all =
                     ClientCommands.parser(name).getCommandSpec().positionalParameters();
             assertThat(forms.stream()
@@ -165,6 +170,63 @@ class OptionsTest {
         assertThat(works("-n test services -n test").err()).isEmpty();
         assertThat(works("services --user root --token-file unknown.token").err())
                 .contains("--token-file has no effect");
+    }
+
+    @Test
+    void aDryRunSendsOnlyTheCallThatChangesNothing() {
+        for (String options : List.of("--zone x", "--zone x -n public -g DEFAULT_GROUP --cluster DEFAULT --json")) {
+            assertThat(works("drain --dry-run --force " + options).exitCode()).isEqualTo(3);
+            assertThat(replay("drain --dry-run " + options)).isEqualTo(replay("rehearse stop " + options));
+        }
+        assertThat(replay("drain orders 127.0.0.9:1 --dry-run").isRejected()).isTrue();
+        assertThat(replay("drain --zone x -n --dry-run").isRejected()).isTrue();
+        assertThat(works("service get orders").out()).containsPattern("instances +1 enabled, 1 healthy");
+    }
+
+    @Test
+    void outputJsonIsTheSameAsJsonInEachPosition() {
+        Result json = works("service get orders --json");
+        for (String option : List.of("-o json", "-ojson", "-o=json", "--output json")) {
+            for (String line : List.of("%s service get orders", "service %s get orders", "service get orders %s")) {
+                assertThat(replay(line.formatted(option)).result())
+                        .as(line, option)
+                        .isEqualTo(json);
+            }
+        }
+        assertThat(replay("service get orders -o yaml").result().exitCode()).isEqualTo(2);
+    }
+
+    @Test
+    void aValueMayBeginLikeTheOutputOption() {
+        works("config put dash.yaml content.yaml -m -old");
+
+        assertThat(works("config history dash.yaml").out()).contains("-old");
+        works("config delete dash.yaml");
+    }
+
+    @Test
+    void shellsCompleteCommandsOptionsAndValues() {
+        Map.of(
+                        "mi",
+                        "migrate",
+                        "migrate f",
+                        "finish",
+                        "move f",
+                        "finish",
+                        "service l",
+                        "list",
+                        "-o json service get or",
+                        "orders",
+                        "drain --dr",
+                        "--dry-run",
+                        "-o j",
+                        "json",
+                        "migrate start --conflicts t",
+                        "theirs")
+                .forEach((typed, word) -> assertThat(
+                                works("__complete " + typed).out().lines())
+                        .as(typed)
+                        .containsExactly(word));
     }
 
     @Test
@@ -214,11 +276,11 @@ class OptionsTest {
             """.formatted(service, ip, service.equals("orders") ? "x" : "z", leaseMs, leaseMs));
     }
 
-    private void awaitSuspendedEvictions() throws InterruptedException {
-        for (int polls = 0; !works("held").out().contains("lost"); polls++) {
-            assertThat(polls).as("polls until the leases have expired").isLessThan(600);
-            Thread.sleep(100);
-        }
+    /** The names of the commands without their aliases. */
+    private static List<String> names() {
+        return ClientCommands.names().stream()
+                .filter(name -> !name.matches("services|move .*"))
+                .toList();
     }
 
     private static List<String> forms() throws IOException {
