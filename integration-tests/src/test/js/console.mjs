@@ -87,7 +87,7 @@ const scenarios = {
     await checkAccessibility('a check');
     await shot('move-check');
     await page.getByLabel('In a conflict, keep').selectOption('theirs');
-    await click('Start the mirror');
+    await click('Start migration');
     await see('without a difference');
     await see('1 / 2');
     assert.equal(await read('orders.yaml'), 'limit: 9');
@@ -98,7 +98,7 @@ const scenarios = {
     await http('DELETE', '/nacos/v1/ns/instance?serviceName=orders&ip=127.0.0.7&port=8080');
     await see('0 / 1');
     await confirm('Finish', 'Finish');
-    await see('The move is finished');
+    await see('The migration is finished');
   },
 
   /** Every page, light and dark, in English and Chinese, wide and narrow. */
@@ -141,12 +141,12 @@ const scenarios = {
     await register('orders', '10.0.0.1', { zone: 'a' });
     await register('billing', '127.0.0.9', { zone: 'b' });
     await open('service/public/DEFAULT_GROUP/orders');
-    await page.getByText('Rules for its traffic').click();
-    await page.getByLabel('Time of the slow start').fill('soon');
+    await page.getByText('Traffic rules').click();
+    await page.getByLabel('Slow start duration').fill('soon');
     await click('Apply the rules');
     await see('a time such as 60s');
-    await page.getByLabel('Time of the slow start').fill('1h');
-    await page.getByLabel('Same zone first').fill('1');
+    await page.getByLabel('Slow start duration').fill('1h');
+    await page.getByLabel('Zone-aware routing').fill('1');
     await click('Apply the rules');
     await page.getByRole('alert').waitFor({ state: 'detached' });
     await register('orders', '10.0.0.2', { zone: 'b' });
@@ -164,28 +164,28 @@ const scenarios = {
     await open('deployments');
     await page.getByLabel('Kind').selectOption('zone');
     await page.getByLabel('Value').fill('b');
-    await click('Rehearse');
+    await click('Dry run');
     await see('no healthy instance left');
     await checkAccessibility('a rehearsal');
     const namespace = page.locator('select[name=namespace]');
     await namespace.selectOption('test');
     await page.getByRole('button', { name: 'Drain', exact: true }).waitFor({ state: 'detached' });
-    await click('Rehearse');
+    await click('Dry run');
     await confirm('Drain', 'Drain');
     await see('Let running requests finish');
     assert.deepEqual(await list(inTest), []);
     await page.getByText('roster drain --zone=b -n test --force').waitFor({ state: 'attached' });
     await namespace.selectOption('');
-    await click('Rehearse');
+    await click('Dry run');
     assert.deepEqual(await list('serviceName=billing'), ['127.0.0.9']);
     await confirm('Drain', 'Drain');
     await see('Let running requests finish');
     assert.deepEqual(await list('serviceName=billing'), []);
-    await page.getByRole('button', { name: 'Bring b back' }).waitFor();
+    await page.getByRole('button', { name: 'Undrain b', exact: true }).waitFor();
     await shot('deployments');
 
     await open('diagnosis');
-    await page.getByLabel('Caller: IP address').fill('10.9.9.9');
+    await page.getByLabel('Consumer: IP address').fill('10.9.9.9');
     await page.getByLabel('Called instance').fill('10.0.0.2:8080');
     await click('Explain');
     await see('the instance left traffic: changed by an operator');
@@ -207,14 +207,14 @@ const scenarios = {
     program.close();
 
     await open('deployments');
-    await click('Bring b (test/DEFAULT_GROUP) back');
-    await page.getByRole('button', { name: 'Bring b back' }).waitFor({ state: 'detached' });
+    await click('Undrain b (test/DEFAULT_GROUP)');
+    await page.getByRole('button', { name: 'Undrain b', exact: true }).waitFor({ state: 'detached' });
     assert.deepEqual(await list(inTest), ['127.0.0.10']);
     assert.deepEqual(await list('serviceName=billing'), []);
     execFileSync('roster', ['drain', '--zone=b', '-n', 'test', '--force', '--server', base]);
     await page.reload();
-    await click('Bring b back');
-    await page.getByRole('button', { name: 'Bring b back' }).waitFor({ state: 'detached' });
+    await click('Undrain b');
+    await page.getByRole('button', { name: 'Undrain b', exact: true }).waitFor({ state: 'detached' });
     assert.deepEqual(await list(inTest), ['127.0.0.10']);
     assert.deepEqual(await list('serviceName=billing'), ['127.0.0.9']);
 
@@ -230,7 +230,7 @@ const scenarios = {
     await publish('orders.yaml', 'limit: 5');
     await open('config/public/DEFAULT_GROUP/orders.yaml');
     await page.getByRole('textbox', { name: 'Content' }).fill('limit: 6');
-    await page.getByText('Publish it in steps').click();
+    await page.getByText('Publish as a canary rollout').click();
     await click('Start the rollout');
     await see('no program has it yet');
     await checkAccessibility('a rollout');
@@ -270,8 +270,8 @@ const scenarios = {
     await see(/line 2, column 8/);
     await content().fill('limit: 1\nprice: 2\n');
     await click('Check');
-    await see('The syntax is right.');
-    await page.getByLabel('Why').fill('first limits');
+    await see('The syntax is valid.');
+    await page.getByLabel('Reason').fill('first limits');
     await click('Publish');
     await see('Published as revision 1.');
     assert.equal(await read('shop.yaml'), 'limit: 1\nprice: 2\n');
@@ -285,29 +285,29 @@ const scenarios = {
     await click('Publish');
     await see('Published as revision 2.');
     await publish('shop.yaml', 'limit: 4');
-    await see('Somebody has published another content meanwhile.');
+    await see('Someone else has published a newer version.');
     await click('Load it');
     await page.getByLabel('Compare revision 1').click();
     await page.getByLabel('With revision').selectOption('2');
     await page.getByRole('dialog').getByText('+ limit: 3').waitFor();
     await click('Close');
     await confirm('Restore revision 1', 'Restore');
-    await see('Somebody has published another content meanwhile.');
+    await see('Someone else has published a newer version.');
     assert.equal(await read('shop.yaml'), 'limit: 1\nprice: 2\n');
     await shot('config');
     await checkAccessibility('an edited configuration');
 
     await click('Load it');
-    await page.getByText('Publish it for some clients only').click();
+    await page.getByText('Gray release to selected clients').click();
     await content().fill('limit: 9');
-    await page.getByLabel('Name of the trial').fill('trial');
+    await page.getByLabel('Gray release name').fill('trial');
     await page.getByLabel('Value', { exact: true }).fill('100');
-    await see('It reaches 0 of 0 programs that listen now.');
+    await see('It reaches 0 of 0 applications that listen now.');
     await click('Publish for them');
     await see('100 % of all clients');
     assert.equal(await read('shop.yaml'), 'limit: 9');
     await confirm('Publish trial for all', 'Publish for all');
-    await page.getByText('Contents for some clients').waitFor({ state: 'detached' });
+    await page.getByText('Gray releases').waitFor({ state: 'detached' });
     assert.equal(await read('shop.yaml'), 'limit: 9');
 
     await open('configs');
@@ -318,7 +318,7 @@ const scenarios = {
     await click('Import');
     const dialog = page.getByRole('dialog');
     await dialog.getByLabel('File').setInputFiles(file);
-    await dialog.getByLabel('Those that exist already').selectOption({ label: 'replace them' });
+    await dialog.getByLabel('Existing configurations').selectOption({ label: 'replace them' });
     await click('Preview');
     await see('replaced');
     await dialog.getByRole('button', { name: 'Import' }).click();
@@ -399,8 +399,8 @@ const scenarios = {
       await register('payments', `10.0.0.${i}`, { 'preserved.heart.beat.interval': 500, 'preserved.heart.beat.timeout': 1000, 'preserved.ip.delete.timeout': 2000 });
     }
     await open('held');
-    await confirm('The programs are dead: remove', 'The programs are dead: remove');
-    await see('No removal is held back.');
+    await confirm('Instances are down: evict', 'Instances are down: evict');
+    await see('No evictions are suspended.');
   },
 
   /** Only what a role permits is offered; the server refuses the rest. */
@@ -442,8 +442,8 @@ const scenarios = {
       await dialog.waitFor({ state: 'detached' });
     };
     await click('New role');
-    await dialog.getByLabel('May').selectOption('ROLE_WRITE');
-    await dialog.getByLabel('Or configurations that begin with').fill('G/shop');
+    await dialog.getByLabel('Permissions').selectOption('ROLE_WRITE');
+    await dialog.getByLabel('Or configuration prefix').fill('G/shop');
     await click('Add a permission');
     await save('shop');
     await click('New user');
@@ -471,7 +471,7 @@ const scenarios = {
     assert.notEqual(await metrics(), 200);
     await page.getByLabel('Old password').fill('secret');
     await page.getByLabel('New password').fill('better');
-    await page.getByLabel('Again').fill('better');
+    await page.getByLabel('Repeat password').fill('better');
     await click('Change');
     await page.getByLabel('Password', { exact: true }).waitFor();
     await logIn('operator', 'better');

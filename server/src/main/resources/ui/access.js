@@ -32,15 +32,15 @@ function Password() {
     <${Form} submit=${submit} button=${t('Change')}>
       <label>${t('Old password')}<input name="oldPassword" type="password" autocomplete="current-password" required /></label>
       <label>${t('New password')}<input name="newPassword" type="password" autocomplete="new-password" required /></label>
-      <label>${t('Again')}<input name="again" type="password" autocomplete="new-password" required /></label>
+      <label>${t('Repeat password')}<input name="again" type="password" autocomplete="new-password" required /></label>
     <//>${isChanged && html`<p class="good" role="status">${t('The password is changed. Log in with it.')}</p>`}</section>`;
 }
 
 const GrantFields = () => html`
-  <label>${t('May')}<select name="role"><option value="ROLE_READ">${t('read')}</option><option value="ROLE_WRITE">${t('write')}</option><option value="ROLE_OPERATE">${t('operate')}</option></select></label>
+  <label>${t('Permissions')}<select name="role"><option value="ROLE_READ">${t('read')}</option><option value="ROLE_WRITE">${t('write')}</option><option value="ROLE_OPERATE">${t('operate')}</option></select></label>
   <label>${t('Namespace')}<input name="namespace" defaultValue="public" required /></label>
-  <label>${t('Services that begin with')}<input name="servicePrefix" placeholder=${t('all')} /></label>
-  <label>${t('Or configurations that begin with')}<input name="configPrefix" placeholder="DEFAULT_GROUP/shop" /></label>`;
+  <label>${t('Service prefix')}<input name="servicePrefix" placeholder=${t('all')} /></label>
+  <label>${t('Or configuration prefix')}<input name="configPrefix" placeholder="DEFAULT_GROUP/shop" /></label>`;
 
 /** The grants of a user or role, which can be added and removed before it is saved. */
 function Grants({ grants, onChange }) {
@@ -85,7 +85,7 @@ function Principals() {
   const change = (row, method, question, choices) => html`
     <button type="button" aria-label=${t('Change {0}', row.name)} onClick=${() => edit({ title: t('Change {0}', row.name), given: row, roles: choices })}>${t('Change')}</button>
     ${' '}<${Action} label=${t('Delete {0}', row.name)} question=${question} run=${remove(method, row.name)}>${t('Delete')}<//>`;
-  const refused = t('Programs that use it are refused at once.');
+  const refused = t('Applications that use it are rejected at once.');
   const actions = (row) => (row.kind === 'KIND_TOKEN'
     ? html`<${Action} label=${t('Revoke {0}', row.name)} question=${refused} run=${remove('Operator/DeleteToken', row.name)}>${t('Revoke')}<//>`
     : row.inUsersFile ? html`<span class="soft">${t('in the users file')}</span>` : change(row, 'Operator/DeleteUser', refused, roles));
@@ -97,17 +97,17 @@ function Principals() {
     <${Table} caption=${t('Users, tokens and certificates')} rows=${keyed(data.principals ?? [])} empty="" columns=${[
       [t('Name'), (row) => row.name],
       [t('Kind'), (row) => kinds[row.kind]],
-      [t('May'), (row) => mayText(row, roles)],
+      [t('Permissions'), (row) => mayText(row, roles)],
       ['', actions, 'actions'],
     ]} /></section>
     <section class="card"><div class="head"><h2>${t('Roles')}</h2>
       <button type="button" onClick=${() => edit({ title: t('New role') })}>${t('New role')}</button></div>
     <${Table} caption=${t('Roles')} rows=${keyed(roles)} empty="" columns=${[
       [t('Name'), (row) => row.name],
-      [t('May'), (row) => mayText(row, roles)],
+      [t('Permissions'), (row) => mayText(row, roles)],
       ['', (row) => row.name !== ADMIN.name && change(row, 'Operator/DeleteUserRole', t('Its users lose these permissions at once.')), 'actions'],
     ]} /></section>
-    <section class="card"><h2>${t('New token for a program')}</h2>
+    <section class="card"><h2>${t('New API token')}</h2>
       <${Form} submit=${create} button=${t('Create')}><label>${t('Name')}<input name="name" required /></label><${GrantFields} /><//>
       ${token && html`<p role="status">${t('Copy the token now, it is shown only once:')} <code>${token}</code></p>`}</section>
     ${edited && html`<${Edit} ...${edited} onClose=${refresh} />`}`;
@@ -125,13 +125,13 @@ export function Audit() {
   const { data, error } = useCall('Operator/ListAuditEvents', {}, 'tick');
   const rows = (data?.events ?? []).map((each, index) => ({ ...each, key: `${each.atMs} ${index}` }));
   return html`<div class="head"><h1>${t('Audit')}</h1></div>
-    <p class="soft">${t('Recent changes by operators and refused calls on this server, at most 500 of each.')} ${t('Those before its last start are in its log.')}</p>
+    <p class="soft">${t('Recent changes by operators and rejected calls on this server, at most 500 of each.')} ${t('Those before its last start are in its log.')}</p>
     <section class="card"><${Failure} error=${error} />${data && html`<${Table} caption=${t('Audit')} rows=${rows} empty=${t('Nothing has happened since the start of the server.')} columns=${[
       [t('Time'), (row) => clock(row.atMs)],
       [t('Who'), (row) => fromServer(row.caller)],
       [t('From'), (row) => html`<span class="mono">${row.address}</span>`],
       [t('Action'), (row) => fromServer(row.action)],
-      [t('About'), (row) => fromServer(row.target)],
+      [t('Target'), (row) => fromServer(row.target)],
       [t('Outcome'), (row) => html`<span class=${row.refused ? 'bad' : ''}>${fromServer(row.outcome)}</span>`],
     ]} />`}</section>`;
 }

@@ -47,6 +47,6 @@ export function Client({ path }) {
       <section class="card"><h2>${t('Subscriptions')}</h2><${Table} caption=${t('Subscriptions')} rows=${subscriptions} empty=${t('None.')} columns=${[
         [t('Service'), (row) => html`<${ServiceLink} service=${row.service} />`],
         [t('Sent revision'), (row) => count(row.sentRevision), 'number'],
-        [t('State'), (row) => (row.pending ? html`<span class="bad">${t('does not read')}</span>` : t('up to date'))],
+        [t('State'), (row) => (row.pending ? html`<span class="bad">${t('slow consumer')}</span>` : t('up to date'))],
       ]} /></section>`}`;
 }

@@ -63,8 +63,8 @@ function Import({ onClose }) {
     <${Form} submit=${submit} button=${t('Preview')}>
       <label>${t('File')}<input name="file" type="file" accept=".zip" required /></label>
       <${NamespaceField} />
-      <label>${t('Those that exist already')}<select name="existing">
-        <option value="EXISTING_CONFIGS_REFUSE">${t('refuse the import')}</option>
+      <label>${t('Existing configurations')}<select name="existing">
+        <option value="EXISTING_CONFIGS_REFUSE">${t('reject the import')}</option>
         <option value="EXISTING_CONFIGS_SKIP">${t('skip them')}</option>
         <option value="EXISTING_CONFIGS_REPLACE">${t('replace them')}</option></select></label>
     <//>
@@ -108,7 +108,7 @@ export function Configs() {
         <${Action} run=${download}>${t('Export')}<//></div></div>
     <section class="card">
       <div class="row">
-        <label>${t('Name begins with')}<input type="search" value=${selection.dataIdPrefix} onInput=${filter.set('name')} /></label>
+        <label>${t('Name prefix')}<input type="search" value=${selection.dataIdPrefix} onInput=${filter.set('name')} /></label>
         <${NamespaceField} value=${selection.namespace} onChange=${filter.set('namespace')} />
         <label>${t('Group')}<input value=${selection.group} placeholder=${t('all')} onInput=${filter.set('group')} /></label>
       </div>
@@ -193,7 +193,7 @@ function Editor({ id, current }) {
     setNote(null);
     setError(null);
     await call('Config/Publish', { ...request, checkOnly: true });
-    setNote(html`<p class="good" role="status">${t('The syntax is right.')}</p>`);
+    setNote(html`<p class="good" role="status">${t('The syntax is valid.')}</p>`);
   };
   const publish = (force) => async () => {
     setNote(null);
@@ -210,16 +210,16 @@ function Editor({ id, current }) {
   };
   const isBehind = number(revision) > number(base.revision);
   return html`<section class="card"><h2>${t('Content')}</h2>
-    ${isBehind && html`<div class="notice" role="status"><span>${t('Somebody has published another content meanwhile.')}</span><${Action} run=${discard}>${t('Load it')}<//></div>`}
+    ${isBehind && html`<div class="notice" role="status"><span>${t('Someone else has published a newer version.')}</span><${Action} run=${discard}>${t('Load it')}<//></div>`}
     <textarea class="mono" rows="16" spellcheck="false" aria-label=${t('Content')} value=${text} onInput=${(event) => edit(event.target.value)}></textarea>
     <div class="row">
       <label>${t('Type')}<select value=${type} onChange=${(event) => setType(event.target.value)}>
         ${[...new Set([...TYPES, type])].map((each) => html`<option value=${each}>${each}</option>`)}</select></label>
-      <label>${t('Why')}<input value=${message} maxlength="1024" onInput=${(event) => setMessage(event.target.value)} /></label>
+      <label>${t('Reason')}<input value=${message} maxlength="1024" onInput=${(event) => setMessage(event.target.value)} /></label>
       <${Action} run=${check}>${t('Check')}<//>
       <button type="button" onClick=${() => setNote(html`<${Difference} before=${base.content} after=${text} />`)}>${t('Compare')}</button>
       <button type="button" class="main" disabled=${isBehind} onClick=${publish(false)}>${t('Publish')}</button>
-      ${error?.message.includes('force') && html`<button type="button" onClick=${publish(true)}>${t('Publish nevertheless')}</button>`}
+      ${error?.message.includes('force') && html`<button type="button" onClick=${publish(true)}>${t('Publish anyway')}</button>`}
     </div><${Failure} error=${error} />${note}
     <${StartRollout} publish=${{ ...request, message }} onStarted=${discard} />
     <${Gray} published=${request} /></section>`;
@@ -242,16 +242,16 @@ function Gray({ published }) {
   const offered = { label: listeners.filter((each) => each.app).map((each) => `app=${each.app}`), addresses: listeners.map((each) => each.address) };
   const submit = ({ gray }) => call('Config/Publish', { ...published, gray, rule });
   const limits = { percent: { type: 'number', min: 0, max: 100 }, label: { pattern: '.+=.+' } };
-  return html`<details><summary>${t('Publish it for some clients only')}</summary>
+  return html`<details><summary>${t('Gray release to selected clients')}</summary>
     <${Form} submit=${submit} button=${t('Publish for them')}>
-      <label>${t('Name of the trial')}<input name="gray" placeholder="trial" required /></label>
+      <label>${t('Gray release name')}<input name="gray" placeholder="trial" required /></label>
       <label>${t('Clients')}<select value=${kind} onChange=${(event) => setKind(event.target.value)}><option value="percent">${t('a share in percent')}</option>
         <option value="addresses">${t('addresses, separated by commas')}</option><option value="tag">${t('a tag')}</option>
         <option value="label">${t('a label=value')}</option></select></label>
       <label>${t('Value')}<input key=${kind} list="offered" required value=${value} ...${limits[kind]} onInput=${(event) => setValue(event.target.value)} /></label>
       <datalist id="offered">${[...new Set(offered[kind])].map((each) => html`<option value=${each}></option>`)}</datalist>
     <//>
-    ${rule && (error ? html`<${Failure} error=${error} />` : data && html`<p class=${reached.length ? '' : 'bad'} role="status">${t('It reaches {0} of {1} programs that listen now.', count(reached.length), count(listeners.length))}
+    ${rule && (error ? html`<${Failure} error=${error} />` : data && html`<p class=${reached.length ? '' : 'bad'} role="status">${t('It reaches {0} of {1} applications that listen now.', count(reached.length), count(listeners.length))}
       ${' '}<span class="mono">${reached.slice(0, 20).map((each) => `${listenerAddress(each)} ${each.app ?? ''}`).join(', ')}</span></p>`)}</details>`;
 }
 
@@ -262,13 +262,13 @@ function Grays({ id, grays, current }) {
     await call('Config/Delete', { key: id, gray });
   };
   const rows = grays.map((each) => ({ ...each, key: each.gray }));
-  return rows.length > 0 && html`<section class="card"><h2>${t('Contents for some clients')}</h2>
-    <${Table} caption=${t('Contents for some clients')} rows=${rows} empty="" columns=${[
+  return rows.length > 0 && html`<section class="card"><h2>${t('Gray releases')}</h2>
+    <${Table} caption=${t('Gray releases')} rows=${rows} empty="" columns=${[
       [t('Name'), (row) => row.gray],
       [t('Clients'), (row) => ruleText(row.rule)],
       [t('Revision'), (row) => count(row.revision), 'number'],
-      ['', (row) => html`<${Action} label=${t('Publish {0} for all', row.gray)} question=${t('All programs get this content at once.')} run=${promote(row.gray)}>${t('Publish for all')}<//>
-        ${' '}<${Action} label=${t('End {0}', row.gray)} question=${t('These programs get the content for all again.')} run=${() => call('Config/Delete', { key: id, gray: row.gray })}>${t('End')}<//>`, 'actions'],
+      ['', (row) => html`<${Action} label=${t('Publish {0} for all', row.gray)} question=${t('All applications get this content at once.')} run=${promote(row.gray)}>${t('Publish for all')}<//>
+        ${' '}<${Action} label=${t('End {0}', row.gray)} question=${t('These applications return to the main version.')} run=${() => call('Config/Delete', { key: id, gray: row.gray })}>${t('End')}<//>`, 'actions'],
     ]} /></section>`;
 }
 
@@ -287,17 +287,17 @@ function Earlier({ id, version, versions, current, onClose }) {
 function History({ id, versions, current }) {
   const [compared, setCompared] = useState(null);
   const restore = ({ revision }) => () => call('Config/Rollback', { key: id, toRevision: revision, expectedRevision: current?.revision ?? 0 });
-  const what = (row) => (row.removed ? t('removed') : row.gray ? t('for some clients: {0}', row.gray) : row.revision === current?.revision ? t('in force') : '');
+  const what = (row) => (row.removed ? t('removed') : row.gray ? t('gray release: {0}', row.gray) : row.revision === current?.revision ? t('current') : '');
   const rows = versions.map((each) => ({ ...each, id: each.key, key: each.revision }));
   return html`<section class="card"><h2>${t('History')}</h2>
     <${Table} caption=${t('History')} rows=${rows} empty=${t('Nothing is published yet.')} columns=${[
       [t('Revision'), (row) => count(row.revision), 'number'],
       [t('Time'), (row) => clock(row.changedAtMs)],
       [t('Who'), (row) => row.author || row.address],
-      [t('Why'), (row) => row.message],
+      [t('Reason'), (row) => row.message],
       [t('State'), what],
       ['', (row) => !row.removed && html`<button type="button" aria-label=${t('Compare revision {0}', count(row.revision))} onClick=${() => setCompared(row)}>${t('Compare')}</button>
-        ${row.revision !== current?.revision && html` <${Action} label=${t('Restore revision {0}', count(row.revision))} question=${t('All programs get this content at once.')} run=${restore(row)}>${t('Restore')}<//>`}`, 'actions'],
+        ${row.revision !== current?.revision && html` <${Action} label=${t('Restore revision {0}', count(row.revision))} question=${t('All applications get this content at once.')} run=${restore(row)}>${t('Restore')}<//>`}`, 'actions'],
     ]} />
     ${compared && html`<${Earlier} id=${id} version=${compared} versions=${versions} current=${current} onClose=${() => setCompared(null)} />`}</section>`;
 }
@@ -305,9 +305,9 @@ function History({ id, versions, current }) {
 function Listeners({ id }) {
   const { data, error } = useCall('Config/ListListeners', { key: id }, 'tick');
   const rows = (data?.listeners ?? []).map((each, index) => ({ ...each, key: `${each.address} ${index}` }));
-  return html`<section class="card"><h2>${t('Programs that listen')}</h2><${Failure} error=${error} />
+  return html`<section class="card"><h2>${t('Listeners')}</h2><${Failure} error=${error} />
     ${rows.length > 0 && html`<p class=${data.behind ? 'bad' : 'soft'}>${t('{0} of {1} have the content that they should have.', count(rows.length - number(data.behind)), count(rows.length))}</p>`}
-    ${data && html`<${Table} caption=${t('Programs that listen')} rows=${rows} empty=${t('No program listens now.')} columns=${[
+    ${data && html`<${Table} caption=${t('Listeners')} rows=${rows} empty=${t('No application listens now.')} columns=${[
       [t('Address'), (row) => html`<span class="mono">${listenerAddress(row)}</span>`],
       [t('Application'), (row) => row.app],
       [t('Has revision'), (row) => (row.revision ? count(row.revision) : ''), 'number'],
@@ -327,7 +327,7 @@ export function Config({ path }) {
   };
   return html`<div class="head"><h1>${id.dataId}</h1><span class="soft">${t('Group {0}, namespace {1}', id.group, id.namespace)}</span>
       ${current && html`<${Action} label=${t('Delete {0}', id.dataId)} run=${remove}
-        question=${t('Programs that listen to it learn that it does not exist any more. The history stays for a while.')}>${t('Delete')}<//>`}</div>
+        question=${t('Listeners are notified of the deletion. The history is kept for a while.')}>${t('Delete')}<//>`}</div>
     <${Failure} error=${error} />
     ${data && html`<${Editor} id=${id} current=${current} />
       ${data.versions?.some(isRollout) && html`<${Rollout} id=${id} />`}

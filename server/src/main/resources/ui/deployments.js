@@ -7,7 +7,7 @@ import { call, useCall } from './api.js';
 import { Action, Failure, Form, NamespaceField, ServiceLink, Table } from './parts.js';
 import { count, t } from './text.js';
 
-const kinds = { ip: t('Machine (IP address)'), zone: t('Zone'), app: t('Application') };
+const kinds = { ip: t('Host (IP address)'), zone: t('Zone'), app: t('Application') };
 const losses = { LOSS_ALL: t('no healthy instance left'), LOSS_MORE_THAN_HALF: t('loses more than half') };
 
 const within = (selector, scope) => (scope ? { scoped: { ...selector, scope } } : selector);
@@ -22,7 +22,7 @@ function Effect({ effect }) {
     [t('Instances'), (row) => count(row.instances), 'number'],
     [t('Healthy'), (row) => count(row.healthyBefore), 'number'],
     [t('Afterwards'), (row) => count(row.healthyAfter), 'number'],
-    [t('Who would notice'), (row) => (row.callers ?? []).join(', ')],
+    [t('Affected consumers'), (row) => (row.callers ?? []).join(', ')],
     [t('Problem'), (row) => html`<span class="bad">${note(row)}</span>`],
   ]} />`;
 }
@@ -50,15 +50,15 @@ function Rehearsal({ onDrained }) {
     setShown({ ...shown, isDrained: true, effect: await call('Drains/Drain', { selector: shown.selector, force }) });
     onDrained();
   };
-  return html`<section class="card" onInput=${forget}><h2>${t('Take out a machine, a zone or an application')}</h2>
-    <${Form} submit=${rehearse} button=${t('Rehearse')}>
+  return html`<section class="card" onInput=${forget}><h2>${t('Drain a host, zone or application')}</h2>
+    <${Form} submit=${rehearse} button=${t('Dry run')}>
       <label>${t('Kind')}<select name="by">${Object.entries(kinds).map(([by, name]) => html`<option value=${by}>${name}</option>`)}</select></label>
       <label>${t('Value')}<input name="value" maxlength="128" required /></label>
       <${NamespaceField} value=${namespace} onChange=${(event) => setNamespace(event.target.value)} />
       <label>${t('Group')}<input name="group" placeholder=${t('all')} /></label>
     <//>
     ${shown && html`<${Effect} effect=${shown.effect} /><p>${shown.effect.complete
-      ? html`<span class="good" role="status">${t('All subscribers have the new list. Let running requests finish, then stop the program.')}</span>`
+      ? html`<span class="good" role="status">${t('All subscribers have the new list. Let running requests finish, then stop the application.')}</span>`
       : html`<${Action} main run=${drain} question=${!shown.isDrained && (force ? t('Some services will have no healthy instance.') : t('Consumers lose {0} instances at once.', count(shown.effect.instances)))}>${shown.isDrained ? t('Wait again') : t('Drain')}<//>`}</p>`}
   </section>`;
 }
@@ -66,9 +66,9 @@ function Rehearsal({ onDrained }) {
 function Deregistrations() {
   const { data } = useCall('Operator/GetServer', { allServers: true }, 'tick');
   return data && html`<section class="card"><h2>${t('Deregistrations')}</h2>
-    <p class="soft">${t('A deregistration is answered when all subscribers have the new list, after {0} at the latest.', t('{0} s', data.limits['deregistration-wait'] / 1000))}</p>
+    <p class="soft">${t('A deregistration completes when all subscribers have the new list, or after {0}.', t('{0} s', data.limits['deregistration-wait'] / 1000))}</p>
     <dl><dt>${t('Confirmed by all subscribers')}</dt><dd>${count(data.confirmedDeregistrations)}</dd>
-      <dt>${t('Answered before that')}</dt><dd class=${data.unconfirmedDeregistrations ? 'bad' : ''}>${count(data.unconfirmedDeregistrations)}</dd></dl></section>`;
+      <dt>${t('Completed without confirmation')}</dt><dd class=${data.unconfirmedDeregistrations ? 'bad' : ''}>${count(data.unconfirmedDeregistrations)}</dd></dl></section>`;
 }
 
 /** A row for each namespace and group of a drain. Unless there is exactly one, the first row is the whole drain. */
@@ -89,14 +89,14 @@ export function Deployments() {
   };
   return html`<div class="head"><h1>${t('Deployments')}</h1></div>
     <${Rehearsal} onDrained=${() => reload?.()} />
-    <section class="card"><h2>${t('Drains in force')}</h2><${Failure} error=${error} />
-      ${data && html`<${Table} caption=${t('Drains in force')} rows=${rows} empty=${t('None.')} columns=${[
+    <section class="card"><h2>${t('Active drains')}</h2><${Failure} error=${error} />
+      ${data && html`<${Table} caption=${t('Active drains')} rows=${rows} empty=${t('None.')} columns=${[
         [t('Kind'), (row) => kinds[row.by]],
         [t('Value'), (row) => row.value],
         [t('Namespace'), (row) => row.scope?.namespace ?? t('all')],
         [t('Group'), (row) => row.scope?.group ?? t('all')],
         [t('Instances'), (row) => count(row.instances), 'number'],
-        ['', (row) => html`<${Action} label=${t('Bring {0} back', row.name)} run=${undrain(row)}>${t('Bring back')}<//>`, 'actions'],
+        ['', (row) => html`<${Action} label=${t('Undrain {0}', row.name)} run=${undrain(row)}>${t('Undrain')}<//>`, 'actions'],
       ]} />`}</section>
     <${Deregistrations} />`;
 }

@@ -29,7 +29,7 @@ function Why() {
     .sort((a, b) => a.atMs - b.atMs).map((each, key) => ({ ...each, key }));
   return html`<section class="card"><h2>${t('Why did a call fail?')}</h2>
     <${Form} submit=${submit} button=${t('Explain')}>
-      <label>${t('Caller: IP address or application')}<input name="caller" maxlength="128" required /></label>
+      <label>${t('Consumer: IP address or application')}<input name="caller" maxlength="128" required /></label>
       <label>${t('Called instance')}<input name="instance" placeholder="10.0.0.7:8080" pattern=".+:[0-9]+" required /></label>
       <label>${t('Time, if not now')}<input name="time" type="datetime-local" step="0.001" /></label>
     <//>
@@ -85,7 +85,7 @@ function Versions() {
       [t('Language'), (row) => row.language],
       [t('Clients'), (row) => count(row.clients), 'number'],
       [t('Application'), (row) => (row.apps ?? []).join(', ')],
-      [t('Known faults'), (row) => (row.faults ?? []).map((fault) => html`<div><span class="bad">${fromServer(fault.text)}</span> <a href=${fault.source} rel="noreferrer">${t('fixed in {0}', fault.fixedIn)}</a></div>`)],
+      [t('Known bugs'), (row) => (row.faults ?? []).map((fault) => html`<div><span class="bad">${fromServer(fault.text)}</span> <a href=${fault.source} rel="noreferrer">${t('fixed in {0}', fault.fixedIn)}</a></div>`)],
     ]} />`}<//>`;
 }
 

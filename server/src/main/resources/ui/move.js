@@ -13,14 +13,14 @@ function Findings({ caption, findings = [], empty }) {
   return html`<section class="card"><h2>${caption}</h2>
     <${Table} caption=${caption} rows=${findings.map((each, key) => ({ ...each, key }))} empty=${empty} columns=${[
       [t('Kind'), (row) => html`<span class=${row.kind === 'KIND_PROBLEM' ? 'bad' : ''}>${kinds()[row.kind]}</span>`],
-      [t('About'), (row) => fromServer(row.subject ?? '')],
+      [t('Target'), (row) => fromServer(row.subject ?? '')],
       [t('Reason'), (row) => fromServer(row.text)],
     ]} /></section>`;
 }
 
 function Source({ source, act }) {
   const submit = ({ only, ...rest }) => act('CheckSource', { ...rest, namespaces: only.split(/[ ,]+/).filter(Boolean) });
-  return html`<section class="card"><p>${t('The check shows what another registry has, and what would be different here. It changes nothing.')}</p>
+  return html`<section class="card"><p>${t('The check is a dry run: it shows what the source registry contains and what would differ here.')}</p>
     <${Form} submit=${submit} button=${t('Check')}>
       <label>${t('Address')}<input name="source" size="32" defaultValue=${source} placeholder="nacos://10.0.0.1:8848" required /></label>
       <label>${t('User')}<input name="user" autocomplete="off" /></label>
@@ -41,15 +41,15 @@ function Checked({ status: { source, check }, act }) {
         column(t('Persistent instances'), 'persistentInstances'),
         column(t('Configurations'), 'configs'),
         column(t('Earlier versions'), 'versions'),
-        column(t('Gray versions'), 'grayVersions'),
+        column(t('Gray releases'), 'grayVersions'),
       ]} />
       <ul class="plain">${Object.entries(check.clients ?? {}).sort().map(([version, clients]) => html`<li>${version}: ${count(clients)}</li>`)}</ul></section>`}
     <${Findings} caption=${t('Findings')} findings=${check.findings} empty=${t('Nothing would be different.')} />
-    ${!has('KIND_PROBLEM') && html`<section class="card"><${Form} submit=${start} button=${t('Start the mirror')}>
+    ${!has('KIND_PROBLEM') && html`<section class="card"><${Form} submit=${start} button=${t('Start migration')}>
       ${has('KIND_CONFLICT') && html`<label>${t('In a conflict, keep')}<select name="conflicts" required><option value=""></option>
         <option value="CONFLICTS_THEIRS">${t('theirs')}</option><option value="CONFLICTS_OURS">${t('ours')}</option><option value="CONFLICTS_NEWEST">${t('the newest')}</option></select></label>`}
       <label class="inline"><input type="checkbox" name="history" />${t('Copy earlier versions, too')}</label>
-      ${source.startsWith('roster:') && html`<label class="inline"><input type="checkbox" name="reserve" />${t('The other site is a reserve')}</label>`}
+      ${source.startsWith('roster:') && html`<label class="inline"><input type="checkbox" name="reserve" />${t('Multi-datacenter failover')}</label>`}
     <//></section>`}`;
 }
 
@@ -58,23 +58,23 @@ function Clients({ status, act }) {
   const asked = [count(sending?.asked), count(sending?.clients)];
   const send = (back) => () => act('SendClients', { back });
   const sendService = ({ name, namespace, group }) => act('SendClients', { service: { name, namespace, group } });
-  const slowly = t('They are asked a few at a time. It stops if an instance does not arrive.');
+  const slowly = t('Clients are redirected in batches. The cut-over stops if an instance does not re-register.');
   return html`<section class="card"><h2>${t('Clients')}</h2>
-    ${sending && html`<p role="status">${sending.back ? t('Asked {0} of {1} clients to go back.', ...asked) : t('Asked {0} of {1} clients to come here.', ...asked)}
+    ${sending && html`<p role="status">${sending.back ? t('Asked {0} of {1} clients to return to the source registry.', ...asked) : t('Asked {0} of {1} clients to cut over.', ...asked)}
       ${number(sending.stayed) > 0 && ` ${t('{0} have stayed.', count(sending.stayed))}`}
-      ${number(sending.unable) > 0 && ` ${t('{0} more cannot be asked.', count(sending.unable))}`}
+      ${number(sending.unable) > 0 && ` ${t('{0} more cannot be redirected.', count(sending.unable))}`}
       ${sending.problem && html` <span class="bad">${fromServer(sending.problem)}</span>`}</p>`}
-    ${status.expectedMs && html`<p>${t('Clients may change over by themselves for another {0}.', duration(status.expectedMs))}</p>`}
-    <${Form} submit=${sendService} button=${t('Move its clients')}>
+    ${status.expectedMs && html`<p>${t('Clients may cut over by themselves for another {0}.', duration(status.expectedMs))}</p>`}
+    <${Form} submit=${sendService} button=${t('Cut over its clients')}>
       <label>${t('Service')}<input name="name" required /></label>
       <label>${t('Namespace')}<input name="namespace" defaultValue="public" /></label>
       <label>${t('Group')}<input name="group" defaultValue="DEFAULT_GROUP" /></label>
     <//>
-    <p class="row"><${Action} question=${slowly} disabled=${sending?.running} run=${send(false)}>${t('Move all clients')}<//>
-      <${Action} question=${slowly} disabled=${sending?.running} run=${send(true)}>${t('Send all back')}<//>
-      <${Action} disabled=${!sending?.running} run=${() => act('StopSending')}>${t('Ask no more')}<//>
-      <${Action} question=${t('For ten minutes, instances stay listed while their clients change over by themselves.')} run=${() => act('ExpectClients', { minutes: 10 })}>${t('Expect a change in DNS')}<//>
-      <${Action} question=${t('The mirror ends, and its copies of instances are removed.')} run=${() => act('FinishMove')}>${t('Finish')}<//></p></section>`;
+    <p class="row"><${Action} question=${slowly} disabled=${sending?.running} run=${send(false)}>${t('Cut over all clients')}<//>
+      <${Action} question=${slowly} disabled=${sending?.running} run=${send(true)}>${t('Roll back cut-over')}<//>
+      <${Action} disabled=${!sending?.running} run=${() => act('StopSending')}>${t('Stop cut-over')}<//>
+      <${Action} question=${t('For ten minutes, instances stay listed while their clients cut over by themselves.')} run=${() => act('ExpectClients', { minutes: 10 })}>${t('Prepare DNS cut-over')}<//>
+      <${Action} question=${t('Syncing stops, and the replicated instances are removed.')} run=${() => act('FinishMove')}>${t('Finish')}<//></p></section>`;
 }
 
 function Running({ status, act }) {
@@ -92,8 +92,8 @@ function Running({ status, act }) {
     <section class="card"><h2>${t('Namespaces')}</h2><${Table} caption=${t('Namespaces')} rows=${rows} empty=${t('Neither side has anything yet.')} columns=${[
       [t('Namespace'), (row) => row.id],
       [t('Instances here'), (row) => html`<meter min="0" max=${instances(row) || 1} value=${number(row.instancesHere)} aria-label=${t('Instances here')}></meter> ${count(row.instancesHere)} / ${count(instances(row))}`],
-      [t('Equal services'), (row) => count(row.equalServices), 'number'],
-      [t('Equal configurations'), (row) => count(row.equalConfigs), 'number'],
+      [t('Services in sync'), (row) => count(row.equalServices), 'number'],
+      [t('Configurations in sync'), (row) => count(row.equalConfigs), 'number'],
       [t('Different'), (row) => count(number(row.differentServices) + number(row.differentConfigs)), 'number'],
     ]} /></section>
     <${Clients} status=${status} act=${act} />
@@ -104,10 +104,10 @@ export function Move() {
   const { data: status, error, reload } = useCall('Move/GetMove', {}, 'tick');
   const act = (method, request) => call(`Move/${method}`, request).then(reload);
   const state = status?.state;
-  return html`<div class="head"><h1>${t('Move')}</h1></div><${Failure} error=${error} />
-    ${state === 'STATE_FINISHED' && html`<p class="good" role="status">${t('The move is finished: nothing is mirrored any more.')}</p>`}
+  return html`<div class="head"><h1>${t('Migration')}</h1></div><${Failure} error=${error} />
+    ${state === 'STATE_FINISHED' && html`<p class="good" role="status">${t('The migration is finished: syncing has stopped.')}</p>`}
     ${status && state !== 'STATE_RUNNING' && html`<${Source} source=${status.source} act=${act} />`}
-    ${state === 'STATE_CHECKING' && html`<p role="status">${t('The check runs.')}</p>`}
+    ${state === 'STATE_CHECKING' && html`<p role="status">${t('The check is running.')}</p>`}
     ${state === 'STATE_CHECKED' && html`<${Checked} status=${status} act=${act} />`}
     ${state === 'STATE_RUNNING' && html`<${Running} status=${status} act=${act} />`}`;
 }

@@ -32,9 +32,9 @@ function Notices({ server }) {
   const grace = number(server.startupGraceMs);
   return html`
     ${grace > 0 && html`<div class="notice" role="status"><span>${t('Startup grace: missing instances stay listed. It ends in {0} if no more clients connect.', duration(grace))}</span>
-      <${Action} question=${t('Instances whose programs have not returned yet are removed.')} run=${() => call('Operator/EndStartupGrace')}>${t('End startup grace')}<//></div>`}
+      <${Action} question=${t('Instances whose applications have not returned yet are removed.')} run=${() => call('Operator/EndStartupGrace')}>${t('End startup grace')}<//></div>`}
     ${server.plainTextClients && html`<div class="notice" role="status">${t('These hosts still use plain text: {0}', server.plainTextClients.join(', '))}</div>`}
-    ${held > 0 && html`<div class="notice" role="status"><span>${t('Self-preservation holds back the removal of {0} instances.', count(held))}</span>
+    ${held > 0 && html`<div class="notice" role="status"><span>${t('Self-preservation has suspended the eviction of {0} instances.', count(held))}</span>
       <a href="#/held">${t('Decide')}</a></div>`}`;
 }
 
@@ -55,9 +55,9 @@ export function Overview() {
     [t('clients'), server.clients, '#/clients'],
     [t('subscriptions'), server.subscriptions],
     [t('connections'), server.connections],
-    [t('refused commands'), server.rejectedCommands],
-    [t('refused connections'), number(server.rejectedStreams) + number(server.rejectedConnections)],
-    [t('slow consumers ended'), server.slowConsumers],
+    [t('rejected commands'), server.rejectedCommands],
+    [t('rejected connections'), number(server.rejectedStreams) + number(server.rejectedConnections)],
+    [t('slow consumers disconnected'), server.slowConsumers],
   ];
   return html`<div class="head"><h1>${t('Overview')}</h1>
       <span class="soft">${t('Version {0}, running for {1}, {2} used by the registry', server.version, duration(server.uptimeMs), bytes(server.registryBytes))}</span></div>

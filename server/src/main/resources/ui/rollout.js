@@ -15,8 +15,8 @@ export function StartRollout({ publish, onStarted }) {
     await call('Config/StartRollout', { publish, steps });
     onStarted();
   };
-  return html`<details><summary>${t('Publish it in steps')}</summary>
-    <p class="soft">${t('Each share of the programs must stay healthy for its time. If they fail, the servers withdraw the content.')}</p>
+  return html`<details><summary>${t('Publish as a canary rollout')}</summary>
+    <p class="soft">${t('In each step, the applications must stay healthy for the given time. If they fail, the change is rolled back.')}</p>
     <${Form} submit=${submit} button=${t('Start the rollout')}>
       <label class="wide">${t('Steps')}<input name="steps" defaultValue="5%:10m,25%:10m,100%:10m" required /></label>
     <//></details>`;
@@ -30,12 +30,12 @@ export function Rollout({ id }) {
     reload();
   };
   const reason = fromServer(data.reason ?? '');
-  return html`<section class="card"><h2>${t('Rollout')} <span class="soft mono">${data.steps}</span></h2>
+  return html`<section class="card"><h2>${t('Canary rollout')} <span class="soft mono">${data.steps}</span></h2>
     ${data.state === 'STATE_RUNNING'
       ? html`<p><meter max=${number(data.stepMs)} value=${number(data.healthyMs)} aria-label=${t('Time of this step')}></meter>
-          ${' '}${t('{0} %: {1} of {2} programs have it, healthy for {3} of {4}.', number(data.percent), count(data.reached), count(data.programs), duration(data.healthyMs), duration(data.stepMs))} ${reason}</p>
-        <${Action} question=${t('These programs get the content for all again.')} run=${end(false)}>${t('Withdraw')}<//>
-        ${' '}<${Action} question=${t('All programs get this content at once.')} run=${end(true)}>${t('Publish for all')}<//>`
-      : html`<p role="status" class=${data.state === 'STATE_FINISHED' ? 'good' : 'bad'}>${data.state === 'STATE_FINISHED' ? t('Published for all; {0}.', reason) : t('Withdrawn: {0}.', reason)}</p>`}
+          ${' '}${t('{0} %: {1} of {2} applications have it, healthy for {3} of {4}.', number(data.percent), count(data.reached), count(data.programs), duration(data.healthyMs), duration(data.stepMs))} ${reason}</p>
+        <${Action} question=${t('These applications return to the main version.')} run=${end(false)}>${t('Roll back')}<//>
+        ${' '}<${Action} question=${t('All applications get this content at once.')} run=${end(true)}>${t('Publish for all')}<//>`
+      : html`<p role="status" class=${data.state === 'STATE_FINISHED' ? 'good' : 'bad'}>${data.state === 'STATE_FINISHED' ? t('Published for all; {0}.', reason) : t('Rolled back: {0}.', reason)}</p>`}
   </section>`;
 }

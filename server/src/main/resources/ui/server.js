@@ -14,16 +14,16 @@ export function HeldRemovals() {
     reload();
   };
   const rows = (data?.heldRemovals ?? []).map((each) => ({ ...each, key: JSON.stringify(each.service) }));
-  return html`<div class="head"><h1>${t('Held removals')}</h1></div>
-    <p class="soft">${t('If a service loses many instances at once, a broken network is more likely than so many dead programs. The server then keeps some of them listed for a while. If you know better, decide here.')}</p>
+  return html`<div class="head"><h1>${t('Suspended evictions')}</h1></div>
+    <p class="soft">${t('If a service loses many instances at once, a network partition is more likely than a mass crash. The server then suspends some evictions for a while. If you know the cause, resolve them here.')}</p>
     <section class="card"><${Failure} error=${error} />
-    ${data && html`<${Table} caption=${t('Held removals')} rows=${rows} empty=${t('No removal is held back.')} columns=${[
+    ${data && html`<${Table} caption=${t('Suspended evictions')} rows=${rows} empty=${t('No evictions are suspended.')} columns=${[
       [t('Service'), (row) => html`<${ServiceLink} service=${row.service} />`],
-      [t('Held back'), (row) => count(row.held), 'number'],
+      [t('Suspended'), (row) => count(row.held), 'number'],
       [t('Alive'), (row) => count(row.alive), 'number'],
       [t('Instances recently'), (row) => count(row.expected), 'number'],
-      ['', (row) => html`<${Action} question=${t('Consumers lose {0} instances at once.', count(row.held))} run=${decide(row.service, 'DECISION_REMOVE')}>${t('The programs are dead: remove')}<//>
-        ${' '}<${Action} disabled=${row.kept} run=${decide(row.service, 'DECISION_KEEP')}>${row.kept ? t('kept') : t('The network is broken: keep')}<//>`, 'actions'],
+      ['', (row) => html`<${Action} question=${t('Consumers lose {0} instances at once.', count(row.held))} run=${decide(row.service, 'DECISION_REMOVE')}>${t('Instances are down: evict')}<//>
+        ${' '}<${Action} disabled=${row.kept} run=${decide(row.service, 'DECISION_KEEP')}>${row.kept ? t('kept') : t('Network partition: keep')}<//>`, 'actions'],
     ]} />`}</section>`;
 }
 
@@ -72,22 +72,22 @@ export function Cluster() {
   const rows = (data?.members ?? []).map((each) => ({ ...each, key: each.name }));
   const log = data?.durableLog ?? {};
   return html`<div class="head"><h1>${t('Cluster')}</h1></div><section class="card"><${Failure} error=${error} />
-    ${data && html`<${Table} caption=${t('Cluster')} rows=${rows} empty=${t('This server belongs to no cluster.')} columns=${[
+    ${data && html`<${Table} caption=${t('Cluster')} rows=${rows} empty=${t('This server is standalone.')} columns=${[
       [t('Server'), (row) => html`<span class="mono">${row.name}</span>`],
       [t('State'), (row) => html`<span class=${row.state === 'STATE_LOST' ? 'bad' : 'good'}>${memberStates[row.state]}</span> ${t('for {0}', duration(row.stateMs))}`],
       [t('Version'), (row) => row.version],
       [t('Clients with instances'), (row) => count(row.clients), 'number'],
       [t('Instances'), (row) => count(row.instances), 'number'],
-      [t('Delay of changes'), (row) => duration(row.lagMs), 'number'],
+      [t('Replication lag'), (row) => duration(row.lagMs), 'number'],
       [t('Repairs'), (row) => count(row.repairs), 'number'],
       [t('Different settings'), (row) => (row.differentSettings ?? []).join(', ')],
-      ['', (row) => row.state === 'STATE_LOST' && html`<${Action} question=${t('Programs that are still moving to other servers leave the lists until they have arrived. Do this only if they are dead, too.')} run=${change('Operator/ForgetMember', row.name)}>${t('Remove its instances')}<//>`, 'actions'],
+      ['', (row) => row.state === 'STATE_LOST' && html`<${Action} question=${t('Applications that are still failing over to other servers leave the lists until they reconnect. Do this only if they are down, too.')} run=${change('Operator/ForgetMember', row.name)}>${t('Remove its instances')}<//>`, 'actions'],
     ]} />`}
     ${data?.changeable && html`<${Form} submit=${({ member }) => change('Operator/AddMember', member)()} button=${t('Add a server')}>
       <label>${t('Address of its cluster port')}<input name="member" placeholder="host:7848" required /></label><//>`}</section>
-    ${data && html`<section class="card"><h2>${t('Durable log')}</h2><dl>
+    ${data && html`<section class="card"><h2>${t('Raft log')}</h2><dl>
       <dt>${t('Leader')}</dt><dd>${log.leader ? (rows.length ? log.leader : t('this server')) : log.term || log.problem ? t('no leader') : t('starts with the first change')}</dd>
-      <dt>${t('Last entry')}</dt><dd>${rows.length ? t('{0} on the disks of a majority, {1} in the lists of this server', count(log.committed), count(log.applied)) : count(log.committed)}</dd>
+      <dt>${t('Last entry')}</dt><dd>${rows.length ? t('{0} committed by a quorum, {1} applied on this server', count(log.committed), count(log.applied)) : count(log.committed)}</dd>
       ${log.problem && html`<dt>${t('Problem')}</dt><dd class="bad">${log.problem}</dd>`}
     </dl></section>`}`;
 }
@@ -103,7 +103,7 @@ export function Settings() {
         <dt>${t('Names that clients listen to')}</dt><dd>${bytes(data.listeningBytes)} (max-held-bytes / 2: ${bytes(data.limits?.['max-held-bytes'] / 2)})</dd>
         <dt>${t('Unread responses')}</dt><dd>${bytes(data.unreadBytes)} (max-unread-bytes: ${bytes(data.limits?.['max-unread-bytes'])})</dd>
         <dt>${t('Incomplete messages')}</dt><dd>${bytes(data.partialMessageBytes)}</dd></dl></section>
-      ${principals.length > 0 && html`<section class="card"><h2>${t('Who uses it')}</h2><${Table} caption=${t('Who uses it')} rows=${principals} empty="" columns=${[
+      ${principals.length > 0 && html`<section class="card"><h2>${t('Used by')}</h2><${Table} caption=${t('Used by')} rows=${principals} empty="" columns=${[
         [t('User or token'), (row) => row.name],
         [t('Clients'), (row) => count(row.clients), 'number'],
         [t('Instances'), (row) => count(row.instances), 'number'],
@@ -111,7 +111,7 @@ export function Settings() {
         [t('Memory of instances'), (row) => bytes(row.registryBytes), 'number'],
         [t('Configurations and listeners'), (row) => bytes(row.heldBytes), 'number'],
       ]} /></section>`}
-      <section class="card"><h2>${t('Settings in force')}</h2><${Table} caption=${t('Settings in force')} rows=${limits} empty="" columns=${[
+      <section class="card"><h2>${t('Effective settings')}</h2><${Table} caption=${t('Effective settings')} rows=${limits} empty="" columns=${[
         [t('Setting'), (row) => html`<code>${row.name}</code>`],
         [t('Value'), (row) => html`<code>${row.value}</code>`],
       ]} /></section>`}`;

@@ -36,7 +36,7 @@ const states = {
   STATE_CONFIRMED: t('has the list'),
   STATE_SENT: t('was sent the list'),
   STATE_UNCONFIRMED: t('has not confirmed the list yet'),
-  STATE_SLOW: t('does not read'),
+  STATE_SLOW: t('slow consumer'),
   STATE_STARTUP_GRACE: t('waits for the end of startup grace'),
   STATE_DISCONNECTED: t('has lost its connection'),
 };
@@ -46,17 +46,17 @@ const isBehind = (state) => !['STATE_CONFIRMED', 'STATE_SENT'].includes(state);
 /** Who would notice, in one sentence. */
 function Noticed({ service }) {
   const { data } = useCall('Diagnosis/ListCallers', { service }, 'never');
-  return data && html`<span>${data.callers ? t('These would notice: {0}.', callerNames(data.callers)) : t('Nobody is subscribed.')} ${data.problem}</span>`;
+  return data && html`<span>${data.callers ? t('Affected consumers: {0}.', callerNames(data.callers)) : t('No subscribers.')} ${data.problem}</span>`;
 }
 
 function Drain({ service, instance, onClose }) {
   const [propagation, setPropagation] = useState(null);
   const run = async () => setPropagation((await call('Operator/Drain', { service, instance })).propagation);
   return html`<${Dialog} title=${t('Drain {0}', address(instance))} onClose=${onClose}>
-    <p>${t('Disables the instance and waits until every subscriber has the new list. Then its program can be stopped without failed requests.')}</p>
+    <p>${t('Disables the instance and waits until every subscriber has the new list. Then its application can be stopped without failed requests.')}</p>
     <p><${Noticed} service=${service} /></p>
     ${propagation?.complete
-      ? html`<p class="good" role="status">${t('All subscribers have the new list. Let running requests finish, then stop the program.')} ${t('Enable brings it back.')}</p>`
+      ? html`<p class="good" role="status">${t('All subscribers have the new list. Let running requests finish, then stop the application.')} ${t('Enable brings it back.')}</p>`
       : html`<${Action} main run=${run}>${propagation ? t('Wait again') : t('Drain')}<//>`}
     ${propagation && !propagation.complete && html`<p class="bad" role="status">${t('Not complete yet. Subscribers behind: {0}.', propagation.behind ?? 0)} ${propagation.problem}</p>`}
   <//>`;
@@ -74,7 +74,7 @@ function Override({ service, claim, onClose }) {
     onClose();
   };
   return html`<${Dialog} title=${t('Change {0}', address(instance))} onClose=${onClose}>
-    <p class="soft">${t('These values take precedence over those that the program registers.')}</p>
+    <p class="soft">${t('These values take precedence over those that the application registers.')}</p>
     <${Metadata} entries=${metadata} />
     <${Form} submit=${submit} button=${t('Save')}>
       <label>${t('Weight')}<input name="weight" type="number" min="0" max="10000" step="any" defaultValue=${weight} required /></label>
@@ -108,7 +108,7 @@ function Instances({ service }) {
     ${data && html`<${Table} caption=${t('Instances')} rows=${rows} empty=${t('No instance is registered.')} columns=${[
       [t('Address'), (row) => html`<strong class="mono">${address(row.instance)}</strong>${row.instance.ephemeral === false && html` <span class="soft">${t('persistent')}</span>`}${!row.newest && html` <span class="soft">${t('hidden by a newer registration')}</span>`}<${Metadata} entries=${row.metadata} />`],
       [t('Cluster'), (row) => row.instance.cluster],
-      [t('Health'), (row) => html`<span class=${row.healthy ? 'good' : 'bad'}>${row.healthy ? t('healthy') : t('unhealthy')}</span>${row.held && html`<br />${t('client lost, removal held back')}`}`],
+      [t('Health'), (row) => html`<span class=${row.healthy ? 'good' : 'bad'}>${row.healthy ? t('healthy') : t('unhealthy')}</span>${row.held && html`<br />${t('client lost, eviction suspended')}`}`],
       [t('Consumers'), (row) => (row.enabled ? t('get it') : html`<span class="bad">${t('disabled')}</span>`)],
       [t('Weight'), (row) => html`${row.weight}${row.slowStartPercent && html`<span class="meta">${t('starting: {0} %', row.slowStartPercent)}</span>`}`, 'number'],
       [t('Client'), (row) => html`<a class="mono" href=${`#/client/${encodeURIComponent(row.clientId)}`}>${row.clientId}</a>`],
@@ -136,7 +136,7 @@ function Subscribers({ service }) {
   const rows = (data?.progress ?? []).map((each, index) => ({ ...each, key: `${each.clientId} ${index}` }));
   return html`<section class="card"><h2>${t('Subscribers')}</h2><${Failure} error=${error} />
     ${data && html`<p class=${data.behind ? 'bad' : 'soft'}>${t('{0} of {1} subscribers have the current list.', count(number(data.subscribers) - number(data.behind)), count(data.subscribers))} ${data.problem}</p>
-    <${Table} caption=${t('Subscribers')} rows=${rows} empty=${t('Nobody is subscribed.')} columns=${[
+    <${Table} caption=${t('Subscribers')} rows=${rows} empty=${t('No subscribers.')} columns=${[
       [t('Client'), (row) => html`<a class="mono" href=${`#/client/${encodeURIComponent(row.clientId)}`}>${row.clientId}</a>`],
       [t('Application'), (row) => row.app],
       [t('State'), (row) => html`<span class=${isBehind(row.state) ? 'bad' : 'good'}>${states[row.state]}</span>`],
@@ -148,8 +148,8 @@ function Subscribers({ service }) {
 function Callers({ service }) {
   const { data, error } = useCall('Diagnosis/ListCallers', { service }, 'tick');
   const rows = (data?.callers ?? []).map((each, key) => ({ ...each, key }));
-  return (error || rows.length > 0) && html`<section class="card"><h2>${t('Who would notice')}</h2><${Failure} error=${error} />
-    <${Table} caption=${t('Who would notice')} rows=${rows} empty="" columns=${[
+  return (error || rows.length > 0) && html`<section class="card"><h2>${t('Affected consumers')}</h2><${Failure} error=${error} />
+    <${Table} caption=${t('Affected consumers')} rows=${rows} empty="" columns=${[
       [t('Application'), (row) => row.app ?? '-'],
       [t('Address'), (row) => html`<span class="mono">${row.host}</span>`],
       [t('Clients'), (row) => count(row.clients), 'number'],
@@ -163,7 +163,7 @@ const reasons = {
   REASON_DEREGISTERED: t('deregistered'),
   REASON_LOST: t('its client was lost'),
   REASON_EXPIRED: t('heartbeats were missing for too long'),
-  REASON_CRASHED: t('its program has crashed'),
+  REASON_CRASHED: t('its application has crashed'),
   REASON_REPLACED: t('another client serves the address'),
   REASON_REMOVED_ELSEWHERE: t('removed by another server'),
   REASON_HEARTBEATS_MISSING: t('heartbeats are missing'),
@@ -204,11 +204,11 @@ function EarlierList({ service }) {
 function Rules({ summary }) {
   const rules = summary.declaration?.metadata ?? {};
   const field = (key, title, example) => html`<label>${title}<input name=${key} defaultValue=${rules[key]} placeholder=${example} /></label>`;
-  return html`<details class="card" open=${Object.keys(rules).some((key) => key.startsWith('roster.'))}><summary>${t('Rules for its traffic')}</summary>
+  return html`<details class="card" open=${Object.keys(rules).some((key) => key.startsWith('roster.'))}><summary>${t('Traffic rules')}</summary>
     <${Form} key=${summary.settingsRevision} submit=${(fields) => setRules(summary, fields)} button=${t('Apply the rules')}>
-      ${field('roster.slow-start', t('Time of the slow start'), '60s')}
-      ${field('roster.same-zone', t('Same zone first: healthy instances that a zone needs'), '2')}
-      ${field('roster.addresses', t('Rules for addresses'), '172.17.0.0/16=connection')}
+      ${field('roster.slow-start', t('Slow start duration'), '60s')}
+      ${field('roster.same-zone', t('Zone-aware routing: minimum healthy instances per zone'), '2')}
+      ${field('roster.addresses', t('Address rules'), '172.17.0.0/16=connection')}
     <//></details>`;
 }
 
