@@ -13,7 +13,7 @@ SPDX-License-Identifier: Apache-2.0
   <version>0.1.0</version>
   <packaging>pom</packaging>
   <name>Roster</name>
-  <description>A gRPC service registry that pushes what changed.</description>
+  <description>Service discovery and configuration management over gRPC, compatible with Nacos clients.</description>
 
   <licenses>
     <license>

@@ -15,7 +15,7 @@ SPDX-License-Identifier: Apache-2.0
   </parent>
 
   <artifactId>roster-client</artifactId>
-  <name>Roster: the client SDK</name>
+  <name>Roster Client SDK</name>
 
   <properties>
     <docs.skip>false</docs.skip>

@@ -15,7 +15,7 @@ SPDX-License-Identifier: Apache-2.0
   </parent>
 
   <artifactId>roster-integration-tests</artifactId>
-  <name>Roster: integration tests and benchmarks</name>
+  <name>Roster Integration Tests and Benchmarks</name>
 
   <properties>
     <roster.packages>false</roster.packages>

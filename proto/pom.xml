@@ -15,7 +15,7 @@ SPDX-License-Identifier: Apache-2.0
   </parent>
 
   <artifactId>roster-proto</artifactId>
-  <name>Roster: the protocols of its clients</name>
+  <name>Roster Client Protocols</name>
 
   <properties>
     <docs.skip>false</docs.skip>

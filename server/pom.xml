@@ -15,7 +15,7 @@ SPDX-License-Identifier: Apache-2.0
   </parent>
 
   <artifactId>roster-server</artifactId>
-  <name>Roster: the server</name>
+  <name>Roster Server</name>
 
   <properties>
     <test.forks>2</test.forks>

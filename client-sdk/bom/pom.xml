@@ -14,7 +14,7 @@ It has no parent: projects that import it would get the versions of all librarie
   <artifactId>roster-bom</artifactId>
   <version>0.1.0</version>
   <packaging>pom</packaging>
-  <name>Roster: the versions of its libraries</name>
+  <name>Roster BOM</name>
 
   <dependencyManagement>
     <dependencies>

@@ -16,7 +16,7 @@ SPDX-License-Identifier: Apache-2.0
   </parent>
 
   <artifactId>roster-junit</artifactId>
-  <name>Roster: a server for tests</name>
+  <name>Roster JUnit Extension</name>
 
   <properties>
     <docs.skip>false</docs.skip>

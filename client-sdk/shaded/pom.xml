@@ -16,7 +16,7 @@ SPDX-License-Identifier: Apache-2.0
   </parent>
 
   <artifactId>roster-client-shaded</artifactId>
-  <name>Roster: the client SDK with a gRPC of its own</name>
+  <name>Roster Client SDK (Shaded)</name>
 
   <dependencies>
     <!-- Optional: it is inside of this jar. -->

@@ -16,7 +16,7 @@ SPDX-License-Identifier: Apache-2.0
   </parent>
 
   <artifactId>roster-spring-boot-starter</artifactId>
-  <name>Roster: the starter for Spring Boot</name>
+  <name>Roster Spring Boot Starter</name>
 
   <properties>
     <docs.skip>false</docs.skip>

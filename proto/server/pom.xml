@@ -16,7 +16,7 @@ SPDX-License-Identifier: Apache-2.0
   </parent>
 
   <artifactId>roster-proto-server</artifactId>
-  <name>Roster: the protocols that clients of Roster do not need</name>
+  <name>Roster Server Protocols</name>
 
   <dependencies>
     <dependency>

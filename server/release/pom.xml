@@ -17,7 +17,7 @@ SPDX-License-Identifier: Apache-2.0
 
   <artifactId>roster-release</artifactId>
   <packaging>pom</packaging>
-  <name>Roster: the packages of a release</name>
+  <name>Roster Release Packages</name>
 
   <properties>
     <release>${maven.multiModuleProjectDirectory}/target/release</release>
