@@ -131,10 +131,10 @@ class MoveIT {
         }
         int count = living.size();
         start(here);
-        assertThat(ok("move status")).contains("There is no move");
+        assertThat(ok("move status")).contains("There is no migration");
         assertThat(ok("move check nacos://" + there))
                 .containsPattern("public +1 +" + count + " +0")
-                .contains("Nacos-Java-Client:v3.2.1", "Next: roster move start");
+                .contains("Nacos-Java-Client:v3.2.1", "Next: roster migrate start");
         ok("move start --history");
         awaitStatus("1 service and 0 configurations equal, 0 differ for .*; " + count + " clients there, 0 here");
         List<List<Set<String>>> lists = List.of(watch(there), watch(here));
@@ -150,7 +150,7 @@ class MoveIT {
         awaitStatus("public +1 +0 +0 +0 +" + count);
 
         assertThat(lists.stream().flatMap(List::stream)).containsOnly(living);
-        assertThat(ok("move finish --force")).contains("The move is finished");
+        assertThat(ok("move finish --force")).contains("The migration is finished");
         assertThat(lists.get(1)).containsOnly(living);
     }
 

@@ -23,7 +23,7 @@ import picocli.CommandLine.Model.OptionSpec;
 /** Runs every command but the server. Used by one thread. */
 final class Commands {
 
-    private static final List<String> LOCAL = List.of(
+    static final List<String> LOCAL = List.of(
             "server",
             "backup",
             "restore",

@@ -23,7 +23,7 @@ final class CredentialCommands {
                 CommandLineConfig.command(
                         HASH_PASSWORD, "Reads a password (one line) and prints its hash for the users file."),
                 CommandLineConfig.command(
-                        NEW_TOKEN, "Prints a new token for a program and its SHA-256 digest for the users file."));
+                        NEW_TOKEN, "Prints a new API token and its SHA-256 digest for the users file."));
     }
 
     /**

@@ -32,15 +32,16 @@ final class DataCommands {
         return List.of(
                 spec(
                                 BACKUP,
-                                "Writes the durable data (configurations, persistent instances, overrides, settings of services, namespaces, users and tokens that are not in the users file) to a file. The"
-                                        + " server may run meanwhile.")
+                                "Backs up the durable data to a file: configurations, persistent instances, overrides, "
+                                        + "service settings, namespaces, and users and tokens that are not in the users file. The "
+                                        + "server may be running.")
                         .addPositional(file("The backup to write; an existing file is replaced.")),
-                spec(RESTORE, "Creates the durable data of a server from a backup. The server must not run.")
+                spec(RESTORE, "Restores the durable data of a server from a backup. The server must be stopped.")
                         .addPositional(file("The backup to read.")),
                 spec(
                         RECOVER,
-                        "Replaces damaged durable data by what can still be read, and keeps the damaged files. Changes after the"
-                                + " damage are lost. The server must not run."));
+                        "Replaces damaged durable data with what can still be read, and keeps the damaged files. "
+                                + "Changes after the damage are lost. The server must be stopped."));
     }
 
     private static CommandSpec spec(String name, String description) {

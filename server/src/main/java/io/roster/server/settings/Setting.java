@@ -9,7 +9,7 @@ import java.util.Locale;
 /**
  * A setting of the server. It can be set by an option {@code --name}, an environment variable {@code ROSTER_NAME} or a
  * key {@code name} of the configuration file, in this order of precedence. The name is that of the constant, in lower case and with dashes. The texts are those of {@code --help} and of
- * {@code docs/configuration.md}.
+ * {@code docs/server-settings.md}.
  */
 public enum Setting {
     BIND(
@@ -23,27 +23,27 @@ public enum Setting {
             "",
             "main port + 1000, or any free port if the main port is 0",
             ValueType.PORT,
-            "A second port for gRPC, which Nacos clients compute. 0: any free port."),
+            "Second gRPC port, which Nacos clients derive from the main port. 0: any free port."),
     CLUSTER_MEMBERS(
             Group.CLUSTER,
             "",
             ValueType.text(
                     "HOST:PORT,...",
                     "1 to 9 comma-separated addresses such as 10.0.0.1:7848, or file:PATH or dns:NAME:PORT"),
-            "Addresses of the cluster ports of all servers, this one included. Each server then lists the instances of"
-                    + " all. file:PATH: a file with one address in each line. dns:NAME:PORT: all addresses of a name. Both"
-                    + " are read again every 3 s. Empty: no cluster."),
+            "Addresses of the cluster ports of all servers, this one included. Each server then lists "
+                    + "the instances of all. file:PATH: a file with one address per line. dns:NAME:PORT: all "
+                    + "addresses of a name. Both are read again every 3 s. Empty: standalone."),
     CLUSTER_SIZE(
             Group.CLUSTER,
             "3",
             ValueType.number("COUNT", 1, 9),
-            "With dns: in cluster-members: how many servers belong to the cluster, even while DNS does not name all."),
+            "Expected number of servers if cluster-members uses dns:, even while DNS lists fewer."),
     CLUSTER_PORT(
             Group.CLUSTER,
             "",
             "main port - 1000",
             ValueType.number("PORT", 1, 65_535),
-            "Port for the other servers of the cluster."),
+            "Port for replication and Raft traffic between cluster members."),
     CLUSTER_BIND(
             Group.CLUSTER,
             "",
@@ -54,28 +54,28 @@ public enum Setting {
             Group.CLUSTER,
             "",
             "the address in cluster-members",
-            ValueType.text("NAME", "a text"),
-            "Name of this server, shown to operators. Set it if the server may return with another address: the others"
-                    + " then recognize it. Each server needs another name."),
+            ValueType.text("NAME", "a string"),
+            "Unique name of this server, shown to operators. Set it if the address may change on "
+                    + "restart, so that the other members recognize the server."),
     LEAVE_GRACE(
             Group.CLUSTER,
             "3000",
             ValueType.millis(0, 600_000),
-            "Time over which a stopping server sends its clients to the other ones, so that they do not all connect at"
-                    + " once. Comes before shutdown-grace."),
+            "Time over which a stopping server redirects its clients to the other members, so that they"
+                    + " do not all reconnect at once. Precedes shutdown-grace."),
     CLUSTER_CA(
             Group.CLUSTER,
             "",
             ValueType.FILE,
-            "Certificate authorities of the other servers (PEM). If it is set, all servers must present a certificate,"
-                    + " which is the one of tls-cert. Required if other machines can reach the cluster port, unless"
-                    + " insecure is set."),
+            "CA certificates for mutual TLS between cluster members (PEM). If set, each member must "
+                    + "present its tls-cert. Required if other machines can reach the cluster port, unless "
+                    + "insecure is set."),
     CLUSTER_ADVERTISE(
             Group.CLUSTER,
             "",
             "the host in cluster-members",
             ValueType.text("HOST", "a host name or an IP address"),
-            "Address at which clients reach this server. The other servers tell it to their clients."),
+            "Address at which clients reach this server. The other servers advertise it to their " + "clients."),
     ACK_LEVEL(
             Group.CLUSTER,
             "local",
@@ -86,15 +86,15 @@ public enum Setting {
             Group.CLUSTER,
             "15000",
             ValueType.millis(0, 3_600_000),
-            "Time for which the instances of an ended server's clients stay listed, so that the clients can connect to"
-                    + " another server. They stay longer while this server is connected to fewer than half of the"
-                    + " others."),
+            "How long instances stay listed after their server stops or crashes, so that their clients "
+                    + "can fail over to another server. They stay longer while this server is connected to fewer "
+                    + "than half of the others."),
     PARTITION_GRACE(
             Group.CLUSTER,
             "60000",
             ValueType.millis(0, 3_600_000),
-            "The same for a server that does not answer: it may still work, and its clients with it. At least"
-                    + " node-loss-grace."),
+            "Like node-loss-grace, but for an unreachable server: in a network partition, it may still "
+                    + "be serving its clients. At least node-loss-grace."),
     EVENT_LOOPS(
             Group.SERVER,
             "0",
@@ -105,19 +105,20 @@ public enum Setting {
             Group.SERVER,
             "5000",
             ValueType.millis(0, 600_000),
-            "Time within which a stopping server ends, but at least 5 s. Running calls get three fifths of it."),
+            "Time limit for a graceful shutdown; the process gets at least 5 s. Calls in flight get "
+                    + "three fifths of this value."),
     STARTUP_GRACE(
             Group.LIVENESS,
             "10000",
             ValueType.millis(0, 3_600_000),
-            "After a start, missing instances are not removed until hardly any client has connected for this time."
-                    + " 0: no startup grace.",
+            "Startup grace: missing instances are not removed until almost no new clients have "
+                    + "connected for this long. 0: no startup grace.",
             "settling"),
     MAX_STARTUP_GRACE(
             Group.LIVENESS,
             "600000",
             ValueType.millis(0, 86_400_000),
-            "Maximum length of the startup grace, however many clients still connect.",
+            "Maximum length of the startup grace, even if clients are still connecting.",
             "settling"),
     MAX_GRACE_PERIOD(
             Group.LIVENESS,
@@ -131,9 +132,9 @@ public enum Setting {
             Group.LIVENESS,
             "40000",
             ValueType.millis(0, 3_600_000),
-            "Time for which the instances of a lost Nacos client on gRPC stay listed while they accept connections. The"
-                    + " Python client needs 30 s to register again. Shorten it if a proxy accepts connections for programs"
-                    + " that have ended. Needs check-lost-clients."),
+            "How long the instances of a lost Nacos client on gRPC stay listed while they accept "
+                    + "connections. The Python client needs 30 s to register again. Shorten it if a proxy accepts"
+                    + " connections for applications that have stopped. Requires check-lost-clients."),
     DATA_DIR(
             Group.SERVER,
             "",
@@ -152,25 +153,26 @@ public enum Setting {
             Group.SERVER,
             "true",
             ValueType.BOOLEAN,
-            "Keep persistent instances, settings of services and namespaces in data-dir. Each change is on the disk"
-                    + " before it takes effect. false: only warm-start saves settings of services; persistent instances"
-                    + " and namespaces are refused."),
+            "Keep a Raft log in data-dir for configurations, persistent instances, overrides, service "
+                    + "settings, namespaces, users and tokens. Each change is on disk before it takes effect. "
+                    + "false: only warm-start saves overrides and service settings; changes to the rest are "
+                    + "rejected."),
     CONFIG_HISTORY_VERSIONS(
             Group.SERVER,
             "100",
             ValueType.number("COUNT", 1, 10_000),
-            "How many versions of each configuration are kept. The one in force is always kept."),
+            "How many versions of each configuration are kept. The current version is always kept."),
     CONFIG_HISTORY_DAYS(
             Group.SERVER,
             "30",
             ValueType.number("DAYS", 1, 3_650),
-            "For how many days earlier versions of configurations are kept."),
+            "How many days earlier versions of configurations are kept."),
     NACOS_SINGLE_KIND(
             Group.SERVER,
             "true",
             ValueType.BOOLEAN,
-            "Refuse a persistent instance of a Nacos client in a service with ephemeral instances, and the other way"
-                    + " round, as Nacos does."),
+            "Reject a persistent instance of a Nacos client in a service with ephemeral instances, and "
+                    + "vice versa, as Nacos does."),
     HEALTH_CHECK(
             Group.LIVENESS,
             "true",
@@ -201,9 +203,8 @@ public enum Setting {
             Group.LIVENESS,
             "0.5",
             ValueType.SHARE,
-            "Share of a service's instances (0 to 1) that may be lost at once; self-preservation holds back"
-                    + " further removals."
-                    + " 1: self-preservation is off.",
+            "Share of a service's instances (0 to 1) that may be lost at once; self-preservation "
+                    + "suspends further evictions. 1: self-preservation is off.",
             "mass-loss-share"),
     SELF_PRESERVATION_MIN_INSTANCES(
             Group.LIVENESS,
@@ -215,13 +216,13 @@ public enum Setting {
             Group.LIVENESS,
             "60000",
             ValueType.millis(1, 86_400_000),
-            "Maximum time for which self-preservation holds back a removal.",
+            "Maximum time for which self-preservation suspends an eviction.",
             "mass-loss-window"),
     CHECKED_NETWORKS(
             Group.LIVENESS,
             "",
-            "loopback addresses if bind and cluster-bind are such; otherwise all except loopback, link-local,"
-                    + " multicast and cloud platform ones",
+            "loopback addresses if bind and cluster-bind are loopback; otherwise all except loopback, "
+                    + "link-local, multicast and cloud platform addresses",
             ValueType.text("NETWORKS", "comma-separated networks such as 10.0.0.0/8,192.168.1.7"),
             "Networks to which the server may connect for health checks. Instances elsewhere are not checked."),
     PROBES_PER_SECOND(
@@ -256,9 +257,8 @@ public enum Setting {
             Group.CONNECTION_LIMITS,
             "0",
             ValueType.COUNT_OR_0,
-            "Maximum number of connections to the gRPC port. If it is reached, the oldest connection without an"
-                    + " authorized call is closed, or else the new one. 0: seven tenths of the files that the process may"
-                    + " open."),
+            "Maximum number of connections to the gRPC port. If it is reached, the oldest connection "
+                    + "without an authorized call is closed, or else the new one. 0: 70% of the open file limit."),
     CONNECTIONS_PER_ADDRESS(
             Group.CONNECTION_LIMITS,
             "0",
@@ -292,13 +292,14 @@ public enum Setting {
             Group.REGISTRY_LIMITS,
             "60000",
             ValueType.millis(0, 30L * 24 * 3_600_000),
-            "Time for which an override of Drain or of Nacos's API waits for an instance that is no longer registered."),
+            "How long an override set by Drain or the Nacos API is kept after its instance is no longer"
+                    + " registered."),
     MAX_REGISTRY_BYTES(
             Group.REGISTRY_LIMITS,
             "0",
             ValueType.bytes(0, Long.MAX_VALUE),
-            "Maximum memory of all services and registrations, by estimate; further ones are refused. 0: four tenths of"
-                    + " the heap."),
+            "Maximum memory of all services and registrations, by estimate; further ones are rejected. "
+                    + "0: 40% of the heap."),
     REGISTRY_BYTES_PER_CLIENT(
             Group.REGISTRY_LIMITS,
             "0",
@@ -334,31 +335,30 @@ public enum Setting {
             Group.CONNECTION_LIMITS,
             "11534336",
             ValueType.bytes(1_024, 64 << 20),
-            "Maximum size of a gRPC message from a client; a longer one is refused. A message of more than four"
-                    + " times this"
-                    + " size also ends its stream."),
+            "Maximum size of a gRPC message from a client; a larger one is rejected. A message of more "
+                    + "than four times this size also ends its stream."),
     MAX_PARTIAL_MESSAGE_BYTES(
             Group.CONNECTION_LIMITS,
             "0",
             ValueType.bytes(0, Long.MAX_VALUE),
-            "Maximum memory of each port for requests, from their first bytes until they are answered; a call that"
-                    + " needs more is refused. Requests that need more than 128 KiB leave a quarter of it to others. 0: a"
-                    + " quarter of the heap.",
+            "Maximum memory of each port for requests, from their first bytes until they are answered; "
+                    + "a call that needs more is rejected. Requests that need more than 128 KiB leave a quarter "
+                    + "of it to others. 0: a quarter of the heap.",
             "max-unfinished-bytes"),
     MAX_UNREAD_BYTES(
             Group.CONNECTION_LIMITS,
             "0",
             ValueType.bytes(0, Long.MAX_VALUE),
-            "Maximum memory of long responses that clients have not read; one connection gets a quarter of it."
-                    + " 0: a quarter of the heap."),
+            "Maximum memory of large responses that clients have not read; one connection gets a "
+                    + "quarter of it. 0: a quarter of the heap."),
     MAX_QUEUED_COMMANDS(
             Group.CONNECTION_LIMITS,
             "100000",
             ValueType.COUNT,
-            "Maximum number of client commands that wait for each event loop; further ones are refused.",
+            "Maximum number of client commands that wait for each event loop; further ones are " + "rejected.",
             "max-waiting-commands"),
     CONSOLE(Group.HTTP, "true", ValueType.BOOLEAN, "Serve the web console."),
-    NACOS(Group.HTTP, "true", ValueType.BOOLEAN, "Serve the APIs of Nacos, over HTTP and gRPC."),
+    NACOS(Group.HTTP, "true", ValueType.BOOLEAN, "Serve the Nacos APIs over HTTP and gRPC."),
     CONTEXT_PATH(
             Group.HTTP,
             "/nacos",
@@ -368,8 +368,8 @@ public enum Setting {
             Group.HTTP,
             "",
             ValueType.text("ORIGINS", "* or comma-separated origins such as https://console.example.com"),
-            "Origins whose web pages may call the HTTP APIs from a browser, changes included. *: all. Changes from"
-                    + " pages of other origins are refused."),
+            "Origins whose web pages may call the HTTP APIs from a browser, changes included. *: all. "
+                    + "Changes from pages of other origins are rejected."),
     HTTP_IDLE_TIMEOUT(
             Group.HTTP,
             "60000",
@@ -379,8 +379,8 @@ public enum Setting {
             Group.HTTP,
             "10000",
             ValueType.COUNT,
-            "Maximum number of HTTP connections; further ones wait. At most two tenths of the files that the process"
-                    + " may open; more only if max-connections is lowered."),
+            "Maximum number of HTTP connections; further ones wait. At most 20% of the open file limit;"
+                    + " more only if max-connections is lowered."),
     MAX_HTTP_HEADER_BYTES(
             Group.HTTP,
             "16384",
@@ -397,8 +397,8 @@ public enum Setting {
             Group.DNS,
             "",
             ValueType.PORT,
-            "Port on which DNS queries are answered, over UDP and TCP. 53 is DNS's own; 8053 needs no privileges. 0:"
-                    + " any free port. Empty: no DNS."),
+            "Port on which DNS queries are answered, over UDP and TCP. 53 is the standard port; 8053 "
+                    + "needs no privileges. 0: any free port. Empty: no DNS."),
     DNS_ZONE(
             Group.DNS,
             "roster",
@@ -408,12 +408,12 @@ public enum Setting {
             Group.DNS,
             "5000",
             ValueType.millis(0, 86_400_000),
-            "Time for which resolvers may use an answer, rounded up to seconds."),
+            "How long resolvers may cache a response, rounded up to seconds."),
     DNS_CLIENTS(
             Group.DNS,
             "127.0.0.0/8,::1,10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,169.254.0.0/16,fc00::/7,fe80::/10",
             ValueType.text("NETWORKS", "comma-separated networks such as 10.0.0.0/8,192.168.1.7"),
-            "Networks whose DNS queries are answered; others are refused. DNS has no users and passwords."),
+            "Networks whose DNS queries are answered; others are rejected. DNS has no authentication."),
     DNS_HIDDEN_NAMESPACES(
             Group.DNS,
             "",
@@ -424,21 +424,21 @@ public enum Setting {
             Group.DNS,
             "10000",
             ValueType.number("COUNT", 0, 1_000_000_000),
-            "Maximum number of answers over UDP to one network (/24 for IPv4, /64 for IPv6) per second, because"
-                    + " senders can be forged. Above it, half of the queries are answered with the request to use TCP, the"
-                    + " others not at all. 0: no limit."),
+            "Rate limit for UDP responses per second to one network (/24 for IPv4, /64 for IPv6), "
+                    + "because source addresses can be spoofed. Above it, half of the queries are told to use TCP"
+                    + " and the rest are dropped. 0: no limit."),
     DEREGISTRATION_WAIT(
             Group.TRAFFIC,
             "2500",
             ValueType.millis(0, 30_000),
-            "Longest time for which the deregistrations of one client wait until subscribers have the new list. Keep it below"
-                    + " the timeout of the clients. 0: no wait."),
+            "Maximum time that the deregistrations of one client wait until subscribers have the new "
+                    + "list. Keep it below the timeout of the clients. 0: no wait."),
     ZONE_NETWORKS(
             Group.TRAFFIC,
             "",
             "none",
             ValueType.text("ZONES", "comma-separated zones such as 10.1.0.0/16=a,10.2.0.0/16=b"),
-            "Zones of the instances and callers that do not name their own."),
+            "Zone-aware routing: the zones of instances and consumers that do not declare one."),
     ADDRESS_RULES(
             Group.TRAFFIC,
             "",
@@ -450,9 +450,9 @@ public enum Setting {
             Group.SECURITY,
             "",
             ValueType.FILE,
-            "Certificate chain of the server (PEM). If it is set, both ports accept TLS only."),
+            "Certificate chain of the server (PEM). If set, both ports accept TLS only."),
     TLS_KEY(Group.SECURITY, "", ValueType.FILE, "Private key of the server's certificate (PEM, PKCS #8, unencrypted)."),
-    TLS_CLIENT_CA(Group.SECURITY, "", ValueType.FILE, "Certificate authorities for client certificates (PEM)."),
+    TLS_CLIENT_CA(Group.SECURITY, "", ValueType.FILE, "CA certificates for mutual TLS with clients (PEM)."),
     TLS_CLIENT_AUTH(
             Group.SECURITY,
             "",
@@ -463,18 +463,18 @@ public enum Setting {
             Group.SECURITY,
             "",
             ValueType.FILE,
-            "Users, tokens, certificates and their permissions (JSON). If it is set, clients must authenticate."),
+            "Users, tokens, certificates and their permissions (JSON). If set, clients must " + "authenticate."),
     INSECURE(
             Group.SECURITY,
             "false",
             ValueType.BOOLEAN,
-            "Start without authentication although other machines can reach the server: every client may do"
-                    + " everything."),
+            "Start without authentication even if other machines can reach the server: every client may"
+                    + " do everything."),
     ALLOW_PLAIN_TEXT(
             Group.SECURITY,
             "false",
             ValueType.BOOLEAN,
-            "Accept clients without TLS although there is a certificate, for the time of a move. The console names them."),
+            "Also accept plaintext clients while TLS is on, such as during a migration. The console " + "lists them."),
     TOKEN_KEY(
             Group.SECURITY,
             "",
@@ -486,12 +486,10 @@ public enum Setting {
             Group.SECURITY,
             "false",
             ValueType.BOOLEAN,
-            "Accept the login tokens of a Nacos that has the same token-key, so that its clients can move without a new login."),
+            "Accept login tokens from a Nacos server with the same token-key, so that its clients can "
+                    + "cut over without logging in again."),
     TOKEN_LIFETIME(
-            Group.SECURITY,
-            "1800000",
-            ValueType.millis(1_000, 30L * 24 * 3_600_000),
-            "Time for which the token of a login is valid."),
+            Group.SECURITY, "1800000", ValueType.millis(1_000, 30L * 24 * 3_600_000), "Lifetime of a login token."),
     LOG_LEVEL(
             Group.SERVER,
             "INFO",
@@ -507,8 +505,8 @@ public enum Setting {
         SECURITY("Security"),
         HTTP("HTTP"),
         DNS("DNS"),
-        REGISTRY_LIMITS("Limits of the registry"),
-        CONNECTION_LIMITS("Limits of connections, streams and messages");
+        REGISTRY_LIMITS("Registry limits"),
+        CONNECTION_LIMITS("Connection, stream and message limits");
 
         private final String title;
 

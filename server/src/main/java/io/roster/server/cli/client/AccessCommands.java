@@ -26,7 +26,8 @@ final class AccessCommands {
 
     private static final String GRANT = "ROLE:NAMESPACE[:PREFIX]";
     private static final String GRANT_HELP =
-            "read, write or operate; a namespace or *; how the names of services begin. Can be repeated.";
+            "A permission: read, write or operate; a namespace or *; an optional service name prefix. "
+                    + "Can be repeated.";
 
     private AccessCommands() {}
 
@@ -101,7 +102,7 @@ final class AccessCommands {
         }
     }
 
-    @Command(description = "Removes a user.")
+    @Command(description = "Deletes a user.")
     static final class DeleteUser extends ServerCommand {
         @Parameters(paramLabel = "USER", description = "The name of the user.")
         private String name = "";
@@ -117,7 +118,7 @@ final class AccessCommands {
         }
     }
 
-    @Command(description = "Creates a token for a program, and prints it this one time.")
+    @Command(description = "Creates an API token for an application. The token is printed only once.")
     static final class CreateToken extends ServerCommand {
         @Parameters(paramLabel = "TOKEN", description = "A name for the token.")
         private String name = "";
@@ -154,8 +155,8 @@ final class AccessCommands {
     }
 
     @Command(
-            description =
-                    "Saves the server, --ca and the token of the login for later commands. It does not save the password.")
+            description = "Saves the server address, --ca and the login token for later commands. The password is not"
+                    + " saved.")
     static final class Login extends ServerCommand {
         @Override
         void run(Connection server, PrintWriter out) throws IOException {

@@ -23,14 +23,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** The command {@code call}. */
-@Command(description = "Makes any unary call of the gRPC API and prints the answer as JSON.")
+@Command(description = "Calls any unary method of the gRPC API and prints the response as JSON.")
 final class CallCommand extends ServerCommand {
 
     @Parameters(
             index = "0",
             arity = "0..1",
             paramLabel = "METHOD",
-            description = "Such as GetServer or Config/History. Default: lists the methods.")
+            description = "A method such as GetServer or Config/History. Omit it to list the methods.")
     private String method = "";
 
     @Parameters(

@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** The command {@code changes}. */
-@Command(description = "Lists the recent changes of the list of a service, the newest first.")
+@Command(description = "Lists recent changes to the instances of a service, newest first.")
 final class ChangesCommand extends ServerCommand {
 
     @Mixin

@@ -168,7 +168,8 @@ public final class ClientCommands {
         return "ROSTER_" + option.substring(2).toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
-    static CommandLine parser(String name) {
+    /** A new parser for one of the {@link #names}. */
+    public static CommandLine parser(String name) {
         // No option has these types, and loading them takes a while.
         System.setProperty("picocli.converters.excludes", "java.time.*,java.sql.*");
         System.setProperty("picocli.disable.closures", "true");

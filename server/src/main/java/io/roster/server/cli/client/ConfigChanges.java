@@ -25,8 +25,8 @@ import picocli.CommandLine.Parameters;
 /** The commands {@code config ...} that publish and remove. */
 final class ConfigChanges {
 
-    private static final String WHY = "Why; the history shows it.";
-    private static final String FORCE = "Publish even if the syntax is wrong.";
+    private static final String WHY = "A change message for the history.";
+    private static final String FORCE = "Publish even if the syntax is invalid.";
 
     private ConfigChanges() {}
 
@@ -42,7 +42,9 @@ final class ConfigChanges {
         @Option(
                 names = "--type",
                 paramLabel = "TYPE",
-                description = "Such as yaml or json. Default: as before, or as the name ends.")
+                description =
+                        "The format, such as yaml or json. Default: the current format, else the extension of the "
+                                + "name.")
         private @Nullable String type;
 
         @Option(
@@ -65,8 +67,8 @@ final class ConfigChanges {
     }
 
     @Command(
-            description =
-                    "Opens a configuration in $VISUAL or $EDITOR, and publishes it unless somebody else has meanwhile.")
+            description = "Opens a configuration in $VISUAL or $EDITOR and publishes it, unless it was changed in the"
+                    + " meantime.")
     static final class Edit extends ConfigCommand {
         @Option(
                 names = {"-m", "--message"},
@@ -123,9 +125,9 @@ final class ConfigChanges {
         }
     }
 
-    @Command(description = "Publishes an earlier version again.")
+    @Command(description = "Rolls a configuration back by republishing an earlier version.")
     static final class Rollback extends ConfigCommand {
-        @Parameters(index = "1", paramLabel = "REVISION", description = "One that roster config history lists.")
+        @Parameters(index = "1", paramLabel = "REVISION", description = "A revision from roster config history.")
         private long revision;
 
         @Option(
@@ -147,7 +149,7 @@ final class ConfigChanges {
         }
     }
 
-    @Command(description = "Removes a configuration. Its history stays.")
+    @Command(description = "Deletes a configuration. Its history is kept.")
     static final class Delete extends ConfigCommand {
         @Option(
                 names = {"-m", "--message"},
@@ -171,7 +173,7 @@ final class ConfigChanges {
         }
     }
 
-    @Command(description = "Publishes all configurations of an export of Roster or Nacos, or none.")
+    @Command(description = "Imports a Roster or Nacos export atomically: all configurations are published, or none.")
     static final class Import extends ServerCommand {
         @Parameters(paramLabel = "FILE", description = "The zip file.")
         private String file = "";
@@ -182,10 +184,11 @@ final class ConfigChanges {
         @Option(
                 names = "--existing",
                 paramLabel = "RULE",
-                description = "For those that exist with another content: refuse (default), skip or replace.")
+                description = "How to handle existing configurations with different content: refuse (default), skip or "
+                        + "replace.")
         private String existing = "refuse";
 
-        @Option(names = "--dry-run", description = "Only show what would happen.")
+        @Option(names = "--dry-run", description = "Show what would be imported, and change nothing.")
         private boolean isDryRun;
 
         @Option(names = "--force", description = FORCE)

@@ -33,7 +33,10 @@ final class ConfigQueries {
 
     @Command(description = "Prints the content of a configuration.")
     static final class Get extends ConfigCommand {
-        @Option(names = "--revision", paramLabel = "NUMBER", description = "An earlier version.")
+        @Option(
+                names = "--revision",
+                paramLabel = "NUMBER",
+                description = "Print this revision instead of the current one.")
         private long revision;
 
         @Override
@@ -49,7 +52,10 @@ final class ConfigQueries {
 
     @Command(description = "Lists the configurations.")
     static final class ListAll extends ServerCommand {
-        @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Only those whose names begin with this text.")
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "PREFIX",
+                description = "Only configurations whose names have this prefix.")
         private String prefix = "";
 
         @Mixin
@@ -88,7 +94,7 @@ final class ConfigQueries {
         return version.getAuthor().isEmpty() ? version.getAddress() : version.getAuthor();
     }
 
-    @Command(description = "Lists the versions of a configuration, the newest first.")
+    @Command(description = "Lists the versions of a configuration, newest first.")
     static final class History extends ConfigCommand {
         @Override
         void run(Connection server, PrintWriter out) {
@@ -115,10 +121,14 @@ final class ConfigQueries {
                 index = "1",
                 arity = "0..1",
                 paramLabel = "FROM",
-                description = "A revision. Default: the one before the last.")
+                description = "The old revision. Default: the one before the latest.")
         private long from;
 
-        @Parameters(index = "2", arity = "0..1", paramLabel = "TO", description = "A revision. Default: the last.")
+        @Parameters(
+                index = "2",
+                arity = "0..1",
+                paramLabel = "TO",
+                description = "The new revision. Default: the latest.")
         private long to;
 
         @Override
@@ -141,7 +151,7 @@ final class ConfigQueries {
         }
     }
 
-    @Command(description = "Lists the programs that listen to a configuration, and which revision each has.")
+    @Command(description = "Lists the clients that listen to a configuration, and the revision that each one has.")
     static final class Listeners extends ConfigCommand {
         @Override
         void run(Connection server, PrintWriter out) {
@@ -165,9 +175,9 @@ final class ConfigQueries {
         }
     }
 
-    @Command(description = "Writes the configurations of a namespace to a zip file, in the format of Nacos.")
+    @Command(description = "Exports the configurations of a namespace to a zip file in Nacos format.")
     static final class Export extends ServerCommand {
-        @Parameters(paramLabel = "FILE", description = "An existing file is replaced.")
+        @Parameters(paramLabel = "FILE", description = "The zip file to write. An existing file is replaced.")
         private String file = "";
 
         @Mixin

@@ -20,23 +20,24 @@ final class ConnectionOptions {
     @Option(
             names = "--server",
             paramLabel = "ADDRESS",
-            description =
-                    "HOST:PORT or a URL, with the main port or the gRPC port; several with commas. Default: that of roster login, else 127.0.0.1:8848.")
+            description = "HOST:PORT or a URL, with the main port or the gRPC port. Separate several with commas. "
+                    + "Default: the server saved by roster login, else 127.0.0.1:8848.")
     private String server = "";
 
-    @Option(names = "--tls", description = "Encrypt the connection. The JDK must trust the server's certificate.")
+    @Option(names = "--tls", description = "Connect with TLS. The JDK must trust the server's certificate.")
     private boolean isEncrypted;
 
     @Option(
             names = "--ca",
             paramLabel = "FILE",
-            description = "Encrypt the connection, and trust the certificates in this file (PEM).")
+            description = "Connect with TLS, and trust the CA certificates in this file (PEM).")
     private @Nullable Path authorities;
 
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "A file with a token. Default: the token in ROSTER_TOKEN, else that of roster login.")
+            description =
+                    "A file with a token. Default: the token in ROSTER_TOKEN, else the one saved by roster " + "login.")
     private @Nullable Path tokenFile;
 
     @Option(

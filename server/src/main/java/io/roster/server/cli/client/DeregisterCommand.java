@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** The command {@code deregister}. */
-@Command(description = "Removes an instance that is persistent or lives by heartbeats.")
+@Command(description = "Deregisters an instance that is persistent or has a lease (is kept alive by heartbeats).")
 final class DeregisterCommand extends ServerCommand {
 
     @Mixin

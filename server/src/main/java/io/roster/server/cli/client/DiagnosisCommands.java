@@ -66,27 +66,31 @@ final class DiagnosisCommands {
     }
 
     @Command(
-            description =
-                    "Explains why a call may have failed: when the instance left the list, and when the caller got that list. The exit code is 3 if the servers no longer know.")
+            description = "Explains why a call may have failed: when the instance left the list, and when the "
+                    + "consumer received that list. Exits with 3 if the servers no longer have the history of "
+                    + "that time.")
     static final class Why extends ServerCommand {
 
-        @Parameters(
-                index = "0",
-                paramLabel = "CALLER",
-                description = "The IP address or the application of the calling program.")
+        @Parameters(index = "0", paramLabel = "CALLER", description = "The consumer's IP address or application name.")
         private String caller = "";
 
-        @Parameters(index = "1", paramLabel = "INSTANCE", description = "The address that it has called, as IP:PORT.")
+        @Parameters(
+                index = "1",
+                paramLabel = "INSTANCE",
+                description = "The address that the consumer called, as IP:PORT.")
         private String address = "";
 
         @Option(
                 names = "--at",
                 paramLabel = "TIME",
-                description =
-                        "When, such as 14:03:12.250 or 2026-03-01T14:03:12, in the time zone of this machine. Default: now.")
+                description = "The time of the call, such as 14:03:12.250 or 2026-03-01T14:03:12, in the time zone of "
+                        + "this machine. Default: now.")
         private String time = "";
 
-        @Option(names = "--service", paramLabel = "SERVICE", description = "The service, if several have this address.")
+        @Option(
+                names = "--service",
+                paramLabel = "SERVICE",
+                description = "The service, if several share this address. -n and -g only qualify this name.")
         private String service = "";
 
         @Mixin
@@ -145,7 +149,7 @@ final class DiagnosisCommands {
         }
     }
 
-    @Command(description = "Lists the applications that subscribe to a service: those that would notice its end.")
+    @Command(description = "Lists the consumers of a service: the applications that subscribe to it.")
     static final class Callers extends ServerCommand {
 
         @Mixin
@@ -178,14 +182,14 @@ final class DiagnosisCommands {
     }
 
     @Command(
-            description =
-                    "Lists subscriptions to services that have never existed, and services that no program uses. The exit code is 3 if there are any.")
+            description = "Lists subscriptions to services that have never existed, and services that no application "
+                    + "uses. Exits with 3 if a service is missing or unused.")
     static final class Unused extends ServerCommand {
 
         @Option(
                 names = "--for",
                 paramLabel = "TIME",
-                description = "For how long a service has had no subscriber and no query, such as 12h. Default: 30d.")
+                description = "Minimum time without subscribers or queries, such as 12h. Default: 30d.")
         private String time = "30d";
 
         @Override
@@ -216,8 +220,8 @@ final class DiagnosisCommands {
     }
 
     @Command(
-            description =
-                    "Lists registered addresses that accept no connections, or differ from those of their clients. The exit code is 3 if there are any.")
+            description = "Lists registered addresses that accept no connections, or differ from those of their "
+                    + "clients. Exits with 3 if an address looks wrong.")
     static final class Addresses extends ServerCommand {
 
         @Override
@@ -239,7 +243,7 @@ final class DiagnosisCommands {
         }
     }
 
-    @Command(description = "Lists the libraries of all clients. The exit code is 3 if one has a known fault.")
+    @Command(description = "Lists the client libraries in use. Exits with 3 if a library has a known bug.")
     static final class Versions extends ServerCommand {
 
         @Override

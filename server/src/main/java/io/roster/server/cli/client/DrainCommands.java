@@ -23,8 +23,9 @@ final class DrainCommands {
     private DrainCommands() {}
 
     @Command(
-            description =
-                    "Takes an instance, a machine, a zone or an application out of traffic, and waits until every subscriber has the new list.")
+            description = "Takes an instance, host, zone or application out of traffic for a graceful shutdown, and "
+                    + "waits until every subscriber has the new list. Exits with 1 if the wait for subscribers "
+                    + "times out.")
     static final class Drain extends SelectingCommand {
 
         @Parameters(
@@ -41,7 +42,8 @@ final class DrainCommands {
         @Option(
                 names = "--dry-run",
                 description =
-                        "With --ip, --zone or --app: show what each service would lose, and change nothing. Exits with 3 if one would lose more than half of its healthy instances.")
+                        "With --ip, --zone or --app: show what each service would lose, and change nothing. Exits "
+                                + "with 3 if a service would lose more than half of its healthy instances.")
         private boolean isDryRun;
 
         @Option(names = "--keep-listed", description = "Set the weight of that instance to 0 instead of disabling it.")
@@ -130,8 +132,8 @@ final class DrainCommands {
     }
 
     @Command(
-            description =
-                    "Ends the drain of a machine, a zone or an application. Without --ip, --zone or --app, it lists these drains.")
+            description = "Returns a drained host, zone or application to traffic. Without --ip, --zone or --app, "
+                    + "lists the active drains.")
     static final class Undrain extends SelectingCommand {
 
         @Override
@@ -170,8 +172,8 @@ final class DrainCommands {
     }
 
     @Command(
-            description =
-                    "Shows what services would lose if a machine, a zone or an application stopped. Changes nothing. The exit code is 3 if one would lose more than half.")
+            description = "Same as drain --dry-run. Exits with 3 if a service would lose more than half of its "
+                    + "healthy instances.")
     static final class Rehearse extends SelectingCommand {
 
         @Override

@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The command {@code explain}. */
-@Command(description = "Explains why consumers get an instance, or why they do not.")
+@Command(description = "Explains why an instance does or does not get traffic.")
 final class ExplainCommand extends ServerCommand {
 
     @Mixin

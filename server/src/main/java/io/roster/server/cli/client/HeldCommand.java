@@ -14,10 +14,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The command {@code held}. */
-@Command(description = "Lists the removals that self-preservation holds back, or decides about those of one service.")
+@Command(
+        description =
+                "Lists the evictions that self-preservation has suspended, or resolves those of one " + "service.")
 final class HeldCommand extends ServerCommand {
 
-    @Parameters(arity = "0..1", paramLabel = "SERVICE", description = "The name of a service. Default: all.")
+    @Parameters(arity = "0..1", paramLabel = "SERVICE", description = "Only this service. Default: all.")
     private String name = "";
 
     @Mixin
@@ -26,9 +28,8 @@ final class HeldCommand extends ServerCommand {
     @Option(
             names = "--decide",
             paramLabel = "DECISION",
-            description =
-                    "What to do with the held removals of SERVICE: remove (the programs are dead) or keep (the network is"
-                            + " broken).")
+            description = "Resolve the suspended evictions of SERVICE: remove (the instances are down) or keep "
+                    + "(network partition).")
     private @Nullable Decision decision;
 
     private enum Decision {

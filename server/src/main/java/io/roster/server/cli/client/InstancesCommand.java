@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** The command {@code instances}. */
-@Command(description = "Lists the instances of a service, also those that consumers do not get.")
+@Command(description = "Lists the instances of a service, including those hidden from consumers.")
 final class InstancesCommand extends ServerCommand {
 
     @Mixin

@@ -10,7 +10,7 @@ import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 
 /** The command {@code members}. */
-@Command(description = "Lists the servers of the cluster.")
+@Command(description = "Lists the cluster members and the state of the Raft log.")
 final class MembersCommand extends ServerCommand {
 
     @Override

@@ -62,23 +62,27 @@ final class MoveCommands {
         }
     }
 
-    @Command(description = "Shows what another registry has, and what would be different here. Changes nothing.")
+    @Command(
+            description = "Dry run of a migration: shows what the source registry contains and what would differ in "
+                    + "Roster. Exits with 1 if a problem blocks the migration.")
     static final class Check extends Printing {
-        @Parameters(paramLabel = "SOURCE", description = "nacos://HOST:PORT or roster://HOST:PORT, with the main port.")
+        @Parameters(
+                paramLabel = "SOURCE",
+                description = "The source registry: nacos://HOST:PORT or roster://HOST:PORT, with the main port.")
         private String source = "";
 
         @Option(
                 names = "--source-user",
                 paramLabel = "NAME",
-                description = "Log in there as this user. The password is read from the variable " + PASSWORD
-                        + " or the terminal. Without a user, the variable holds an API token.")
+                description = "Log in to the source registry as this user. The password is read from the variable "
+                        + PASSWORD + " or the terminal. Without a user, the variable holds an API token.")
         private String user = "";
 
         @Option(
                 names = "--only",
                 paramLabel = "NAMESPACE",
                 split = ",",
-                description = "Move only these namespaces. Default: all.")
+                description = "Migrate only these namespaces. Default: all.")
         private List<String> only = new ArrayList<>();
 
         @Override
@@ -107,7 +111,9 @@ final class MoveCommands {
         }
     }
 
-    @Command(description = "Copies what was checked, and follows each change in both directions.")
+    @Command(
+            description = "Starts the migration: copies the checked source registry, then syncs changes in both "
+                    + "directions.")
     static final class Start extends Printing {
         @Option(
                 names = "--conflicts",
@@ -121,7 +127,8 @@ final class MoveCommands {
 
         @Option(
                 names = "--reserve",
-                description = "For two sites: each lists the instances of the other only while it has no healthy one.")
+                description = "Multi-datacenter failover: each site lists the other site's instances of a service only "
+                        + "while it has no healthy one itself.")
         private boolean reserve;
 
         private enum Choice {
@@ -152,7 +159,8 @@ final class MoveCommands {
     }
 
     @Command(
-            description = "Shows what is equal, what differs and where the clients are. Fails while something differs.")
+            description = "Shows the sync status and where the clients are connected. Exits with 1 if the registries "
+                    + "differ.")
     static final class Status extends Printing {
         @Override
         void run(Connection server, PrintWriter out) {
@@ -169,7 +177,9 @@ final class MoveCommands {
         @Option(
                 names = "--service",
                 paramLabel = "SERVICE",
-                description = "Only the clients that have an instance of this service.")
+                description =
+                        "Only clients with an instance of this service. -n and -g only qualify this name: without "
+                                + "it, the cut-over spans all migrated namespaces.")
         String service = "";
 
         @Mixin
@@ -178,20 +188,20 @@ final class MoveCommands {
         @Option(
                 names = "--to",
                 paramLabel = "HOST:PORT",
-                description =
-                        "The main port as the clients have it in their lists of servers. Default: the servers in turn.")
+                description = "The target server with its main port, as written in the clients' server lists. Default: "
+                        + "each server in turn.")
         private String to = "";
 
         @Option(
                 names = "--batch",
                 paramLabel = "COUNT",
-                description = "The most clients at a time. It begins with one, and doubles. Default: 50.")
+                description = "Maximum batch size. Batches start with one client and double. Default: 50.")
         private int batch;
 
-        @Option(names = "--force", description = "Send clients even if the sides differ.")
+        @Option(names = "--force", description = "Cut over even if the registries differ.")
         private boolean force;
 
-        @Option(names = "--stop", description = "Ask no further clients.")
+        @Option(names = "--stop", description = "Stop the cut-over in progress.")
         boolean stop;
 
         final void warnOfSendingOptions(String when) {
@@ -240,17 +250,18 @@ final class MoveCommands {
     }
 
     @Command(
-            description =
-                    "Asks clients of the source to connect here, a few at a time. Stops if an instance does not arrive.")
+            description = "Cuts clients over from the source registry to Roster in batches, and stops if an instance "
+                    + "does not re-register. Exits with 1 if the cut-over stops early or a client stays behind.")
     static final class Clients extends Sending {
-        @Option(names = "--all", description = "All clients that can be asked.")
+        @Option(names = "--all", description = "All clients that can be redirected, in all migrated namespaces.")
         private boolean all;
 
         @Option(
                 names = "--expect",
                 paramLabel = "MINUTES",
                 description =
-                        "For this long, keep instances listed while their clients change over by themselves. Asks no client.")
+                        "Keep instances listed for this long while clients cut over by themselves, such as after a "
+                                + "DNS change. Redirects no clients.")
         private @Nullable Integer minutes;
 
         @Override
@@ -275,7 +286,9 @@ final class MoveCommands {
         }
     }
 
-    @Command(description = "Asks the Nacos clients here to connect to the source again, a few at a time.")
+    @Command(
+            description = "Rolls back the cut-over: redirects Nacos clients to the source registry in batches. Exits "
+                    + "with 1 if the cut-over stops early or a client stays behind.")
     static final class Back extends Sending {
         @Override
         void run(Connection server, PrintWriter out) throws IOException {
@@ -283,9 +296,9 @@ final class MoveCommands {
         }
     }
 
-    @Command(description = "Ends the mirror when all clients are on one side.")
+    @Command(description = "Finishes the migration and stops syncing. All clients must be on one registry.")
     static final class Finish extends Printing {
-        @Option(names = "--force", description = "Finish even if the sides differ, or both have clients.")
+        @Option(names = "--force", description = "Finish even if the registries differ, or both have clients.")
         private boolean force;
 
         @Override

@@ -22,9 +22,9 @@ final class MoveText {
             case STATE_CHECKING -> line(out, "The check of " + status.getSource() + " runs.");
             case STATE_CHECKED -> print(status.getSource(), status.getCheck(), out);
             case STATE_RUNNING -> printMirror(status, out);
-            case STATE_FINISHED -> line(out, "The move is finished: nothing is mirrored any more.");
+            case STATE_FINISHED -> line(out, "The migration is finished: syncing has stopped.");
             case STATE_UNSPECIFIED, UNRECOGNIZED ->
-                line(out, "There is no move. Begin with: roster move check nacos://HOST:8848");
+                line(out, "There is no migration. Begin with: roster migrate check nacos://HOST:8848");
         }
     }
 
@@ -70,7 +70,7 @@ final class MoveText {
         if (!has(check, MoveFinding.Kind.KIND_PROBLEM)) {
             line(
                     out,
-                    "Nothing was changed. Next: roster move start"
+                    "Nothing was changed. Next: roster migrate start"
                             + (has(check, MoveFinding.Kind.KIND_CONFLICT) ? " --conflicts theirs|ours|newest" : ""));
         }
     }

@@ -32,20 +32,20 @@ final class NamespaceCommands {
 
     @Command(description = "Creates a namespace, or changes its name, description and parent.")
     static final class Create extends ServerCommand {
-        @Parameters(paramLabel = "NAMESPACE", description = "The id that programs use.")
+        @Parameters(paramLabel = "NAMESPACE", description = "The namespace id that applications use.")
         private String id = "";
 
-        @Option(names = "--name", paramLabel = "TEXT", description = "The name that people see. Default: the id.")
+        @Option(names = "--name", paramLabel = "TEXT", description = "The display name. Default: the id.")
         private String name = "";
 
-        @Option(names = "--description", paramLabel = "TEXT", description = "What it is for.")
+        @Option(names = "--description", paramLabel = "TEXT", description = "A description of the namespace.")
         private String description = "";
 
         @Option(
                 names = "--parent",
                 paramLabel = "NAMESPACE",
-                description =
-                        "Programs also get the services and configurations of this one, with their own in front. An empty text removes the parent.")
+                description = "Inherit services and configurations from this namespace; local ones take precedence. An "
+                        + "empty string removes the parent.")
         private @Nullable String parent;
 
         @Override
@@ -62,9 +62,9 @@ final class NamespaceCommands {
         }
     }
 
-    @Command(description = "Removes an empty namespace.")
+    @Command(description = "Deletes an empty namespace.")
     static final class Delete extends ServerCommand {
-        @Parameters(paramLabel = "NAMESPACE", description = "Its id.")
+        @Parameters(paramLabel = "NAMESPACE", description = "The namespace id.")
         private String id = "";
 
         @Override

@@ -31,7 +31,7 @@ final class OverrideCommand extends ServerCommand {
     @Option(names = "--weight", paramLabel = "WEIGHT", description = "0 to 10,000.")
     private @Nullable Double weight;
 
-    @Option(names = "--metadata", paramLabel = "KEY=VALUE", description = "An entry of the metadata; can be repeated.")
+    @Option(names = "--metadata", paramLabel = "KEY=VALUE", description = "A metadata entry. Can be repeated.")
     private final Map<String, String> metadata = new TreeMap<>();
 
     @Option(names = "--remove", description = "Remove the override: the registered values apply again.")

@@ -24,7 +24,7 @@ final class RegisterCommand extends ServerCommand {
     @Option(names = "--weight", paramLabel = "WEIGHT", description = "0 to 10,000. Default: 1.")
     private double weight = 1;
 
-    @Option(names = "--metadata", paramLabel = "KEY=VALUE", description = "An entry of the metadata; can be repeated.")
+    @Option(names = "--metadata", paramLabel = "KEY=VALUE", description = "A metadata entry. Can be repeated.")
     private final Map<String, String> metadata = new TreeMap<>();
 
     @Override

@@ -72,8 +72,8 @@ final class RolloutCommands {
     }
 
     @Command(
-            description =
-                    "Publishes a configuration in steps, and follows them. The servers withdraw it if its programs fail; the exit code is 3 then.")
+            description = "Starts a canary rollout of a configuration and follows it. If applications fail, the "
+                    + "servers roll it back. Exits with 3 if the rollout is rolled back.")
     static final class Start extends Printing {
 
         @Parameters(
@@ -86,19 +86,19 @@ final class RolloutCommands {
         @Option(
                 names = "--steps",
                 paramLabel = "STEPS",
-                description =
-                        "Each share of the programs with the time for which they must stay healthy. Default: 5%%:10m,25%%:10m,100%%:10m.")
+                description = "For each step, the percentage of applications and how long they must stay healthy. "
+                        + "Default: 5%%:10m,25%%:10m,100%%:10m.")
         private String steps = "";
 
         @Option(
                 names = {"-m", "--message"},
                 paramLabel = "TEXT",
-                description = "Why; the history shows it.")
+                description = "A change message for the history.")
         private String message = "";
 
         @Option(
                 names = "--detach",
-                description = "Return at once. The rollout goes on, as it does if this command is ended.")
+                description = "Return immediately. The rollout continues, as it does if the command is interrupted.")
         private boolean isDetached;
 
         @Override
@@ -119,8 +119,8 @@ final class RolloutCommands {
     }
 
     @Command(
-            description =
-                    "Shows the running rollout of a configuration, or the last one. The exit code is 3 if it was withdrawn.")
+            description = "Shows the current or latest canary rollout of a configuration. Exits with 3 if the rollout"
+                    + " was rolled back.")
     static final class Status extends Printing {
 
         @Option(names = "--follow", description = "Show each step until the rollout has ended.")
@@ -136,7 +136,7 @@ final class RolloutCommands {
         }
     }
 
-    @Command(description = "Withdraws the running rollout: all programs get the content of before.")
+    @Command(description = "Rolls back the current canary rollout: all applications get the previous content.")
     static final class Stop extends Printing {
 
         @Override
@@ -149,7 +149,7 @@ final class RolloutCommands {
         }
     }
 
-    @Command(description = "Publishes the content of the running rollout for all programs now.")
+    @Command(description = "Promotes the current canary rollout to all applications immediately.")
     static final class Finish extends Printing {
 
         @Override

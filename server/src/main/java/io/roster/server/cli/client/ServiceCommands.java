@@ -59,8 +59,7 @@ final class ServiceCommands {
         }
     }
 
-    @Command(
-            description = "Sets the rules of a service about its traffic, or shows them. The value off removes a rule.")
+    @Command(description = "Sets or shows the traffic rules of a service. The value off removes a rule.")
     static final class SetRules extends ServerCommand {
 
         @Mixin
@@ -69,13 +68,14 @@ final class ServiceCommands {
         @Option(
                 names = "--slow-start",
                 paramLabel = "TIME",
-                description = "How long the weight of a new instance rises, such as 60s.")
+                description = "Time over which a new instance ramps up to its full weight, such as 60s.")
         private @Nullable String slowStart;
 
         @Option(
                 names = "--same-zone",
                 paramLabel = "COUNT",
-                description = "Callers get only the instances of their zone while so many of these are healthy.")
+                description = "Zone-aware routing: consumers get only instances in their own zone while at least this "
+                        + "many are healthy.")
         private @Nullable String sameZone;
 
         @Option(
@@ -133,13 +133,13 @@ final class ServiceCommands {
         }
     }
 
-    @Command(description = "Removes a service without instances, with its settings.")
+    @Command(description = "Deletes a service that has no instances, including its settings.")
     static final class Delete extends ServerCommand {
 
         @Mixin
         private final ServiceArgument service = new ServiceArgument();
 
-        @Option(names = "--force", description = "Remove it even if programs subscribe to it.")
+        @Option(names = "--force", description = "Delete it even if applications subscribe to it.")
         private boolean isForced;
 
         @Override

@@ -10,10 +10,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** The command {@code services}. */
-@Command(description = "Lists the services with their numbers of instances.")
+@Command(description = "Lists the services with their instance counts.")
 final class ServicesCommand extends ServerCommand {
 
-    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Only services whose names begin with this text.")
+    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Only services whose names have this prefix.")
     private String prefix = "";
 
     @Mixin

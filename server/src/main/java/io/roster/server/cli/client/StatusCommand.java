@@ -10,7 +10,7 @@ import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 
 /** The command {@code status}. */
-@Command(description = "Shows the state of the server, with the numbers of its whole cluster.")
+@Command(description = "Shows the server status, with totals for the whole cluster.")
 final class StatusCommand extends ServerCommand {
 
     @Override

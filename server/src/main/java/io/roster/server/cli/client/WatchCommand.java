@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** The command {@code watch}. */
-@Command(description = "Prints the list of a service and then each change (+ added, ~ changed, - removed).")
+@Command(description = "Prints the instances of a service and then each change (+ added, ~ changed, - removed).")
 final class WatchCommand extends ServerCommand {
 
     @Mixin

@@ -1,0 +1,81 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli;
+
+import static io.roster.server.cli.Reference.constant;
+import static io.roster.server.cli.Reference.row;
+
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** Generates {@code exit-codes.md} from the constants and the help texts. */
+final class ExitCodesPage {
+
+    private static final Pattern EXIT = Pattern.compile("Exits with (\\d+) if ([^.]*)");
+
+    private ExitCodesPage() {}
+
+    static String text() {
+        return """
+        # Exit codes
+
+        Exit codes are stable across releases. Errors and warnings go to standard error; a warning never changes the code.
+        The `roster` script exits with 1 if Java is missing or too old.
+
+        ## Commands
+
+        | code | meaning |
+        |---|---|
+        | 0 | Success. |
+        | %s | The command failed: it or one of its values was rejected, the server is unreachable, or the named item does not exist. |
+        | %s | Usage error such as an unknown option, or a local command such as `backup` cannot use its files. |
+        | %s | The command worked and found something that needs attention. |
+
+        These [commands](commands.md) report their result in the exit code:
+
+        | command | code | if |
+        |---|---|---|
+        %s
+        `why`, `callers`, `unused`, `addresses` and `versions` print a partial result and exit with 1 if a cluster member does
+        not respond.
+
+        ## Server
+
+        A server that cannot start prints one line that says what to do, and changes nothing.
+
+        | code | meaning |
+        |---|---|
+        | %s | A port is in use, or the data directory is not writable, is damaged, or belongs to a newer version or another product. |
+        | %s | A [setting](server-settings.md) is invalid, or names a file that cannot be used. |
+        | %s | The server ran out of memory. It exits so that a supervisor can restart it. |
+        | %s | The server shut down after SIGTERM. `--shutdown-grace` limits how long that takes, plus `--leave-grace` in a cluster. |
+        """.formatted(
+                        constant("cli.client.ServerCommand", "EXIT_REFUSED"),
+                        constant("cli.Main", "EXIT_INVALID"),
+                        constant("cli.client.CommandException", "EXIT_FOUND"),
+                        results(),
+                        constant("cli.Main", "EXIT_FAILED"),
+                        constant("cli.Main", "EXIT_INVALID"),
+                        constant("cli.jvm.OutOfMemoryExit", "EXIT_CODE"),
+                        constant("cli.Main", "EXIT_STOPPED"));
+    }
+
+    private static String results() {
+        StringBuilder rows = new StringBuilder();
+        for (CommandSpec spec : CommandsPage.clientCommands()) {
+            rows.append(result(spec.name(), spec.usageMessage().description()));
+            spec.options()
+                    .forEach(option ->
+                            rows.append(result(spec.name() + ' ' + option.longestName(), option.description())));
+        }
+        return rows.toString();
+    }
+
+    private static String result(String command, String[] help) {
+        return EXIT.matcher(String.join(" ", help))
+                .results()
+                .map(found -> row('`' + command + '`', found.group(1), found.group(2)))
+                .collect(Collectors.joining());
+    }
+}
