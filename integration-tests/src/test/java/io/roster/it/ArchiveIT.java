@@ -33,7 +33,7 @@ class ArchiveIT {
         Packages.run(
                         folder,
                         "ln -s $RELEASE/*.tar.gz .; "
-                                + Packages.inReadme("tar ").get(0).split(" && ", 2)[0])
+                                + Packages.inInstallGuide("tar ").get(0).split(" && ", 2)[0])
                 .succeeded();
     }
 

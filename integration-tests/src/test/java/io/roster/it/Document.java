@@ -8,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -16,8 +18,10 @@ import java.util.stream.Stream;
 record Document(Path path, List<String> lines) {
 
     static final Path ROOT = ServerProgram.JAR.resolve("../../..").normalize();
+    static final Path MANUAL = ROOT.resolve("server/docs");
 
     private static final String FENCE = "```";
+    private static final Pattern LINK = Pattern.compile("]\\(([^)]+)\\)");
 
     /**
      * A fenced block.
@@ -27,12 +31,20 @@ record Document(Path path, List<String> lines) {
      */
     record Block(String language, String text, String before) {}
 
+    static Document read(Path path) {
+        try {
+            return new Document(path, Files.readAllLines(path));
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
     /** All documents, wherever they are; generated and installed folders are left out. */
     static List<Document> all() throws IOException {
         List<Document> documents = new ArrayList<>();
         for (String folder : List.of(".", ".github", "proto", "server", "client-sdk", "integration-tests")) {
             for (Path path : markdownIn(ROOT.resolve(folder).normalize())) {
-                documents.add(new Document(path, Files.readAllLines(path)));
+                documents.add(read(path));
             }
         }
         return documents;
@@ -44,14 +56,7 @@ record Document(Path path, List<String> lines) {
      * @param prefix the beginning of their names
      */
     static Map<String, String> propertiesForNacosClients(String prefix) {
-        Document page;
-        try {
-            Path path = ROOT.resolve("server/docs/coming-from-nacos.md");
-            page = new Document(path, Files.readAllLines(path));
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
-        return page.blocks().stream()
+        return read(MANUAL.resolve("nacos-compatibility.md")).blocks().stream()
                 .flatMap(block -> block.text().lines())
                 .filter(line -> line.startsWith(prefix))
                 .map(line -> line.split("=", 2))
@@ -94,6 +99,30 @@ record Document(Path path, List<String> lines) {
             throw new IllegalStateException(this + " line " + (start + 1) + ": the block has no end");
         }
         return blocks;
+    }
+
+    /** The targets of links and images within the project, with their anchors. */
+    List<String> relativeLinks() {
+        return LINK.matcher(prose())
+                .results()
+                .map(link -> link.group(1))
+                .filter(target -> !target.contains(":"))
+                .toList();
+    }
+
+    /** The anchors that GitHub gives to the headings. */
+    List<String> anchors() {
+        return prose().lines()
+                .filter(line -> line.matches("#+ .*"))
+                .map(heading -> heading.replaceFirst("#+ ", "")
+                        .toLowerCase(Locale.ROOT)
+                        .replaceAll("[^\\w -]", "")
+                        .replace(' ', '-'))
+                .toList();
+    }
+
+    private String prose() {
+        return String.join("\n", lines).replaceAll("(?ms)^```.*?^```", "");
     }
 
     @Override

@@ -9,11 +9,14 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every block that a document prints works as printed, if the reader follows the document from top to bottom. */
 @Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 class DocumentationIT {
 
     @TempDir
@@ -23,7 +26,7 @@ class DocumentationIT {
         return Document.all().stream()
                 .filter(document -> document.blocks().stream()
                         .anyMatch(block -> block.language().equals("sh")))
-                // It compares builds that are not here. BenchIT runs every workload.
+                // Its commands take minutes. BenchIT runs every workload.
                 .filter(document -> !document.path().endsWith("BENCHMARKS.md"))
                 .toList();
     }

@@ -5,6 +5,7 @@ package io.roster.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,7 +25,9 @@ class DocumentationTest {
 
     private static final int MAX_LINE = 120;
     private static final int MAX_CELL = 300;
-    private static final Pattern LINK = Pattern.compile("]\\(([^)#\\s]+)(?:#[^)]*)?\\)");
+
+    /** The name of a page, with its directory if that is the manual's. */
+    private static final Pattern PAGE_NAME = Pattern.compile("(?<![\\w-])((?:docs/)?[\\w-]++\\.md)\\b");
 
     /** A type or call: at least two words in camel case, the whole of a quoted text. */
     private static final Pattern CODE_NAME = Pattern.compile("`([A-Z][a-z0-9]+[A-Z]\\w*)`");
@@ -72,11 +75,42 @@ class DocumentationTest {
 
     @ParameterizedTest
     @MethodSource("documents")
-    void relativeLinksLeadToFiles(Document document) {
-        assertThat(matches(LINK, document))
-                .filteredOn(target -> !target.contains(":"))
-                .allSatisfy(target ->
-                        assertThat(document.path().resolveSibling(target)).exists());
+    void linksAndAnchorsResolve(Document document) {
+        assertThat(document.relativeLinks()).allSatisfy(link -> {
+            String[] parts = link.split("#", 2);
+            Path target = parts[0].isEmpty() ? document.path() : document.path().resolveSibling(parts[0]);
+            assertThat(target).exists();
+            if (parts.length > 1) {
+                assertThat(Document.read(target).anchors()).contains(parts[1]);
+            }
+        });
+    }
+
+    @Test
+    void theIndexListsEveryPage() throws IOException {
+        Path index = Document.MANUAL.resolve("README.md");
+        List<String> pages = documents().stream()
+                .map(Document::path)
+                .filter(page -> page.startsWith(Document.MANUAL) && !page.equals(index))
+                .map(page -> page.getFileName().toString())
+                .toList();
+
+        assertThat(pages).isNotEmpty().isSubsetOf(Document.read(index).relativeLinks());
+    }
+
+    @Test
+    void pagesNamedInSourcesAndPackagingExist() throws IOException {
+        List<Path> pages = documents().stream().map(Document::path).toList();
+        List<String> missing = new ArrayList<>();
+        for (String root : List.of(".ci", "pom.xml", "proto", "server", "client-sdk", "integration-tests")) {
+            for (Path file : sourcesIn(Document.ROOT.resolve(root))) {
+                // This charset accepts any bytes.
+                matches(PAGE_NAME, Files.readString(file, StandardCharsets.ISO_8859_1)).stream()
+                        .filter(name -> pages.stream().noneMatch(page -> page.endsWith(name)))
+                        .forEach(name -> missing.add(name + " in " + Document.ROOT.relativize(file)));
+            }
+        }
+        assertThat(missing).isEmpty();
     }
 
     @ParameterizedTest
@@ -106,13 +140,13 @@ class DocumentationTest {
 
     @Test
     void aNewcomerGetsEachAnswerWithAtMostSevenClasses() throws IOException {
-        List<String> answers = Stream.of(Files.readString(Document.ROOT.resolve("server/docs/where-to-begin.md"))
+        List<String> answers = Stream.of(Files.readString(Document.ROOT.resolve("server/docs/code-tour.md"))
                         .split("\n## ", -1))
                 .filter(section -> section.lines().findFirst().orElse("").endsWith("?"))
                 .toList();
         Set<String> known = codeNames();
         assertThat(answers)
-                .hasSize(6)
+                .hasSize(7)
                 .allSatisfy(answer -> assertThat(matches(CLASS_NAME, answer))
                         .hasSizeBetween(1, 7)
                         .isSubsetOf(known));
@@ -140,8 +174,22 @@ class DocumentationTest {
         assertThat(matches(Pattern.compile("`(roster-[a-z-]+)`"), table)).containsExactlyInAnyOrderElementsOf(inCode);
     }
 
-    private static Set<String> matches(Pattern pattern, Document document) {
-        return matches(pattern, String.join("\n", document.lines()));
+    /** The files at or below a path, without documents, build output, caches and binaries. */
+    private static List<Path> sourcesIn(Path path) throws IOException {
+        if (!Files.isDirectory(path)) {
+            return List.of(path);
+        }
+        List<Path> sources = new ArrayList<>();
+        try (Stream<Path> children = Files.list(path)) {
+            for (Path child : children.toList()) {
+                if (!child.getFileName()
+                        .toString()
+                        .matches("target|node_modules|roster-data|[._].*|.*\\.(md|jar|zip|png|desc)")) {
+                    sources.addAll(sourcesIn(child));
+                }
+            }
+        }
+        return sources;
     }
 
     private static Set<String> matches(Pattern pattern, String text) {

@@ -119,9 +119,9 @@ class ImageIT {
     }
 
     @Test
-    void theFirstLineOfReadmeServesANacosClientAndABrowser() throws Exception {
+    void theFirstLineOfTheGuideServesANacosClientAndABrowser() throws Exception {
         try (ExternalProgram server = Packages.serve(
-                        folder, container(Packages.inReadme("docker run").get(0), true));
+                        folder, container(Packages.inInstallGuide("docker run").get(0), true));
                 NacosProgram nacos = NacosProgram.start(NacosVersion.V2_5_1, port, "publishing")) {
             assertThat(nacos.passes()).as("%s", nacos.output()).isTrue();
             assertThat(Packages.get(port, "/")).contains("<title>Roster");
@@ -145,7 +145,7 @@ class ImageIT {
 
     @Test
     void theSecondLineMakesAUserWhoOutlivesTheContainer() throws Exception {
-        String line = Packages.inReadme("docker run").get(1);
+        String line = Packages.inInstallGuide("docker run").get(1);
         try (ExternalProgram first = Packages.serve(
                         folder, container(line.replaceAll("(-e ROSTER_PASSWORD)\\S*", "$1=secret"), true));
                 RosterClient admin = admin()) {

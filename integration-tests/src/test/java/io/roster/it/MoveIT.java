@@ -202,19 +202,4 @@ class MoveIT {
                         .containsPattern("public +1 +0 +0 +2 +0"));
         assertThat(lists).containsOnly(living);
     }
-
-    @Test
-    void eachCommandOfThePageExists() throws Exception {
-        List<String> commands = Files.readAllLines(Document.ROOT.resolve("server/docs/move-from-nacos.md")).stream()
-                .filter(line -> line.startsWith("$ roster move "))
-                .toList();
-        assertThat(commands).hasSizeGreaterThan(6);
-        for (String command : commands) {
-            // No server runs, so one that was understood ends with this.
-            assertThat(run(command.substring("$ roster ".length()), Map.of("ROSTER_SOURCE_PASSWORD", "any"))
-                            .output())
-                    .as(command)
-                    .contains("cannot reach the server");
-        }
-    }
 }

@@ -65,9 +65,9 @@ final class Packages {
                 script);
     }
 
-    /** The lines of README's blocks that begin with a text. */
-    static List<String> inReadme(String beginning) throws IOException {
-        List<String> lines = Files.readAllLines(Document.ROOT.resolve("README.md")).stream()
+    /** The lines of the installation guide that begin with a prefix. */
+    static List<String> inInstallGuide(String beginning) throws IOException {
+        List<String> lines = Files.readAllLines(Document.ROOT.resolve("server/docs/installing.md")).stream()
                 .filter(line -> line.startsWith(beginning))
                 .map(line -> line.replaceAll("\\s+# .*", ""))
                 .toList();

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Follows a document from its first block to its last: saves the files that it prints and runs its commands, in a folder that
- * looks like the root of the project. Free ports take the place of 8848, 9848 and 8053.
+ * looks like the root of the project, with {@code roster} linked into the PATH.
+ * Free ports take the place of 8848, 9848 and 8053.
  */
 final class Walkthrough implements AutoCloseable {
 
@@ -36,10 +37,12 @@ final class Walkthrough implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    private static final String SERVER = "-jar server/target/roster-server.jar";
-    private static final String BENCHMARK = "-jar integration-tests/target/roster-bench.jar";
+    private static final String QUICK_START = "-XX:TieredStopAtLevel=1";
 
-    private static final Pattern DECISION = Pattern.compile(".*roster held (\\S+) --decide .*");
+    private static final Pattern SERVER = Pattern.compile("(server/target/)?roster server( .*)?");
+    private static final Pattern LOCAL_COMMAND =
+            Pattern.compile("roster (hash-password|new-token|backup .*|restore .*)");
+    private static final Pattern CLIENT_COMMAND = Pattern.compile("(echo .* \\| )?roster .*");
     private static final Pattern ASSIGNMENT = Pattern.compile("([A-Z_]+)=.*");
     private static final Pattern PROGRAM = Pattern.compile("java -cp \\S+ (\\w+\\.java)");
     /** What a program prints: the address of its instance of orders, contents that it publishes, a service that it calls, a text. */
@@ -49,18 +52,6 @@ final class Walkthrough implements AutoCloseable {
 
     /** The cluster ports and the main port in the command that starts a member of a cluster. */
     private static final Pattern PORT = Pattern.compile("(127\\.0\\.0\\.1:|--port )(\\d+)");
-
-    /** A benchmark is run to see that it runs, not for its figures. */
-    private static final List<String> SMALL = List.of(
-            "--clients=5",
-            "--depth=2",
-            "--services=3",
-            "--instances=6",
-            "--subscribers=2",
-            "--rounds=1",
-            "--warmup=0",
-            "--seconds=0.1",
-            "--jvm-arg=-XX:TieredStopAtLevel=1");
 
     private final Path folder;
     private final int port = RosterProcess.freePorts();
@@ -76,9 +67,12 @@ final class Walkthrough implements AutoCloseable {
 
     Walkthrough(Path folder) throws IOException {
         this.folder = folder;
-        for (String module : List.of("server", "client-sdk", "integration-tests")) {
+        for (String module : List.of("server", "client-sdk")) {
             Files.createSymbolicLink(folder.resolve(module), Document.ROOT.resolve(module));
         }
+        Files.createSymbolicLink(
+                Files.createDirectory(folder.resolve("bin")).resolve("roster"),
+                ServerProgram.JAR.resolveSibling("roster"));
         // curl ends with an error if the server answers with one.
         Files.writeString(folder.resolve(".curlrc"), "fail\nshow-error\n");
         Files.writeString(folder.resolve(INPUT), Secured.PASSWORD + '\n');
@@ -95,7 +89,7 @@ final class Walkthrough implements AutoCloseable {
             case "java" -> save(last("public class (\\w+)", block.text()) + ".java", block.text());
             case "json" -> save(last("`(\\S+\\.json)`", block.before()), withCredentials(block.text()));
             // These are not run here. CONTRIBUTING.md says which tests read them.
-            case "console", "text", "shell", "xml", "kotlin", "properties" -> {}
+            case "console", "text", "shell", "xml", "properties" -> {}
             default ->
                 throw new AssertionError("a block of " + block.language() + " (expected: sh, java, json, or text for"
                         + " drawings and output): " + block.text());
@@ -135,18 +129,12 @@ final class Walkthrough implements AutoCloseable {
             if (steps.length > 1) {
                 run(steps[1]);
             }
-        } else if (command.contains(SERVER)
-                && command.matches(".* (hash-password|new-token|--help|backup .*|restore .*)")) {
+        } else if (LOCAL_COMMAND.matcher(command).matches()) {
             assertThat(shell(command)).isNotBlank();
         } else if (command.contains(" --cluster-members ")) {
             startMember(command);
-        } else if (command.contains(SERVER)) {
+        } else if (SERVER.matcher(command).matches()) {
             startServer(command);
-        } else if (command.contains(BENCHMARK)) {
-            if (command.contains("--target")) {
-                needServer();
-            }
-            shell(small(command));
         } else if (program.matches()) {
             startProgram(command, program.group(1));
         } else if (assignment.matches()) {
@@ -160,15 +148,14 @@ final class Walkthrough implements AutoCloseable {
         } else if (command.startsWith("curl ")) {
             needServer();
             shell(command);
-        } else if (command.startsWith("server/target/roster watch ")) {
+        } else if (command.startsWith("roster watch ")) {
             needServer();
             Path watched = folder.resolve("watched");
             programs.add(start("exec " + command, watched));
             await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(watched).content().contains("revision"));
-        } else if (command.startsWith("server/target/roster ")) {
+        } else if (CLIENT_COMMAND.matcher(command).matches()) {
             needServer();
-            awaitPrecondition(command);
             assertThat(shell(command)).isNotBlank();
         } else if (command.startsWith("dig ")) {
             assertThat(shell(command.replaceFirst("dig", DebianProgram.find("dig"))))
@@ -180,16 +167,6 @@ final class Walkthrough implements AutoCloseable {
                     .startsWith("{");
         } else if (!command.isBlank()) {
             throw new AssertionError("a command that this test cannot run: " + command);
-        }
-    }
-
-    /** Waits for the state that a command refers to, if the steps before it reach that state only after they end. */
-    private void awaitPrecondition(String command) {
-        Matcher decision = DECISION.matcher(command);
-        if (decision.matches()) {
-            await("suspended evictions of " + decision.group(1))
-                    .atMost(TIMEOUT)
-                    .until(() -> shell("server/target/roster held").contains(decision.group(1)));
         }
     }
 
@@ -210,19 +187,9 @@ final class Walkthrough implements AutoCloseable {
         }
     }
 
-    private static String small(String command) {
-        // BenchIT runs all workloads.
-        String small = command.replace(BENCHMARK, "-XX:TieredStopAtLevel=1 " + BENCHMARK)
-                .replace(".jar all", ".jar register");
-        for (String option : SMALL) {
-            small = small.replaceAll(" " + option.replaceAll("=.*", "") + "[ =]\\S+", "");
-        }
-        return small + ' ' + String.join(" ", SMALL);
-    }
-
     private void needServer() throws Exception {
         if (server == null) {
-            startServer("java " + SERVER);
+            startServer("roster server");
         }
     }
 
@@ -297,7 +264,7 @@ final class Walkthrough implements AutoCloseable {
                 .toList();
         assertThat(shown).as("what %s prints", source).isNotEmpty();
         Path output = folder.resolve(source + ".log");
-        Process program = start("exec " + command, output);
+        Process program = start("exec " + command.replaceFirst("java", "java " + QUICK_START), output);
         programs.add(program);
         await().atMost(TIMEOUT)
                 .until(() -> !program.isAlive() || shown.stream().allMatch(Files.readString(output)::contains));
@@ -320,26 +287,21 @@ final class Walkthrough implements AutoCloseable {
     }
 
     private Process start(String command, Path output) throws IOException {
-        ProcessBuilder builder = ServerProgram.process(
-                        List.of("sh", "-c", onFreePorts(withQuickStart(command))), variables)
+        ProcessBuilder builder = ServerProgram.process(List.of("sh", "-c", onFreePorts(command)), variables)
                 .directory(folder.toFile())
                 .redirectInput(folder.resolve(INPUT).toFile())
                 .redirectOutput(ProcessBuilder.Redirect.to(output.toFile()));
         Map<String, String> environment = builder.environment();
+        String jdk = System.getProperty("java.home");
         environment.merge(
                 "PATH",
-                Path.of(System.getProperty("java.home"), "bin").toString(),
-                (path, jdk) -> jdk + File.pathSeparator + path);
+                folder.resolve("bin") + File.pathSeparator + Path.of(jdk, "bin"),
+                (path, first) -> first + File.pathSeparator + path);
+        environment.put("JAVA_HOME", jdk);
+        environment.put("JAVA_OPTS", QUICK_START);
         environment.put("ROSTER_SERVER", "127.0.0.1:" + (port + 1_000));
         environment.put("CURL_HOME", folder.toString());
         return builder.start();
-    }
-
-    private static String withQuickStart(String command) {
-        return command.replace(
-                        SERVER,
-                        String.join(" ", ServerProgram.quickStart("server/target/roster-server.jar")) + ' ' + SERVER)
-                .replace("java -cp ", "java -XX:TieredStopAtLevel=1 -cp ");
     }
 
     @Override

@@ -22,18 +22,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The page "A day with Roster" as it is printed: each command runs against a real server and must print what the page shows,
+ * The {@code console} blocks of the manual: each command runs against a real server and must print what the page shows,
  * except for times and the ports of clients. With {@code -Droster.docs.write=true} the page gets the present outputs.
  */
 @Tag("long")
-class DayTest extends Sites {
+class PrintedOutputTest extends Sites {
 
-    private static final Path PAGE = Path.of("docs/a-day-with-roster.md");
     private static final String PROMPT = "$ ";
     private static final String BAD = "pool: 0\n";
     private static final boolean IS_WRITTEN = Boolean.getBoolean("roster.docs.write");
@@ -51,68 +52,117 @@ class DayTest extends Sites {
     }
 
     private Program orders(Site site, int host, String zone) throws IOException {
-        return program(site, host, "orders").registers("orders", port, zone).watches("orders.yaml", BAD);
+        return program(site, host, "orders").registers("orders", port, zone);
     }
 
     @Test
-    void eachCommandPrintsWhatThePageShows() throws IOException {
-        lines.addAll(Files.readAllLines(PAGE));
-        port = IS_WRITTEN ? port : Ports.free();
-        Site site = site("day");
-        serverPort = site.port();
-        site.publish("orders.yaml", "pool: 10\n");
+    void deployments() throws IOException {
+        follow("deployments.md", site -> {
+            shop(site);
+            orders(site, 21, "b");
+            shows("roster drain --zone b --dry-run");
+            runs("roster drain");
+            runs("roster drain");
+            runs("roster undrain");
+
+            runs("roster service set orders --slow-start");
+            orders(site, 23, "b");
+            shows("roster instances");
+            runs("roster service set orders --same-zone");
+        });
+    }
+
+    @Test
+    void troubleshooting() throws IOException {
+        follow("troubleshooting.md", site -> {
+            Program shop = shop(site);
+            Program leaving = orders(site, 21, "b");
+            shop.awaitHosts("orders", "127.0.0.11", "127.0.0.12", "127.0.0.21");
+            leaving.deregisters("orders").join();
+            leaving.close();
+            orders(site, 23, "b");
+            run(PROMPT + "roster service set orders --same-zone 2");
+            shop.awaitHosts("orders", "127.0.0.11", "127.0.0.12");
+            shows("roster explain");
+            shows("roster why");
+
+            Program reports = opened(new Program(
+                    site, "127.0.0.41", Hello.newBuilder().setApp("reports").setSdkName("Nacos-Java-Client:v2.1.2")));
+            reports.listensOn(port).subscribes("orders").subscribes("biling").subscribes("shop");
+            reports.registers(
+                    "reports", Instance.newBuilder().setIp("127.17.0.2").setPort(port));
+            shows("roster addresses");
+            runs("roster service set reports");
+            shows("roster instances reports");
+            shows("roster callers");
+            shows("roster unused");
+            shows("roster versions");
+        });
+    }
+
+    @Test
+    void namespaces() throws IOException {
+        follow("namespaces.md", site -> {
+            program(site, 51, "billing").registers("test/billing", port, "a");
+            site.publish("test/orders.yaml", "pool: 2\n");
+            runs("roster namespace create");
+            shows("roster instances billing");
+            shows("roster config get");
+        });
+    }
+
+    @Test
+    void canaryRollouts() throws IOException {
+        follow("config-management.md", site -> {
+            site.publish("orders.yaml", "pool: 10\n");
+            // Of these addresses, only the first is within 5 % for this configuration.
+            for (int host : List.of(8, 11, 12)) {
+                orders(site, host, "a").watches("orders.yaml", BAD);
+            }
+            Site.eventually(() -> assertThat(String.join("\n", run(PROMPT + "roster config listeners orders.yaml")))
+                    .contains("127.0.0.8", "127.0.0.11", "127.0.0.12"));
+            Files.writeString(folder.resolve("good.yaml"), "pool: 20\n");
+            Files.writeString(folder.resolve("bad.yaml"), BAD);
+            runs("roster rollout start orders.yaml good.yaml");
+            runs("roster rollout start orders.yaml bad.yaml");
+        });
+    }
+
+    /** Starts the providers that the pages share, and returns their consumer. */
+    private Program shop(Site site) throws IOException {
         orders(site, 11, "a");
         orders(site, 12, "a");
-        Program leaving = orders(site, 21, "b");
         program(site, 22, "billing").registers("billing", port, "b");
-        Program shop = program(site, 31, "shop")
+        return program(site, 31, "shop")
                 .registers("shop", port, "a")
                 .subscribes("orders")
                 .subscribes("billing");
+    }
 
-        leaving.deregisters("orders").join();
-        leaving.close();
-        shows("roster status");
-        shows("roster why");
-        runs("roster service set orders --slow-start");
-        orders(site, 23, "b");
-        shows("roster instances");
-        runs("roster service set orders --same-zone");
-        shop.awaitHosts("orders", "127.0.0.11", "127.0.0.12");
-        shows("roster explain");
+    /** Runs the steps on a new server. They must cover all commands of the page, in order. */
+    private void follow(String name, ThrowingConsumer<Site> steps) throws IOException {
+        Path page = Path.of("docs", name);
+        lines.addAll(Files.readAllLines(page));
+        port = IS_WRITTEN ? port : Ports.free();
+        Site site = site("manual");
+        serverPort = site.port();
 
-        shows("roster rehearse");
-        runs("roster drain");
-        runs("roster drain");
-        runs("roster undrain");
+        steps.accept(site);
 
-        Program reports = opened(new Program(
-                site, "127.0.0.41", Hello.newBuilder().setApp("reports").setSdkName("Nacos-Java-Client:v2.1.2")));
-        reports.listensOn(port).subscribes("orders").subscribes("biling").subscribes("shop");
-        reports.registers("reports", Instance.newBuilder().setIp("127.17.0.2").setPort(port));
-        shows("roster callers");
-        shows("roster unused");
-        shows("roster addresses");
-        runs("roster service set reports");
-        shows("roster instances reports");
-        shows("roster versions");
-
-        program(site, 51, "billing").registers("test/billing", port, "a");
-        site.publish("test/orders.yaml", "pool: 2\n");
-        runs("roster namespace create");
-        shows("roster instances billing");
-        shows("roster config get");
-        runs("roster namespace delete");
-
-        Files.writeString(folder.resolve("bad.yaml"), BAD);
-        Files.writeString(folder.resolve("good.yaml"), "pool: 20\n");
-        runs("roster rollout start");
-        runs("roster rollout start");
-
-        assertThat(lines.subList(next, lines.size())).noneMatch(line -> line.startsWith(PROMPT));
+        assertThat(remainingCommands().mapToObj(lines::get)).isEmpty();
         if (IS_WRITTEN) {
-            Files.write(PAGE, lines);
+            Files.write(page, lines);
         }
+    }
+
+    private IntStream remainingCommands() {
+        return IntStream.range(next, lines.size())
+                .filter(line -> lines.get(line).startsWith(PROMPT) && isInConsoleBlock(line));
+    }
+
+    private boolean isInConsoleBlock(int line) {
+        List<String> before = lines.subList(0, line);
+        return before.lastIndexOf("```console") > before.lastIndexOf("```");
     }
 
     /** The next command changes nothing. It is repeated until the server has noticed what the programs did. */
@@ -131,9 +181,7 @@ class DayTest extends Sites {
     }
 
     private int find(String beginning) {
-        while (!lines.get(next).startsWith(PROMPT)) {
-            next++;
-        }
+        next = remainingCommands().findFirst().orElseThrow();
         assertThat(lines.get(next)).startsWith(PROMPT + beginning);
         return next;
     }
