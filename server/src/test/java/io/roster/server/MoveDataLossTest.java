@@ -15,6 +15,7 @@ import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.roster.proto.cluster.v1.SavedMove;
 import io.roster.proto.v1.DeleteNamespaceRequest;
+import io.roster.proto.v1.MoveStatus;
 import io.roster.proto.v1.StartMoveRequest;
 import io.roster.server.Site.Api;
 import io.roster.server.durable.DurableFiles;
@@ -351,6 +352,20 @@ class MoveDataLossTest extends Sites {
         second.awaitEqual();
         assertThat(MirroredData.NAMESPACE.show(second, name)).isBlank();
         assertThat(show(api, there)).isEqualTo(migration(api).newer());
+    }
+
+    @Test
+    void aPlanOfALaterVersionIsNeitherRunNorOverwritten() throws IOException {
+        Path plan = directory(Api.ROSTER, "newer").resolve(PLAN);
+        SavedMove saved = SavedMove.parseFrom(Files.readAllBytes(plan));
+        assertThat(saved.getFormatVersion()).isEqualTo(3);
+        byte[] later = saved.toBuilder().setFormatVersion(4).build().toByteArray();
+        Files.write(plan, later);
+
+        try (Site here = site("here")) {
+            assertThat(here.status().getState()).isNotEqualTo(MoveStatus.State.STATE_RUNNING);
+        }
+        assertThat(plan).hasBinaryContent(later);
     }
 
     private static void awaitShown(Api api, Site site, Map<String, String> expected) {

@@ -43,6 +43,8 @@ final class SharedPlan {
     /** Work without a sign of life for this long has ended with its server. */
     static final long SILENT_MS = 90_000;
 
+    private static final int FORMAT_VERSION = 3;
+
     private final Members members;
     private final ChangeJournal journal;
     private final @Nullable Path file;
@@ -91,7 +93,12 @@ final class SharedPlan {
 
     /** Reads what an earlier run has saved. */
     synchronized void load(Path from) throws IOException {
-        saved = SavedMove.parseFrom(Files.readAllBytes(from));
+        SavedMove read = SavedMove.parseFrom(Files.readAllBytes(from));
+        if (read.getFormatVersion() > FORMAT_VERSION) {
+            throw new IOException(
+                    "version: " + read.getFormatVersion() + " (expected: at most " + FORMAT_VERSION + ")");
+        }
+        saved = read;
         if (isNewer(saved.getPlan())) {
             plan = saved.getPlan();
             // In a cluster, other servers have gone on meanwhile.
@@ -178,6 +185,7 @@ final class SharedPlan {
                 .build();
         SavedMove next = SavedMove.newBuilder()
                 .setPlan(isRunning ? plan : ended)
+                .setFormatVersion(FORMAT_VERSION)
                 .putAllAgreed(values)
                 .setJournalGeneration(isRunning ? journal.generation() : 0)
                 .build();
