@@ -46,19 +46,28 @@ final class ClientProgram implements AutoCloseable {
         return program.ask(command, "done " + command + '=');
     }
 
-    /** Repeats a command until it succeeds: a client may be between two connections, or the machine busy. */
-    String insist(String command) {
-        return await(command + " of " + client)
+    /** A client rejects calls until it has logged in and connected, and has no call that waits for this. */
+    void awaitConnected() {
+        probe("is connected", "register probe " + port + " 1");
+    }
+
+    /** Configurations have a connection of their own. */
+    void awaitWritable() {
+        probe("is connected, and the Raft log has a leader", "publish probe " + System.nanoTime());
+    }
+
+    private void probe(String condition, String command) {
+        await(client + " " + condition)
                 .atMost(Timeouts.PROCESS)
                 .pollDelay(Duration.ZERO)
                 .pollInSameThread()
                 .ignoreException(IllegalStateException.class)
-                .until(() -> ask(command), result -> true);
+                .untilAsserted(() -> ask(command));
     }
 
     /** Registers its own port. */
     void register(String service, int weight) {
-        insist("register " + service + ' ' + port + ' ' + weight);
+        ask("register " + service + ' ' + port + ' ' + weight);
     }
 
     /** What its listener for a service or a configuration has got. */
@@ -79,7 +88,7 @@ final class ClientProgram implements AutoCloseable {
 
     void awaitListed(String service, String list) {
         await().atMost(Timeouts.PROCESS)
-                .untilAsserted(() -> assertThat(insist("list " + service))
+                .untilAsserted(() -> assertThat(ask("list " + service))
                         .as("%s of %s", service, client)
                         .isEqualTo(list));
     }

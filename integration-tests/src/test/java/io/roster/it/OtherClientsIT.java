@@ -74,9 +74,11 @@ class OtherClientsIT {
     }
 
     private List<ClientProgram> programs(List<OtherClient> clients, String servers) {
-        return clients.stream()
+        List<ClientProgram> programs = clients.stream()
                 .map(client -> started(new ClientProgram(client, network, servers)))
                 .toList();
+        programs.forEach(ClientProgram::awaitConnected);
+        return programs;
     }
 
     private static String list(Stream<String> instances) {
@@ -98,7 +100,7 @@ class OtherClientsIT {
         // Most clients ignore an empty list, so the consumer stays in it.
         String own = consumer.port + "*1";
         consumer.register("orders", 1);
-        consumer.insist("subscribe orders");
+        consumer.ask("subscribe orders");
 
         for (int weight = 2; weight > 0; weight--) {
             provider.register("orders", weight);
@@ -109,7 +111,8 @@ class OtherClientsIT {
         consumer.awaitReceived("orders", own);
 
         assertThat(consumer.ask("get missing")).isEmpty();
-        provider.insist("publish limits 0");
+        provider.awaitWritable();
+        provider.ask("publish limits 0");
         assertThat(consumer.ask("get limits")).isEqualTo("0");
         consumer.ask("listen limits");
         for (String content : List.of("一", "2")) {
@@ -130,10 +133,12 @@ class OtherClientsIT {
     /** Each program is in the one list, and listens to it and to a configuration. */
     private static void join(List<ClientProgram> programs) {
         programs.forEach(each -> each.register("all", 1));
-        programs.get(0).insist("publish limits 1");
+        programs.get(0).awaitWritable();
+        programs.get(0).ask("publish limits 1");
         for (ClientProgram each : programs) {
-            each.insist("subscribe all");
-            each.insist("listen limits");
+            each.ask("subscribe all");
+            each.awaitWritable();
+            each.ask("listen limits");
             each.awaitListed("all", list(programs, 1));
             if (each.client == OtherClient.PYTHON_3_2) {
                 // It begins to listen up to 5 s after the call.
@@ -143,15 +148,17 @@ class OtherClientsIT {
     }
 
     private static void change(List<ClientProgram> programs, int value) {
+        programs.forEach(ClientProgram::awaitConnected);
         // A client that is just repeating its registration may overwrite the new one.
         await().atMost(Timeouts.PROCESS).pollInterval(Duration.ofSeconds(2)).untilAsserted(() -> {
             programs.forEach(each -> each.register("all", value));
             assertThat(programs)
-                    .allSatisfy(each -> assertThat(each.insist("list all"))
+                    .allSatisfy(each -> assertThat(each.ask("list all"))
                             .as("%s", each.client)
                             .isEqualTo(list(programs, value)));
         });
-        programs.get(0).insist("publish limits " + value);
+        programs.get(0).awaitWritable();
+        programs.get(0).ask("publish limits " + value);
         programs.stream()
                 .filter(each -> each.client.listensAgainAtOnce())
                 .forEach(each -> each.awaitReceived("limits", Integer.toString(value)));
@@ -189,6 +196,7 @@ class OtherClientsIT {
         server.kill();
         server(port, "empty");
         for (ClientProgram each : programs) {
+            each.awaitConnected();
             each.register("later", 1);
         }
         for (ClientProgram each : programs) {
@@ -225,11 +233,12 @@ class OtherClientsIT {
                 programs(List.of(OtherClient.GO_2_3, OtherClient.PYTHON_3_2), cluster.addresses());
         List<String> services = IntStream.range(0, 200).mapToObj(i -> "s" + i).toList();
         // The first durable change needs all servers.
-        programs.get(0).insist("publish limits 1");
+        programs.get(0).awaitWritable();
+        programs.get(0).ask("publish limits 1");
         int weight = 1;
         registerAll(programs, services, weight);
         for (ClientProgram each : programs) {
-            services.forEach(service -> each.insist("subscribe " + service));
+            services.forEach(service -> each.ask("subscribe " + service));
         }
 
         long endNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(SOAK_MINUTES);
@@ -278,6 +287,7 @@ class OtherClientsIT {
     }
 
     private static void registerAll(List<ClientProgram> programs, List<String> services, int weight) {
+        programs.forEach(ClientProgram::awaitConnected);
         services.forEach(service -> programs.forEach(each -> each.register(service, weight)));
     }
 

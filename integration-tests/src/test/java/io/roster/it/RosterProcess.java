@@ -184,7 +184,8 @@ public final class RosterProcess implements AutoCloseable {
         arguments.addAll(List.of(more));
         RosterProcess server = new RosterProcess(port, environment, arguments);
         try {
-            if (!server.serving.await(Timeouts.PROCESS.toSeconds(), TimeUnit.SECONDS) || !server.process.isAlive()) {
+            if (!server.serving.await(Timeouts.PROCESS.toSeconds(), TimeUnit.SECONDS)
+                    || server.output.stream().noneMatch(line -> line.contains(SERVES))) {
                 server.close();
                 throw new IllegalStateException("the server did not start: " + server.output);
             }

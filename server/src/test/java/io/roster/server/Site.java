@@ -116,6 +116,18 @@ final class Site implements AutoCloseable {
         }
     }
 
+    /** A member without a Raft log answers UNAVAILABLE until it has a copy, or knows that a quorum has none. */
+    void awaitDurableData() {
+        eventually(() -> {
+            try {
+                configs()
+                        .get(GetConfigRequest.newBuilder().setKey(config("any")).build());
+            } catch (StatusRuntimeException rejection) {
+                assertThat(rejection.getStatus().getCode()).as("%s", rejection).isNotEqualTo(Status.Code.UNAVAILABLE);
+            }
+        });
+    }
+
     /** Later calls have this token. */
     Site as(ApiToken token) {
         channel = BearerToken.of(token, connection);

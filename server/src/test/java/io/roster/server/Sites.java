@@ -61,12 +61,14 @@ abstract class Sites {
 
     /** Starts the members of a cluster side by side: each waits for the others. */
     final List<Site> cluster(List<Integer> ports, Map<Setting, Object> settings) {
-        return ports.stream()
+        List<Site> members = ports.stream()
                 .map(port ->
                         CompletableFuture.supplyAsync(() -> member(port, ports, settings), Threads.oneEach("start")))
                 .toList()
                 .stream()
                 .map(started -> opened(started.join()))
                 .toList();
+        members.forEach(Site::awaitDurableData);
+        return members;
     }
 }
