@@ -82,7 +82,7 @@ public final class ClientMoves {
         MoveStatus status = reader.read();
         Source source = moves.worker().source();
         if (status.getState() != State.STATE_RUNNING) {
-            throw RegistryException.precondition("no mirror runs (expected: roster move start)");
+            throw RegistryException.precondition("no mirror runs (expected: roster migrate start)");
         } else if (source == null) {
             throw RegistryException.unavailable("this server does not reach the source"
                     + (status.getProblem().isEmpty() ? "" : ": " + status.getProblem()));

@@ -206,7 +206,7 @@ public final class Moves implements AutoCloseable {
                 throw RegistryException.precondition(
                         plan.getState() == State.STATE_RUNNING
                                 ? "the mirror runs already"
-                                : "the source was not checked in the last hour (expected: roster move check ADDRESS)");
+                                : "the source was not checked in the last hour (expected: roster migrate check ADDRESS)");
             }
             if (request.getReserve() && !address(plan.getSource()).scheme().equals("roster")) {
                 throw RegistryException.invalid("reserve", true, "only with roster://");
@@ -237,7 +237,7 @@ public final class Moves implements AutoCloseable {
     static void checkEqual(MoveStatus status, boolean isForced) {
         if (!status.hasEqualMs() && !isForced) {
             throw RegistryException.precondition(
-                    "the sides are not equal; roster move status says why (expected: no difference, or force)");
+                    "the sides are not equal; roster migrate status says why (expected: no difference, or force)");
         }
     }
 

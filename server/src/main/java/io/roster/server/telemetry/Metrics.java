@@ -161,14 +161,15 @@ public final class Metrics {
 
     private void server(Series all, ServerStats stats) {
         LoginService logins = access.logins();
-        var lag =
-                all.gauge("roster_member_lag_seconds", "Time until a change on this server is visible on another one");
+        var lag = all.gauge(
+                "roster_member_lag_seconds",
+                "Replication lag: time until a change on this server is visible on another one");
         var connected = all.gauge("roster_member_connected", "Whether another server of the cluster is connected");
         var instances = all.gauge("roster_member_instances", "Registrations that clients of a server have made");
         var waiting = all.gauge(
                 "roster_member_waiting_services", "Services with changes that were not sent to another server yet");
-        var repairs =
-                all.counter("roster_member_repairs", "How often the registrations of another server were copied again");
+        var repairs = all.counter(
+                "roster_member_repairs", "How often the registrations of another server were replicated again");
         for (MemberView member : operator.server().members().all()) {
             instances.add(member.instances(), "member", member.name());
             if (member.state() != MemberView.State.SELF) {
@@ -197,25 +198,25 @@ public final class Metrics {
         all.gauge("roster_subscriptions", "Subscriptions of all streams").add(stats.subscriptions());
         all.gauge("roster_streams", "Open gRPC streams").add(stats.streams());
         all.gauge("roster_connections", "Open connections of all ports").add(stats.connections());
-        all.gauge("roster_waiting_streams", "Streams for which lists wait because their clients do not read")
+        all.gauge("roster_waiting_streams", "Slow consumers: streams with lists waiting to be read")
                 .add(fanouts.slowConsumers());
-        all.counter("roster_logins", "Names and passwords that were checked")
+        all.counter("roster_logins", "Login attempts")
                 .add(logins == null ? 0 : logins.accepted(), "outcome", "accepted")
                 .add(logins == null ? 0 : logins.refused(), "outcome", "refused");
-        all.gauge("roster_held_removals", "Registrations whose removal self-preservation holds back")
+        all.gauge("roster_held_removals", "Evictions that self-preservation has suspended")
                 .add(stats.registry().heldRemovals());
         all.counter("roster_self_preservation_activations", "How often self-preservation began for a service")
                 .add(stats.registry().selfPreservationActivations());
         all.gauge("roster_startup_grace_seconds", "How long the startup grace still lasts; 0 if it is over")
                 .add(stats.startupGraceMs() / 1e3);
-        all.counter("roster_refusals", "What was refused because of a limit")
+        all.counter("roster_refusals", "Rejections because of a limit")
                 .add(stats.registry().rejectedCommands(), "of", "command")
                 .add(stats.rejectedStreams(), "of", "stream")
                 .add(stats.rejectedConnections(), "of", "connection");
-        all.counter("roster_slow_consumers", "Clients that were disconnected because they did not read")
+        all.counter("roster_slow_consumers", "Slow consumers that were disconnected")
                 .add(stats.slowConsumers(), "of", "stream")
                 .add(stats.slowConsumerConnections(), "of", "connection");
-        all.gauge("roster_unread_bytes", "Memory of long responses that clients have not read")
+        all.gauge("roster_unread_bytes", "Memory of large responses that clients have not read")
                 .add(stats.unreadBytes());
         all.gauge("roster_partial_message_bytes", "Memory of requests that are not answered")
                 .add(stats.partialMessageBytes());
@@ -234,12 +235,11 @@ public final class Metrics {
                 .add(log.failedChanges());
         all.gauge(
                         "roster_durable_silent_voters",
-                        "Servers that count for the majority of the durable log, but do not follow it; known"
-                                + " to its leader")
+                        "Voting members that do not follow the Raft log; reported by the leader")
                 .add(log.silentVoters().size());
-        all.counter("roster_durable_entries", "Entries of the durable log that are visible on this server")
+        all.counter("roster_durable_entries", "Raft log entries applied on this server")
                 .add(Math.max(0, log.applied()));
-        all.gauge("roster_durable_term", "Grows with each election of the leader of the durable log")
+        all.gauge("roster_durable_term", "Raft term; grows with each leader election")
                 .add(log.term());
         all.gauge("roster_durable_bytes", "Data that a start of this server would read")
                 .add(log.bytes());
@@ -262,7 +262,7 @@ public final class Metrics {
     private void traffic(Series all, ServerStats stats) {
         all.counter(
                         "roster_deregistrations",
-                        "Deregistrations, by whether all subscribers had the new list before the answer")
+                        "Deregistrations, by whether all subscribers had the new list before the response")
                 .add(stats.confirmedDeregistrations(), "outcome", "confirmed")
                 .add(stats.unconfirmedDeregistrations(), "outcome", "unconfirmed");
         List<AddressProblem> problems = operator.health().doctor().problems();
