@@ -11,10 +11,8 @@ import io.roster.proto.v1.MoveStatus;
 import io.roster.proto.v1.MoveStatus.State;
 import io.roster.proto.v1.SourceCheck;
 import io.roster.proto.v1.StartMoveRequest;
-import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.RegistryException;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,21 +91,14 @@ public final class Moves implements AutoCloseable {
 
     /** Goes on with a move that an earlier run has saved. Called once, when the server accepts clients. */
     public synchronized void resume() {
-        isServing = true;
-        try {
-            if (file != null && Files.exists(file)) {
-                shared().load(file);
-            }
-        } catch (IOException unreadable) {
-            log.error("the move does not go on, because {} cannot be read: {}", file, PrivateFiles.problem(unreadable));
-        }
-        if (worker != null) {
+        if (worker != null || (file != null && Files.exists(file))) {
             shared().updateJournal();
-            worker.serve();
+            worker().serve();
         } else {
             // Its plan may have been removed.
             own.journal().end();
         }
+        isServing = true;
     }
 
     synchronized MoveWorker worker() {

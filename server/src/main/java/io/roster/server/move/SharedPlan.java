@@ -62,6 +62,8 @@ final class SharedPlan {
     private SavedMove saved = SavedMove.getDefaultInstance();
 
     /**
+     * Reads the saved plan at once: the plan of another server would overwrite it.
+     *
      * @param file null if the server writes no files
      * @param own the answer of this server, without the plan
      * @param onChange called after each change of the plan
@@ -77,6 +79,13 @@ final class SharedPlan {
         this.file = file;
         this.own = own;
         this.onChange = onChange;
+        try {
+            if (file != null && Files.exists(file)) {
+                load(file);
+            }
+        } catch (IOException unreadable) {
+            log.error("the move does not go on, because {} cannot be read: {}", file, PrivateFiles.problem(unreadable));
+        }
     }
 
     MovePlan plan() {
@@ -92,7 +101,7 @@ final class SharedPlan {
     }
 
     /** Reads what an earlier run has saved. */
-    synchronized void load(Path from) throws IOException {
+    private synchronized void load(Path from) throws IOException {
         SavedMove read = SavedMove.parseFrom(Files.readAllBytes(from));
         if (read.getFormatVersion() > FORMAT_VERSION) {
             throw new IOException(
@@ -102,7 +111,7 @@ final class SharedPlan {
         if (isNewer(saved.getPlan())) {
             plan = saved.getPlan();
             // In a cluster, other servers have gone on meanwhile.
-            agreed = new Agreed(members.all().isEmpty() ? saved.getAgreedMap() : Map.of());
+            agreed = new Agreed(members.equals(Members.NONE) ? saved.getAgreedMap() : Map.of());
             updateJournal();
         }
         if (plan.getState() == MoveStatus.State.STATE_RUNNING
