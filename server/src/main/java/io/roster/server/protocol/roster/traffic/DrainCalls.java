@@ -23,6 +23,7 @@ import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.Zones;
+import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.OverrideView;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
@@ -213,11 +214,28 @@ public final class DrainCalls {
         return effect(selection, forEach(List.copyOf(changed.entrySet()), each -> {
                     int before = healthy(each.getKey());
                     return replace(caller, each.getKey(), each.getValue())
-                            .thenApply(done -> new Selected(each.getKey(), each.getValue(), before, before)
+                            .thenCompose(done -> registry.claims(each.getKey()))
+                            .thenApply(claims -> new Selected(each.getKey(), each.getValue(), before, before)
                                     .effect()
+                                    .setProblem(stillDisabled(
+                                            claims, each.getValue().keySet()))
                                     .setHealthyAfter(healthy(each.getKey())));
                 }))
                 .build();
+    }
+
+    /** Empty unless undrained instances are disabled by their registrations, as after an edit in a source registry. */
+    private static String stillDisabled(List<ClaimView> claims, Set<InstanceKey> undrained) {
+        long count = claims.stream()
+                .filter(claim ->
+                        claim.isNewest() && undrained.contains(claim.effective().key()))
+                .filter(claim -> !claim.effective().isEnabled()
+                        && !claim.registration().instance().isEnabled())
+                .count();
+        return count == 0
+                ? ""
+                : count + " of " + undrained.size()
+                        + " instances stay disabled: they are registered with enabled=false";
     }
 
     private List<OverrideView> overridesIn(Scope scope) {
