@@ -7,6 +7,7 @@ import io.roster.proto.cluster.v1.JournalState;
 import io.roster.proto.cluster.v1.PendingChange;
 import io.roster.proto.cluster.v1.SavedJournal;
 import io.roster.proto.storage.v1.StoredCommand;
+import io.roster.proto.storage.v1.StoredOverride;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.outcome.Ack;
@@ -209,7 +210,7 @@ public final class ChangeJournal {
         }
         boolean isCopy = command.getRequestKey() >>> Integer.SIZE == COPY_KEYS;
         Map<ChangeSubject, SubjectData> before = Subjects.namedBy(command)
-                .filter(subject -> isCopy ? hasChanges(subject) : isMirrored(subject))
+                .filter(subject -> isCopy ? hasChanges(subject) || hasOverrides(subject) : isMirrored(subject))
                 .collect(Collectors.toMap(subject -> subject, subject -> SubjectData.of(target, subject)));
         T result = effect.get();
         index = commandIndex;
@@ -217,16 +218,38 @@ public final class ChangeJournal {
                 .map(claim -> StoredMapper.key(claim.getKey()))
                 .collect(Collectors.toSet());
         before.forEach((subject, former) -> {
-            for (SubjectData.Edit edit : SubjectData.of(target, subject).editsSince(former, registered)) {
-                if (isCopy) {
-                    pending.remove(subject, edit.part());
-                } else {
-                    pending.record(subject, edit, commandIndex);
-                    records++;
+            SubjectData next = SubjectData.of(target, subject);
+            List<SubjectData.Edit> edits = next.editsSince(former, registered);
+            if (isCopy) {
+                edits.forEach(edit -> pending.remove(subject, edit.part()));
+                // The mirror has kept the override, so the source must get its values.
+                registered.forEach(key -> next.effectOfOverride(key).ifPresent(edit -> record(subject, edit)));
+            } else {
+                edits.forEach(edit -> record(subject, edit));
+                if (command.hasSetOverride()) {
+                    record(subject, confirmation(command.getSetOverride()));
                 }
             }
         });
         return result;
+    }
+
+    private void record(ChangeSubject subject, SubjectData.Edit edit) {
+        pending.record(subject, edit, index);
+        records++;
+    }
+
+    /** Setting a field counts even if the override has that value already. */
+    private static SubjectData.Edit confirmation(StoredOverride patch) {
+        return new SubjectData.Edit(
+                SubjectData.overridePart(StoredMapper.key(patch.getKey())),
+                Fields.ABSENT,
+                Fields.of(StoredMapper.override(patch)));
+    }
+
+    private boolean hasOverrides(ChangeSubject subject) {
+        return subject.getKind() == ChangeSubject.Kind.KIND_SERVICE
+                && target.services().overridden().contains(Subjects.service(subject));
     }
 
     private boolean isRecording() {

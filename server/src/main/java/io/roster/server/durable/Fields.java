@@ -12,6 +12,7 @@ import io.roster.server.config.ContentDigest;
 import io.roster.server.config.GrayRule;
 import io.roster.server.core.model.ClusterSettings;
 import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Namespace;
 import io.roster.server.core.model.ServiceSettings;
 import java.util.HashMap;
@@ -70,6 +71,15 @@ public record Fields(boolean isPresent, Map<String, String> values) {
                 .add(WEIGHT, instance.weight(), 1.0)
                 .add(ENABLED, instance.isEnabled(), true)
                 .addMetadata(instance.metadata())
+                .build();
+    }
+
+    /** The fields that it sets. */
+    static Fields of(InstanceOverride override) {
+        return new Builder()
+                .add(WEIGHT, Objects.toString(override.weight(), ""), "")
+                .add(ENABLED, Objects.toString(override.enabled(), ""), "")
+                .addMetadata(Objects.requireNonNullElse(override.metadata(), Map.of()))
                 .build();
     }
 

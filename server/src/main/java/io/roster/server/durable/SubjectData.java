@@ -57,6 +57,11 @@ public record SubjectData(
         return "health of " + key;
     }
 
+    /** It is never sent. Its pending change shows that the override is not left over from older data. */
+    public static String overridePart(InstanceKey key) {
+        return "override of " + key;
+    }
+
     static SubjectData of(DurableState state, ChangeSubject subject) {
         return switch (subject.getKind()) {
             case KIND_CONFIG ->
@@ -121,7 +126,18 @@ public record SubjectData(
                 edits.add(new Edit(instancePart(key), Fields.of(former), Fields.of(next)));
             }
         }
+        overrides.forEach((key, next) -> {
+            InstanceOverride former = before.overrides.get(key);
+            if (!next.equals(former)) {
+                compare(overridePart(key), former, next, Fields::of).ifPresent(edits::add);
+            }
+        });
         return edits;
+    }
+
+    /** What its override changes in a persistent instance. */
+    Optional<Edit> effectOfOverride(InstanceKey key) {
+        return compare(instancePart(key), instances.get(key), effective(key), Fields::of);
     }
 
     private static <V> Optional<Edit> compare(

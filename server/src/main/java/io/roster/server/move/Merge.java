@@ -117,7 +117,7 @@ final class Merge<V> {
     }
 
     /** Whether the value was here when the operator started the migration. */
-    private static boolean isInitial(PendingChange change) {
+    static boolean isInitial(PendingChange change) {
         return change.getFirstIndex() == 0;
     }
 

@@ -10,7 +10,6 @@ import io.roster.server.core.model.ClusterSettings;
 import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
-import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
@@ -34,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class ServiceMirror extends Item {
     private final ServiceName service;
     private final OwnSide own;
+    private final StaleOverrides staleOverrides;
 
     /** The parts that have values in {@link Agreed}. */
     private final Set<String> parts = new HashSet<>();
@@ -48,6 +48,7 @@ final class ServiceMirror extends Item {
         super(mirror, mirror.otherThreads());
         this.service = service;
         this.own = mirror.own();
+        this.staleOverrides = new StaleOverrides(own, service);
     }
 
     @Override
@@ -96,6 +97,7 @@ final class ServiceMirror extends Item {
             Map<InstanceKey, Instance> theirs = OwnSide.byKey(
                     there == null ? Stream.of() : there.instances().stream().filter(Instance::isPersistent));
             boolean mayBeIncomplete = isJustConnected && mirror.connection().hasFailed();
+            present.addAll(staleOverrides.compare(view.data(), theirs, mayBeIncomplete));
             for (InstanceKey key : Sets.union(view.data().instances().keySet(), theirs.keySet())) {
                 present.add(SubjectData.instancePart(key));
                 present.add(SubjectData.healthPart(key));
@@ -215,7 +217,7 @@ final class ServiceMirror extends Item {
                 .run(
                         value -> {
                             if (value != null) {
-                                registerHere(value, view.data().overrides().get(key));
+                                registerHere(value, view);
                             } else if (mayBeIncomplete) {
                                 again(WantedCopies.RETURN_MS / 4);
                                 throw RegistryException.unavailable(
@@ -238,14 +240,11 @@ final class ServiceMirror extends Item {
                         });
     }
 
-    private void registerHere(Instance instance, @Nullable InstanceOverride override) {
+    private void registerHere(Instance instance, ChangeJournal.View view) {
         own.check(instance);
+        staleOverrides.removeBefore(instance, view);
         own.copy(new DurableCommand.RegisterPersistentInstances(service, List.of(instance), InstanceMatch.KEY));
         agreeOnHealth(instance);
-        if (override != null && !override.applyTo(instance).equals(instance)) {
-            // It would hide the newer values.
-            own.copy(new DurableCommand.RemoveOverride(service, instance.key()));
-        }
     }
 
     private void agreeOnHealth(Instance instance) {
