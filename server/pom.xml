@@ -228,7 +228,7 @@ SPDX-License-Identifier: Apache-2.0
               <goal>shade</goal>
             </goals>
             <configuration>
-              <outputFile>${project.build.directory}/roster-server.jar</outputFile>
+              <outputFile>${project.build.directory}/shaded/roster-server.jar</outputFile>
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <filters>
                 <!-- Ratis brings copies of gRPC and Netty for its own transports, which the server does not use. -->
@@ -356,11 +356,23 @@ SPDX-License-Identifier: Apache-2.0
               <goal>run</goal>
             </goals>
             <configuration>
-              <target>
+              <target xmlns:unless="ant:unless">
                 <!-- The command line of a running server. -->
                 <copy file="src/main/scripts/roster" tofile="${project.build.directory}/roster"/>
                 <chmod file="${project.build.directory}/roster" perm="755"/>
-                <exec executable="${java.home}/bin/java" failonerror="true" timeout="300000"
+                <!-- An unchanged jar keeps its modification time, and so its CDS archives stay valid. -->
+                <condition property="archived">
+                  <and>
+                    <filesmatch file1="${project.build.directory}/shaded/roster-server.jar"
+                                file2="${project.build.directory}/roster-server.jar"/>
+                    <resourcecontains resource="${project.build.directory}/shaded/archived-with"
+                                      substring="${java.home} ${java.vm.version} ${project.build.directory}"/>
+                  </and>
+                </condition>
+                <delete file="${project.build.directory}/shaded/archived-with" quiet="true"/>
+                <move unless:set="archived" file="${project.build.directory}/shaded/roster-server.jar"
+                      todir="${project.build.directory}"/>
+                <exec unless:set="archived" executable="${java.home}/bin/java" failonerror="true" timeout="300000"
                       output="${project.build.directory}/class-archive.log">
                   <arg value="-XX:TieredStopAtLevel=1"/>
                   <arg value="-cp"/>
@@ -368,6 +380,8 @@ SPDX-License-Identifier: Apache-2.0
                   <arg value="io.roster.server.cli.CdsTraining"/>
                   <arg value="${project.build.directory}"/>
                 </exec>
+                <echo file="${project.build.directory}/shaded/archived-with"
+                      message="${java.home} ${java.vm.version} ${project.build.directory}"/>
               </target>
             </configuration>
           </execution>

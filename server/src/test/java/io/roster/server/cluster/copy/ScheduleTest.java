@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ class ScheduleTest {
 
     /** {@code -Droster.schedules} sets their number. */
     @Test
+    @Tag("long")
     @Timeout(value = 2, unit = TimeUnit.HOURS)
     void randomSchedules() {
         Property.checkExactly(Integer.getInteger("roster.schedules", 1_000), values -> {
