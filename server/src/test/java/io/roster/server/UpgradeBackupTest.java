@@ -4,6 +4,8 @@ package io.roster.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.server.durable.DurableFiles;
+import io.roster.server.durable.ratis.RatisLog;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
 import java.net.URI;
@@ -31,6 +33,17 @@ class UpgradeBackupTest {
         byte[] ofOne = Files.readAllBytes(backup);
         register(3);
         assertThat(backup).hasBinaryContent(ofOne);
+
+        DurableFiles files = new DurableFiles(RatisLog::open, RatisLog::read, RatisLog::lock);
+        files.recover(data);
+        register(4);
+        assertThat(backup).as("after recover").hasBinaryContent(ofOne);
+
+        files.backUp(data, data.resolve("nightly"));
+        Files.move(data.resolve("durable"), data.resolve("aside"));
+        files.restore(data.resolve("nightly"), data);
+        register(5);
+        assertThat(backup).as("after restore").hasBinaryContent(ofOne);
     }
 
     /** Starts a server, registers a persistent instance and stops the server. */

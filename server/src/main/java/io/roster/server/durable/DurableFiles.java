@@ -96,7 +96,9 @@ public final class DurableFiles {
         ContentStore contents = DurableStore.contentsIn(data);
         DurableState state = new DurableState(contents);
         state.load(file);
-        Files.move(write(state, contents, directory), directory);
+        Path written = write(state, contents, directory);
+        UpgradeBackup.onRestored(written);
+        Files.move(written, directory);
         return state.describe();
     }
 
@@ -120,6 +122,7 @@ public final class DurableFiles {
         DurableState state = read(directory, contents, true);
         Path aside = directory.resolveSibling(directory.getFileName() + ".damaged-" + System.currentTimeMillis());
         Path written = write(state, contents, directory);
+        UpgradeBackup.onRecovered(directory, written);
         Files.move(directory, aside);
         try {
             Files.move(written, directory);

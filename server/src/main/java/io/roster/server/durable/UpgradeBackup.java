@@ -24,6 +24,9 @@ public final class UpgradeBackup {
     /** The version that has opened the log last. Servers that do not know this file leave it out when they restore data. */
     private static final String OPENED_BY = "opened-by";
 
+    /** Stands in place of a version after a restore. The restored file is a backup of that data already. */
+    private static final String RESTORED = "restored";
+
     private final Path data;
     private final DurableFiles files;
     private final String version;
@@ -42,8 +45,9 @@ public final class UpgradeBackup {
     /** Opens a log, after a backup if another version has opened it last. */
     public CommandLog open(Path directory, CommandLog.Applier applier, CommandLog.Opener opener) throws IOException {
         Path openedBy = directory.resolve(OPENED_BY);
-        boolean isNew = !Files.exists(openedBy) || !Files.readString(openedBy).equals(version);
-        if (isNew && Files.exists(directory.resolve(CommandLog.ROLE_FILE))) {
+        String last = Files.exists(openedBy) ? new String(Files.readAllBytes(openedBy), StandardCharsets.UTF_8) : "";
+        boolean isNew = !last.equals(version);
+        if (isNew && !last.equals(RESTORED) && Files.exists(directory.resolve(CommandLog.ROLE_FILE))) {
             write(data.resolve(BACKUP));
         }
         CommandLog opened = opener.open(directory, applier);
@@ -51,6 +55,18 @@ public final class UpgradeBackup {
             PrivateFiles.write(openedBy, version.getBytes(StandardCharsets.UTF_8));
         }
         return opened;
+    }
+
+    /** Keeps the next start from taking a restored log for an upgrade. */
+    static void onRestored(Path directory) throws IOException {
+        PrivateFiles.write(directory.resolve(OPENED_BY), RESTORED.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** A recovered log has the version of the damaged one. */
+    static void onRecovered(Path damaged, Path recovered) throws IOException {
+        if (Files.exists(damaged.resolve(OPENED_BY))) {
+            PrivateFiles.write(recovered.resolve(OPENED_BY), Files.readAllBytes(damaged.resolve(OPENED_BY)));
+        }
     }
 
     /** A server that cannot write the backup starts all the same: its clients need it now. */
