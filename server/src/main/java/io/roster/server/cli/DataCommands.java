@@ -47,8 +47,8 @@ final class DataCommands {
     private static CommandSpec spec(String name, String description) {
         return CommandLineConfig.command(name, description)
                 .addOption(CommandLineConfig.option(Setting.DATA_DIR.key(), "DIRECTORY")
-                        .description(
-                                "The data directory of the server. Default: " + Setting.DATA_DIR.defaultText() + '.')
+                        .description("The data directory of the server. Default: roster-data. For a cluster member, "
+                                + "name its directory, such as roster-data/member-7848.")
                         .build());
     }
 

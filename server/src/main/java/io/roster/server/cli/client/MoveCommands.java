@@ -250,8 +250,9 @@ final class MoveCommands {
     }
 
     @Command(
-            description = "Cuts clients over from the source registry to Roster in batches, and stops if an instance "
-                    + "does not re-register. Exits with 1 if the cut-over stops early or a client stays behind.")
+            description =
+                    "Cuts clients over from the source registry to Roster in batches, and stops if an instance "
+                            + "does not re-register. Exits with 1 if the cut-over stops early or a redirected client stays behind.")
     static final class Clients extends Sending {
         @Option(names = "--all", description = "All clients that can be redirected, in all migrated namespaces.")
         private boolean all;
@@ -288,7 +289,7 @@ final class MoveCommands {
 
     @Command(
             description = "Rolls back the cut-over: redirects Nacos clients to the source registry in batches. Exits "
-                    + "with 1 if the cut-over stops early or a client stays behind.")
+                    + "with 1 if the cut-over stops early or a redirected client stays behind.")
     static final class Back extends Sending {
         @Override
         void run(Connection server, PrintWriter out) throws IOException {
