@@ -7,12 +7,12 @@ import com.google.protobuf.Descriptors;
 import com.google.protobuf.WireFormat;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
-import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.roster.it.Timeouts;
 import io.roster.proto.v1.ClientMessage;
 import io.roster.server.security.ApiToken;
@@ -46,7 +46,13 @@ final class GrpcPort implements AutoCloseable {
     private final ManagedChannel channel;
 
     GrpcPort(int port) {
-        channel = Grpc.newChannelBuilderForAddress("127.0.0.1", port, InsecureChannelCredentials.create())
+        this(port, NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW);
+    }
+
+    /** The server can send this many bytes of a call before they are read. */
+    GrpcPort(int port, int windowBytes) {
+        channel = NettyChannelBuilder.forAddress("127.0.0.1", port, InsecureChannelCredentials.create())
+                .flowControlWindow(windowBytes)
                 .directExecutor()
                 .disableRetry()
                 .maxInboundMessageSize(Integer.MAX_VALUE)
@@ -56,6 +62,7 @@ final class GrpcPort implements AutoCloseable {
     /** A call that has begun. */
     static final class Started extends ClientCall.Listener<ByteString> {
 
+        final CompletableFuture<Metadata> begun = new CompletableFuture<>();
         final CompletableFuture<ByteString> first = new CompletableFuture<>();
         final CompletableFuture<Status> end = new CompletableFuture<>();
         final ClientCall<ByteString, ByteString> call;
@@ -65,12 +72,18 @@ final class GrpcPort implements AutoCloseable {
         }
 
         @Override
+        public void onHeaders(Metadata headers) {
+            begun.complete(headers);
+        }
+
+        @Override
         public void onMessage(ByteString message) {
             first.complete(message);
         }
 
         @Override
         public void onClose(Status status, Metadata trailers) {
+            begun.complete(trailers);
             end.complete(status);
             first.completeExceptionally(status.asException());
         }
@@ -78,6 +91,12 @@ final class GrpcPort implements AutoCloseable {
 
     /** Begins a call and sends its first messages. */
     Started start(ApiToken token, String method, Duration timeout, List<ByteString> messages) {
+        Started started = startWithoutReading(token, method, timeout, messages);
+        started.call.request(Integer.MAX_VALUE);
+        return started;
+    }
+
+    Started startWithoutReading(ApiToken token, String method, Duration timeout, List<ByteString> messages) {
         Started started = new Started(channel.newCall(
                 MethodDescriptor.newBuilder(BYTES, BYTES)
                         .setFullMethodName(method)
@@ -87,7 +106,7 @@ final class GrpcPort implements AutoCloseable {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token.secret());
         started.call.start(started, headers);
-        started.call.request(Integer.MAX_VALUE);
+
         messages.forEach(started.call::sendMessage);
         return started;
     }

@@ -28,12 +28,19 @@ final class SmallServer implements AutoCloseable {
     private final RosterProcess process;
     private final JMXConnector management;
 
-    @SuppressWarnings("BanJNDI") // Connects only to the process that it has started.
+    /** A server that reads gigabytes, so that the optimizing compiler pays. */
     SmallServer(Path users) throws Exception {
-        // The server reads gigabytes, so the optimizing compiler pays. This variable overrides the command line.
+        this(users, 4);
+    }
+
+    @SuppressWarnings("BanJNDI") // Connects only to the process that it has started.
+    SmallServer(Path users, int compilerLevel) throws Exception {
+        // This variable overrides the command line.
         process = RosterProcess.startOn(
                 port,
-                Map.of("_JAVA_OPTIONS", "-Xms256m -XX:TieredStopAtLevel=4 -Djava.rmi.server.hostname=127.0.0.1"),
+                Map.of(
+                        "_JAVA_OPTIONS",
+                        "-Xms256m -XX:TieredStopAtLevel=" + compilerLevel + " -Djava.rmi.server.hostname=127.0.0.1"),
                 "--users",
                 users.toString(),
                 "--startup-grace",

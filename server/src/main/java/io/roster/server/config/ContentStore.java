@@ -6,6 +6,7 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.Threads;
+import io.roster.server.outcome.RegistryException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -34,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * The contents of configurations, each in a file that has its digest as its name. Contents that were used lately are also in
  * memory. The files are a copy of what the durable log and its snapshots contain: a lost or damaged one is written again at the
  * next start. So they can be written later, all at once: otherwise each forced write of the log would also have to write them.
- * Thread: any that may wait for the disk, except for {@link #cached}.
+ * Thread: any that may wait for the disk, except for {@link #cached} and {@link #executorFor}.
  */
 public final class ContentStore implements AutoCloseable {
 
@@ -56,6 +58,23 @@ public final class ContentStore implements AutoCloseable {
 
     /** If more bytes have no file yet, they are written at once. */
     private static final long MAX_UNWRITTEN_BYTES = CACHE_BYTES;
+
+    /** One for each 256 MiB of heap: a thread needs up to three times the size of its content. */
+    private static final int LARGE_READ_THREADS =
+            (int) Math.max(1, Math.min(4, Runtime.getRuntime().maxMemory() >> 28));
+
+    private static final int MAX_LARGE_READS = 10_000;
+    private static final long RETRY_AFTER_MS = 1_000;
+
+    private final Executor largeReads =
+            Threads.pool("roster-config-large", LARGE_READ_THREADS, MAX_LARGE_READS, (task, full) -> {
+                throw RegistryException.exhausted("reads that wait", MAX_LARGE_READS, "try again later")
+                        .retryAfter(RETRY_AFTER_MS);
+            });
+
+    /** Large contents until the next garbage collection, so that concurrent readers share one read of the file. */
+    private final Cache<ContentDigest, byte[]> large =
+            CacheBuilder.newBuilder().weakValues().build();
 
     private final Path directory;
     private boolean isOpen;
@@ -194,15 +213,30 @@ public final class ContentStore implements AutoCloseable {
     }
 
     private void cache(ContentDigest digest, byte[] content) {
-        if (content.length <= MAX_CACHED_BYTES) {
-            cache.put(digest, content);
-        }
+        cacheOf(digest).put(digest, content);
+    }
+
+    private Cache<ContentDigest, byte[]> cacheOf(ContentDigest digest) {
+        return isLarge(digest.length()) ? large : cache;
+    }
+
+    /** Whether contents of this size are read in turns; see {@link #executorFor}. */
+    public static boolean isLarge(long bytes) {
+        return bytes > MAX_CACHED_BYTES;
+    }
+
+    /**
+     * Runs tasks that read and encode contents of this total size. Small ones run on the caller's thread. Large ones wait for
+     * their turn, which bounds their memory; a full queue throws RESOURCE_EXHAUSTED.
+     */
+    public Executor executorFor(long bytes) {
+        return isLarge(bytes) ? largeReads : Runnable::run;
     }
 
     /** A content if it is in memory, or null. Does not wait for the disk. */
     public byte @Nullable [] cached(ContentDigest digest) {
         byte[] waiting = unwritten.get(digest);
-        return waiting == null ? cache.getIfPresent(digest) : waiting;
+        return waiting == null ? cacheOf(digest).getIfPresent(digest) : waiting;
     }
 
     /**

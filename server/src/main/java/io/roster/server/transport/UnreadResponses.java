@@ -178,6 +178,16 @@ public final class UnreadResponses {
             return false;
         }
 
+        /** Counts a further part of this connection's only response, unless other responses have used up the memory. */
+        public boolean tryGrow(int more) {
+            if (used.get() - bytes >= maxBytes) {
+                closeSlowConsumersIfFull();
+                return false;
+            }
+            add(more);
+            return true;
+        }
+
         private boolean hasUsedItsPart() {
             return bytes > 0 && bytes >= maxBytes / PARTS;
         }

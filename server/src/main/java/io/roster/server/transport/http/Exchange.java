@@ -248,7 +248,7 @@ public final class Exchange {
     }
 
     public void json(int status, Object body) {
-        encodedJson(status, Json.bytes(body));
+        respond(status, JSON, buffer -> Json.write(body, buffer));
     }
 
     /** Answers with JSON that is encoded already. */
@@ -288,6 +288,14 @@ public final class Exchange {
     /** An acknowledgement that continues on the port's threads, whatever the outcome. */
     public <T extends @Nullable Object> Ack<T> whenDone(Consumer<Outcome<T>> answer) {
         return outcome -> continueLater(() -> answer.accept(outcome));
+    }
+
+    /** Continues on the thread that completes a future, so that a large value does not wait in a queue. */
+    public <T> void answerDirectly(CompletableFuture<T> future, Consumer<T> answer) {
+        var unused = future.whenComplete((value, failure) -> guard(() -> {
+            Futures.rethrow(failure);
+            answer.accept(value);
+        }));
     }
 
     /** Continues on the port's threads when a future has a value. */
@@ -378,6 +386,15 @@ public final class Exchange {
 
     /** Answers with bytes of any type. */
     public void send(int status, String type, byte[] content) {
+        respond(status, type, buffer -> buffer.writeWhole(content));
+    }
+
+    /** Answers with a body that is encoded within this call, without a copy on the heap. */
+    public void encode(int status, String type, BodyEncoder encoder) {
+        respond(status, type, encoder::writeTo);
+    }
+
+    private void respond(int status, String type, ResponseWriter.Body content) {
         release();
         HttpError refusal = response.send(status, type, content, handler.unreadResponses(), this::from);
         if (refusal == null) {

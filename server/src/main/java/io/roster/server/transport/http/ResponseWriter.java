@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.transport.http;
 
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpHeaders;
@@ -16,6 +17,8 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import io.roster.server.transport.UnreadResponses;
 import io.roster.server.transport.netty.Connections;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +30,6 @@ import org.jspecify.annotations.Nullable;
 final class ResponseWriter {
 
     private static final AsciiString SNIFFING = AsciiString.cached("X-Content-Type-Options");
-
-    private static final byte[] NOTHING = new byte[0];
 
     private final HttpConnection connection;
     private final AtomicBoolean isAnswered = new AtomicBoolean();
@@ -57,7 +58,7 @@ final class ResponseWriter {
 
     /** Sends a response without a body. */
     void sendEmpty(int status) {
-        FullHttpResponse response = response(status, NOTHING);
+        FullHttpResponse response = response(status, Unpooled.EMPTY_BUFFER);
         if (status == HttpResponseStatus.NOT_MODIFIED.code()) {
             // It would have to be that of the content which the client has.
             response.headers().remove(HttpHeaderNames.CONTENT_LENGTH);
@@ -78,6 +79,12 @@ final class ResponseWriter {
         return false;
     }
 
+    /** Fills the buffer of a response. */
+    @FunctionalInterface
+    interface Body {
+        void writeTo(ResponseBuffer buffer) throws IOException;
+    }
+
     /**
      * Sends a response.
      *
@@ -86,30 +93,31 @@ final class ResponseWriter {
      * @return the refusal if there is no memory for a long response, which then was not sent; else null
      */
     @Nullable
-    HttpError send(int status, String type, byte[] body, UnreadResponses unread, Supplier<String> client) {
-        UnreadResponses.Connection counted = body.length > UnreadResponses.SMALL_BYTES
-                ? unread.connection(client.get(), () -> Connections.closeNow(connection.channel()))
-                : null;
-        if (counted != null && !counted.hasRoom()) {
-            return PlainApi.INSTANCE.error(counted.refusal());
-        }
-        FullHttpResponse response = response(status, body);
-        // Browsers must not take a text with names from clients for a script or a page.
-        response.headers().set(HttpHeaderNames.CONTENT_TYPE, type).set(SNIFFING, "nosniff");
-        if (!begin()) {
+    HttpError send(int status, String type, Body body, UnreadResponses unread, Supplier<String> client) {
+        ResponseBuffer buffer = new ResponseBuffer(
+                connection.channel().alloc(),
+                () -> unread.connection(client.get(), () -> Connections.closeNow(connection.channel())));
+        boolean isSent = false;
+        try {
+            body.writeTo(buffer);
+            FullHttpResponse response = response(status, buffer.finish());
+            // Browsers must not take a text with names from clients for a script or a page.
+            response.headers().set(HttpHeaderNames.CONTENT_TYPE, type).set(SNIFFING, "nosniff");
+            isSent = begin();
+            if (isSent) {
+                connection.begin(response, buffer::uncount);
+            }
             return null;
+        } catch (IOException failure) {
+            if (buffer.isRejected()) {
+                return PlainApi.INSTANCE.error(unread.refusal());
+            }
+            throw new UncheckedIOException(failure);
+        } finally {
+            if (!isSent) {
+                buffer.discard();
+            }
         }
-        if (counted == null) {
-            connection.begin(response, () -> {});
-        } else {
-            counted.add(body.length);
-            connection.begin(response, () -> {
-                counted.remove(body.length);
-                // The next response has an object of its own.
-                counted.forgetIfEmpty();
-            });
-        }
-        return null;
     }
 
     /**
@@ -135,11 +143,11 @@ final class ResponseWriter {
         return new EventStream(connection);
     }
 
-    private FullHttpResponse response(int status, byte[] body) {
-        FullHttpResponse response = new DefaultFullHttpResponse(
-                HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status), Unpooled.wrappedBuffer(body));
+    private FullHttpResponse response(int status, ByteBuf body) {
+        FullHttpResponse response =
+                new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status), body);
         addTo(response.headers());
-        response.headers().set(HttpHeaderNames.CONTENT_LENGTH, body.length);
+        response.headers().set(HttpHeaderNames.CONTENT_LENGTH, body.readableBytes());
         return response;
     }
 

@@ -16,6 +16,7 @@ import io.roster.server.operator.ConfigOperations;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.ContentReads;
 import io.roster.server.protocol.nacos.grpc.RequestHandlers.Handler;
 import io.roster.server.protocol.nacos.grpc.RequestHandlers.Request;
 import io.roster.server.protocol.nacos.model.ConfigNames;
@@ -69,35 +70,39 @@ final class ConfigHandlers {
             onRead(request, body, "");
             return;
         }
-        var unused = configs.content(version)
-                .whenComplete((content, failure) -> request.response().guard(() -> {
-                    Futures.rethrow(failure);
-                    if (isTooLong(content)) {
-                        String md5 = version.digest().md5Text();
-                        ConfigListening listening = request.session().configs();
-                        listening.loop().run(() -> listening.onTooLong(key, md5));
-                        request.response()
-                                .refuse(
-                                        GrpcErrorCode.SERVER_ERROR,
-                                        String.valueOf(tooLong(content).getMessage()));
-                        return;
-                    }
-                    request.response().ok(json -> {
-                        json.writeFieldName("content");
-                        json.writeUTF8String(content, 0, content.length);
-                        json.writeStringField(
-                                "encryptedDataKey", version.attributes().encryptedDataKey());
-                        json.writeStringField(
-                                "contentType", version.attributes().type());
-                        json.writeStringField("md5", version.digest().md5Text());
-                        json.writeNumberField("lastModified", version.change().atMs());
-                        json.writeBooleanField("beta", version.gray().equals(GrayRule.BETA));
-                        if (version.gray().startsWith(ConfigNames.TAG)) {
-                            json.writeStringField("tag", version.gray().substring(ConfigNames.TAG.length()));
-                        }
-                    });
-                    onRead(request, body, version.digest().md5Text());
-                }));
+        ContentReads.read(configs, version, read -> {
+            var unused =
+                    read.whenComplete((content, failure) -> request.response().guard(() -> {
+                        Futures.rethrow(failure);
+                        respond(request, key, version, content);
+                    }));
+        });
+    }
+
+    private void respond(Request request, ConfigKey key, ConfigVersion version, byte[] content) {
+        if (isTooLong(content)) {
+            String md5 = version.digest().md5Text();
+            ConfigListening listening = request.session().configs();
+            listening.loop().run(() -> listening.onTooLong(key, md5));
+            request.response()
+                    .refuse(
+                            GrpcErrorCode.SERVER_ERROR,
+                            String.valueOf(tooLong(content).getMessage()));
+            return;
+        }
+        request.response().ok(json -> {
+            json.writeFieldName("content");
+            json.writeUTF8String(content, 0, content.length);
+            json.writeStringField("encryptedDataKey", version.attributes().encryptedDataKey());
+            json.writeStringField("contentType", version.attributes().type());
+            json.writeStringField("md5", version.digest().md5Text());
+            json.writeNumberField("lastModified", version.change().atMs());
+            json.writeBooleanField("beta", version.gray().equals(GrayRule.BETA));
+            if (version.gray().startsWith(ConfigNames.TAG)) {
+                json.writeStringField("tag", version.gray().substring(ConfigNames.TAG.length()));
+            }
+        });
+        onRead(request, request.body().config, version.digest().md5Text());
     }
 
     private static RegistryException tooLong(byte[] content) {

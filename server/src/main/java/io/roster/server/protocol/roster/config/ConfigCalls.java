@@ -30,6 +30,7 @@ import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.ContentReads;
 import io.roster.server.protocol.roster.call.NativeDecoder;
 import io.roster.server.protocol.roster.call.RosterContext;
 import io.roster.server.protocol.roster.call.UnaryMethods;
@@ -106,7 +107,7 @@ public final class ConfigCalls {
             throw RegistryException.notFound("configuration " + key + " does not exist");
         }
         ConfigVersion found = version;
-        return configs.content(found).thenApply(content -> ConfigEncoder.version(key, found, content));
+        return ContentReads.read(configs, found).thenApply(content -> ConfigEncoder.version(key, found, content));
     }
 
     private CompletableFuture<PublishConfigResponse> publish(PublishConfigRequest request, Caller caller) {

@@ -82,6 +82,9 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     /** Whether a content is being read. */
     private boolean isReading;
 
+    /** Whether unread responses have used up the memory for the next content. */
+    private boolean isWaitingForRoom;
+
     /** Whether {@link #push} runs: a content in memory is sent within it, and then the next one is its turn. */
     private boolean isPushing;
 
@@ -237,7 +240,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         }
         isPushing = true;
         try {
-            while (!hasEnded() && !isReading && out().isReady() && !changed.isEmpty()) {
+            while (!hasEnded() && !isWaitingForRoom && !isReading && out().isReady() && !changed.isEmpty()) {
                 Iterator<ConfigKey> next = changed.iterator();
                 ConfigKey key = next.next();
                 next.remove();
@@ -286,7 +289,13 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
                                     "a content cannot be read; see the log of the server"));
                             return;
                         }
-                        send(ConfigEvent.newBuilder().setConfig(ConfigEncoder.version(key, version, content)));
+                        Configuration config = ConfigEncoder.version(key, version, content);
+                        if (out().hasRoomFor(config)) {
+                            send(ConfigEvent.newBuilder().setConfig(config));
+                        } else {
+                            isWaitingForRoom = true;
+                            changed.add(key);
+                        }
                         push();
                     }));
         }
@@ -311,6 +320,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
 
     @Override
     protected void onWritable() {
+        isWaitingForRoom = false;
         push();
     }
 

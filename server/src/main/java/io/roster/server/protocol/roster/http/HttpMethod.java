@@ -21,6 +21,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.OutputStream;
 import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -164,31 +165,37 @@ final class HttpMethod<Q, R> {
         }
     }
 
-    /** Encodes the response on a thread of the port, because it may be long. */
+    /**
+     * Encodes the response on a thread of the port, because it may be long. A content is encoded by the thread that has read it;
+     * see {@link io.roster.server.protocol.ContentReads}.
+     */
     private void send(Exchange exchange, R response, boolean isJson) {
-        exchange.continueLater(() -> {
-            try {
-                exchange.send(200, isJson ? JSON : PROTO, isJson ? json(response) : encode(response));
-            } catch (IOException impossible) {
-                throw new UncheckedIOException(impossible);
-            }
-        });
+        Runnable send = () -> exchange.encode(200, isJson ? JSON : PROTO, body -> write(response, isJson, body));
+        if (JsonResponses.hasContent(response)) {
+            exchange.guard(send);
+        } else {
+            exchange.continueLater(send);
+        }
+    }
+
+    private void write(R response, boolean isJson, OutputStream body) throws IOException {
+        if (isJson) {
+            // Lists are encoded already.
+            JsonResponses.write(
+                    response instanceof Message decoded
+                            ? decoded
+                            : DynamicMessage.parseFrom(schema.getOutputType(), encode(response)),
+                    body);
+        } else if (response instanceof Message decoded) {
+            decoded.writeTo(body);
+        } else {
+            body.write(encode(response));
+        }
     }
 
     private byte[] encode(R response) throws IOException {
         try (InputStream encoded = method.streamResponse(response)) {
             return encoded.readAllBytes();
         }
-    }
-
-    private byte[] json(R response) throws IOException {
-        // Lists are encoded already.
-        Message message = response instanceof Message decoded
-                ? decoded
-                : DynamicMessage.parseFrom(schema.getOutputType(), encode(response));
-        return JsonFormat.printer()
-                .omittingInsignificantWhitespace()
-                .print(message)
-                .getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -9,6 +9,7 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
 import io.roster.server.config.GrayVersion;
+import io.roster.server.protocol.ContentReads;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
 import io.roster.server.protocol.nacos.http.call.NacosApi;
@@ -18,9 +19,9 @@ import io.roster.server.protocol.nacos.http.call.Page;
 import io.roster.server.protocol.nacos.http.call.Page.PageOf;
 import io.roster.server.protocol.nacos.model.NacosJson;
 import io.roster.server.transport.http.Exchange;
+import io.roster.server.transport.http.JsonText;
 import io.roster.server.transport.http.Parameters;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -29,6 +30,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The calls of consoles and tools about configurations: details, searches and the history. Thread: any. */
@@ -49,13 +53,13 @@ final class ConfigAdminCalls extends NacosCalls {
     }
 
     /** A configuration, with the names of the fields in all versions of the API. The content is null in lists. */
-    private static NacosJson.Fields item(ConfigEntry entry, ConfigVersion version, @Nullable String content) {
+    private static NacosJson.Fields item(ConfigEntry entry, ConfigVersion version, @Nullable JsonText content) {
         ConfigAttributes attributes = version.attributes();
         GrayVersion gray = entry.gray(version.gray());
         return json -> {
             json.writeStringField("id", Long.toString(entry.created()));
             name(json, entry.key());
-            json.writeStringField("content", content);
+            json.writeObjectField("content", content);
             json.writeStringField("md5", version.digest().md5Text());
             json.writeStringField("type", attributes.type());
             json.writeStringField("appName", attributes.app());
@@ -144,9 +148,9 @@ final class ConfigAdminCalls extends NacosCalls {
 
     private void withContent(
             Exchange exchange, ConfigEntry entry, ConfigVersion version, Consumer<? super NacosJson.Fields> answer) {
-        exchange.answerWhen(
-                configs.content(version),
-                content -> answer.accept(item(entry, version, new String(content, StandardCharsets.UTF_8))));
+        exchange.answerDirectly(
+                ContentReads.read(configs, version),
+                content -> answer.accept(item(entry, version, JsonText.of(content))));
     }
 
     /** Version 1 has one route for several calls; the parameters decide. */
@@ -195,14 +199,42 @@ final class ConfigAdminCalls extends NacosCalls {
         String namespace = reader.namespace(parameters, "tenant");
         ConfigSearch search = new ConfigSearch(parameters, configs);
         Page page = Page.of(parameters, PAGE_SIZE);
-        List<ConfigEntry> found = configs.readable(exchange.caller(), namespace)
-                .filter(entry -> search.finds(entry, current(entry)))
-                .toList();
+        // Not a list: a search that waits for its turn must hold little memory.
+        Supplier<Stream<ConfigEntry>> candidates = () ->
+                configs.readable(exchange.caller(), namespace).filter(entry -> search.finds(entry, current(entry)));
+        long largest = search.readsContents() ? lengths(candidates.get()).max().orElse(0) : 0;
+        inTurn(
+                exchange,
+                largest,
+                () -> sendPage(
+                        exchange,
+                        search,
+                        page,
+                        candidates
+                                .get()
+                                .filter(entry -> search.findsInContent(current(entry)))
+                                .toList()));
+    }
+
+    private void sendPage(Exchange exchange, ConfigSearch search, Page page, List<ConfigEntry> found) {
         boolean hasContents = exchange.api() == NacosApi.VERSION_1;
-        List<NacosJson.Fields> items = page.cut(found).stream()
-                .map(entry -> item(entry, current(entry), hasContents ? search.shown(current(entry)) : null))
-                .toList();
-        exchange.data(PageOf.of(page, found.size(), items));
+        List<ConfigEntry> shown = List.copyOf(page.cut(found));
+        int total = found.size();
+        inTurn(exchange, hasContents ? lengths(shown.stream()).sum() : 0, () -> {
+            List<NacosJson.Fields> items = shown.stream()
+                    .map(entry -> item(entry, current(entry), hasContents ? search.shown(current(entry)) : null))
+                    .toList();
+            exchange.data(PageOf.of(page, total, items));
+        });
+    }
+
+    /** Runs a step that holds this many bytes of contents at once. */
+    private void inTurn(Exchange exchange, long bytes, Runnable step) {
+        configs.all().contents().executorFor(bytes).execute(() -> exchange.guard(step));
+    }
+
+    private static LongStream lengths(Stream<ConfigEntry> entries) {
+        return entries.mapToLong(entry -> current(entry).digest().length());
     }
 
     private static ConfigVersion current(ConfigEntry existing) {
@@ -210,7 +242,7 @@ final class ConfigAdminCalls extends NacosCalls {
     }
 
     private static NacosJson.Fields change(
-            ConfigEntry entry, int position, @Nullable ConfigVersion shown, @Nullable String text) {
+            ConfigEntry entry, int position, @Nullable ConfigVersion shown, @Nullable JsonText text) {
         ConfigVersion version = entry.history().get(position);
         ConfigVersion described = shown(entry, position);
         ConfigAttributes attributes = (described == null ? version : described).attributes();
@@ -221,7 +253,7 @@ final class ConfigAdminCalls extends NacosCalls {
             name(json, entry.key());
             json.writeStringField("appName", attributes.app());
             json.writeStringField("md5", shown == null ? null : shown.digest().md5Text());
-            json.writeStringField("content", text);
+            json.writeObjectField("content", text);
             json.writeStringField("srcUser", version.change().author());
             json.writeStringField("srcIp", version.change().address());
             json.writeStringField("opType", version.isRemoval() ? "D" : before(entry, position) == null ? "I" : "U");
@@ -305,9 +337,9 @@ final class ConfigAdminCalls extends NacosCalls {
         if (shown == null) {
             exchange.data(change(entry, found, null, null));
         } else {
-            exchange.answerWhen(
-                    configs.content(shown),
-                    content -> exchange.data(change(entry, found, shown, new String(content, StandardCharsets.UTF_8))));
+            exchange.answerDirectly(
+                    ContentReads.read(configs, shown),
+                    content -> exchange.data(change(entry, found, shown, JsonText.of(content))));
         }
     }
 

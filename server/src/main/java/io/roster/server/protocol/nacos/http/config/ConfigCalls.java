@@ -13,6 +13,7 @@ import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
 import io.roster.server.config.GrayVersion;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.ContentReads;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
 import io.roster.server.protocol.nacos.http.call.NacosApi;
@@ -22,6 +23,7 @@ import io.roster.server.protocol.nacos.model.ConfigNames;
 import io.roster.server.security.Role;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;
+import io.roster.server.transport.http.JsonText;
 import io.roster.server.transport.http.Parameters;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -91,7 +93,7 @@ final class ConfigCalls extends NacosCalls {
         if (version == null) {
             throw NacosError.notFound("config data not exist");
         }
-        exchange.answerWhen(configs.content(version), content -> {
+        exchange.answerDirectly(ContentReads.read(configs, version), content -> {
             exchange.setHeader(
                     "Config-Type", ConfigRules.inOneLine(version.attributes().type()));
             exchange.setHeader("Content-MD5", version.digest().md5Text());
@@ -109,7 +111,7 @@ final class ConfigCalls extends NacosCalls {
                 exchange.setHeader("tag", encode(version.gray().substring(ConfigNames.TAG.length())));
             }
             if (exchange.api() == NacosApi.WRAPPED) {
-                exchange.data(new String(content, StandardCharsets.UTF_8));
+                exchange.data(JsonText.of(content));
             } else {
                 exchange.send(200, "text/plain;charset=UTF-8", content);
             }
@@ -127,13 +129,13 @@ final class ConfigCalls extends NacosCalls {
             exchange.json(200, ErrorCode.RESOURCE_NOT_FOUND.reply(null));
             return;
         }
-        exchange.answerWhen(
-                configs.content(version),
+        exchange.answerDirectly(
+                ContentReads.read(configs, version),
                 content -> exchange.data(object().put("resultCode", 200)
                         .put("errorCode", 0)
                         .putNull("message")
                         .putNull("requestId")
-                        .put("content", new String(content, StandardCharsets.UTF_8))
+                        .putPOJO("content", JsonText.of(content))
                         .put("encryptedDataKey", version.attributes().encryptedDataKey())
                         .put("contentType", version.attributes().type())
                         .put("md5", version.digest().md5Text())

@@ -9,6 +9,7 @@ import io.roster.server.config.ConfigVersion;
 import io.roster.server.operator.ConfigOperations;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.NamePattern;
+import io.roster.server.transport.http.JsonText;
 import io.roster.server.transport.http.Parameters;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -37,7 +38,7 @@ final class ConfigSearch {
     private final Set<String> types;
     private final Set<String> tags;
 
-    /** The parts of a text that the content must have, in this order. */
+    /** The parts of a text that the content must have, in this order; see {@link #undecoded}. */
     private final List<String> parts;
 
     private final ConfigOperations configs;
@@ -50,7 +51,9 @@ final class ConfigSearch {
         this.app = parameters.text("appName", "");
         this.types = words(parameters, parameters.has("type") ? "type" : "types");
         this.tags = words(parameters, parameters.has("configTags") ? "configTags" : "config_tags");
-        this.parts = parameters.list(parameters.has("configDetail") ? "configDetail" : "config_detail", '*');
+        this.parts = parameters.list(parameters.has("configDetail") ? "configDetail" : "config_detail", '*').stream()
+                .map(part -> undecoded(part.getBytes(StandardCharsets.UTF_8)))
+                .toList();
         this.configs = configs;
     }
 
@@ -71,15 +74,27 @@ final class ConfigSearch {
                 : NamePattern.of(name, text)::matches;
     }
 
-    /** Whether a configuration is found. */
+    /** Whether the names and attributes of a configuration match. */
     boolean finds(ConfigEntry entry, ConfigVersion current) {
         return dataId.test(entry.key().dataId())
                 && group.test(entry.key().group())
                 && (app.isEmpty() || app.equals(current.attributes().app()))
                 && (types.isEmpty() || types.contains(current.attributes().type()))
                 && (tags.isEmpty()
-                        || COMMA.splitToStream(current.attributes().tags()).anyMatch(tags::contains))
-                && (parts.isEmpty() || hasParts(content(current)));
+                        || COMMA.splitToStream(current.attributes().tags()).anyMatch(tags::contains));
+    }
+
+    boolean readsContents() {
+        return !parts.isEmpty();
+    }
+
+    boolean findsInContent(ConfigVersion current) {
+        return !readsContents() || hasParts(undecoded(content(current)));
+    }
+
+    /** One character for each byte. Decoding would need up to four times the memory. */
+    private static String undecoded(byte[] utf8) {
+        return new String(utf8, StandardCharsets.ISO_8859_1);
     }
 
     private boolean hasParts(String content) {
@@ -96,17 +111,17 @@ final class ConfigSearch {
 
     /** The content of a version for the answer; null if the answer would be too long. */
     @Nullable
-    String shown(ConfigVersion version) {
+    JsonText shown(ConfigVersion version) {
         shownBytes += version.digest().length();
-        return shownBytes > MAX_SHOWN_BYTES ? null : content(version);
+        return shownBytes > MAX_SHOWN_BYTES ? null : JsonText.of(content(version));
     }
 
-    private String content(ConfigVersion version) {
+    private byte[] content(ConfigVersion version) {
         readBytes += version.digest().length();
         if (readBytes > MAX_READ_BYTES) {
             throw RegistryException.exhausted(
                     "bytes of a search", MAX_READ_BYTES, "name a group, or a part of the dataId");
         }
-        return new String(configs.read(version), StandardCharsets.UTF_8);
+        return configs.read(version);
     }
 }

@@ -105,7 +105,7 @@ final class ConfigTransferCalls extends NacosCalls {
                     .forEach(entries::add);
         }
         boolean isVersion1 = parameters.flag("export", false);
-        exchange.answerWhen(transfers.archive(entries, isVersion1), archive -> {
+        exchange.answerDirectly(transfers.archive(entries, isVersion1), archive -> {
             exchange.setHeader(
                     "Content-Disposition",
                     "attachment;filename=nacos_config_export_" + FILE_TIME.format(ZonedDateTime.now(ZoneOffset.UTC))
