@@ -14,7 +14,8 @@ client.set_options(default_timeout=30, no_snapshot=True)
 
 
 def register(service: str, port: str, weight: str) -> bool:
-    return client.add_naming_instance(service, "127.0.0.1", port, weight=weight, heartbeat_interval=5)
+    # Without a cluster name it registers in "None", but its heartbeats register in DEFAULT after a failover.
+    return client.add_naming_instance(service, "127.0.0.1", port, "DEFAULT", weight=weight, heartbeat_interval=5)
 
 
 def instances(service: str) -> str:
