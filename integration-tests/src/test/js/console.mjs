@@ -118,6 +118,13 @@ const scenarios = {
       }
       if (theme === 'light') await click('Dark');
     }
+    let respond;
+    const delay = new Promise((resolve) => { respond = resolve; });
+    await page.route('**/ListNamespaces*', (route) => delay.then(() => route.continue()));
+    await page.goto(`${base}/ui/#/namespaces`);
+    await page.getByRole('main').getByRole('progressbar', { name: 'Waiting for the server' }).waitFor();
+    respond();
+    await page.unrouteAll({ behavior: 'wait' });
     await page.getByLabel('Language').selectOption('zh');
     await see('审计');
     assert.equal(await page.locator('html').getAttribute('lang'), 'zh');

@@ -149,11 +149,11 @@ function App() {
       <nav aria-label=${t('Pages')}>${visible.map(([path, page]) => html`<a href=${`#/${path}`} aria-current=${path === current ? 'page' : null}>${page[0]}</a>`)}</nav>
       <${Tools} onLogout=${leave} />
     </header>
-    <${Progress} />
     <main id="content" tabindex="-1">
       ${!isConnected && html`<div class="notice" role="status">${t('The connection to the server is broken. The page shows what it knew last and connects again by itself.')}</div>`}
       <${Page} key=${route.join('/')} path=${rest} service=${service} />
       <${Commands} />
+      <${Progress} />
     </main>`;
 }
 
