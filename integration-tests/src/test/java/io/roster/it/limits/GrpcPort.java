@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** One connection to the gRPC port, for messages that are encoded already. */
 final class GrpcPort implements AutoCloseable {
@@ -66,6 +67,7 @@ final class GrpcPort implements AutoCloseable {
         final CompletableFuture<ByteString> first = new CompletableFuture<>();
         final CompletableFuture<Status> end = new CompletableFuture<>();
         final ClientCall<ByteString, ByteString> call;
+        volatile Consumer<ByteString> onNext = message -> {};
 
         private Started(ClientCall<ByteString, ByteString> call) {
             this.call = call;
@@ -79,6 +81,7 @@ final class GrpcPort implements AutoCloseable {
         @Override
         public void onMessage(ByteString message) {
             first.complete(message);
+            onNext.accept(message);
         }
 
         @Override

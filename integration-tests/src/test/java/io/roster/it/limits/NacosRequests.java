@@ -14,6 +14,7 @@ import io.roster.it.Timeouts;
 import io.roster.proto.nacos.Payload;
 import io.roster.server.security.ApiToken;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,17 +37,31 @@ final class NacosRequests {
 
     NacosRequests(GrpcPort grpc) {
         this.grpc = grpc;
-        grpc.start(
-                        SmallServer.OPERATOR,
-                        "BiRequestStream/requestBiStream",
-                        Duration.ofHours(1),
-                        List.of(NacosPayload.setup().toByteString()))
-                .first
-                .join();
+        GrpcPort.Started session = grpc.start(
+                SmallServer.OPERATOR,
+                "BiRequestStream/requestBiStream",
+                Duration.ofHours(1),
+                List.of(NacosPayload.setup().toByteString()));
+        session.onNext = push -> answerDetection(session, push);
+        session.first.join();
         await().atMost(Timeouts.EVENT)
                 .until(() -> send(SmallServer.READER, "HealthCheckRequest", copyFromUtf8("{}"))
                                 .kind()
                         == Response.Kind.ACCEPTED);
+    }
+
+    /** The server ends an idle session that does not answer. */
+    private static void answerDetection(GrpcPort.Started session, ByteString message) {
+        try {
+            Payload push = Payload.parseFrom(message);
+            if (push.getMetadata().getType().equals("ClientDetectionRequest")) {
+                session.call.sendMessage(
+                        NacosPayload.acknowledgement("ClientDetectionResponse", NacosPayload.body(push))
+                                .toByteString());
+            }
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
     }
 
     static Set<String> types() {
