@@ -194,13 +194,15 @@ class ConfigLimitsIT {
     void allContentsTogetherMayBeLargerThanTheHeap() throws Exception {
         int port = RosterProcess.freePorts();
         String filler = "x".repeat(4 << 20);
-        try (RosterProcess first = RosterProcess.startOn(port).openLog();
+        // Only the optimizing compiler has fast digests. This variable overrides the command line.
+        Map<String, String> optimized = Map.of("_JAVA_OPTIONS", "-XX:TieredStopAtLevel=4");
+        try (RosterProcess first = RosterProcess.startOn(port, optimized).openLog();
                 RosterClient client = first.client().build()) {
             for (int i = 0; i < 80; i++) {
                 client.configs().publish("large-" + i % 2, i + filler);
             }
             try (RosterProcess backup = RosterProcess.run(
-                    Map.of(),
+                    optimized,
                     "backup",
                     "all.backup",
                     "--data-dir=" + first.directory().resolve("roster-data"))) {
@@ -208,7 +210,7 @@ class ConfigLimitsIT {
             }
         }
 
-        try (RosterProcess again = RosterProcess.startOn(port);
+        try (RosterProcess again = RosterProcess.startOn(port, optimized);
                 RosterClient client = again.client().build()) {
             assertThat(client.configs().get("large-1").orElseThrow().content()).startsWith("79x");
         }

@@ -90,7 +90,7 @@ class ConsoleIT {
 
     @Test
     void eachRoleSeesWhatItMayDo() throws Exception {
-        String hash = Secured.command(Secured.PASSWORD + '\n', "hash-password").strip();
+        String hash = Secured.passwordHash();
         Path users = Files.writeString(folder.resolve("users.json"), """
                 {"users": [
                   {"name": "reader", "password": "HASH", "grants": [{"role": "read", "namespace": "*"}]},

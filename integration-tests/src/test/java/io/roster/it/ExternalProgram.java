@@ -22,6 +22,10 @@ import java.util.function.Predicate;
  */
 public final class ExternalProgram implements AutoCloseable {
 
+    /** Verifying the bytecode of Nacos, Spring and Dubbo slows their start, and tests nothing of Roster. */
+    private static final List<String> UNVERIFIED =
+            List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-PrintWarnings", "-XX:-BytecodeVerificationRemote");
+
     private final Process process;
     private final List<String> output = new CopyOnWriteArrayList<>();
     private final Thread reader;
@@ -47,7 +51,9 @@ public final class ExternalProgram implements AutoCloseable {
         String classPath = ProgramHome.PROGRAMS.resolve(classes)
                 + File.pathSeparator
                 + ProgramHome.PROGRAMS.resolve(jars).resolve("*");
-        return onClassPath(options, classPath, mainClass, arguments);
+        List<String> all = new ArrayList<>(UNVERIFIED);
+        all.addAll(options);
+        return onClassPath(all, classPath, mainClass, arguments);
     }
 
     /** Starts a Java program with any class path. */

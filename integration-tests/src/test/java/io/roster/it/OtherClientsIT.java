@@ -22,6 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -30,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * workaround in {@code replaced_connections.py}.
  */
 @Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 class OtherClientsIT {
 
     private static final long SOAK_MINUTES = Math.min(Long.getLong("roster.soak.minutes", 0), 60);

@@ -34,6 +34,7 @@ final class SdkProgram {
         Process process = new ProcessBuilder(List.of(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx128m",
+                        "-XX:TieredStopAtLevel=1",
                         "-cp",
                         classPath,
                         SdkProgram.class.getName(),

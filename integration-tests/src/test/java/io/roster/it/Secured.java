@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The files and options of a server with TLS and authentication. The user deployer (password {@code secret}) may write
@@ -21,6 +22,8 @@ public final class Secured {
 
     static final String PASSWORD = "secret";
 
+    private static @Nullable String passwordHash;
+
     private final Path folder;
     private final SelfSignedCertificate server;
     private final SelfSignedCertificate gateway;
@@ -29,7 +32,6 @@ public final class Secured {
         this.folder = folder;
         this.server = SelfSignedCertificate.make(folder, "server");
         this.gateway = SelfSignedCertificate.make(folder, "gateway");
-        String hash = command(PASSWORD + '\n', "hash-password").strip();
         Files.writeString(folder.resolve("users.json"), """
             {
               "users": [
@@ -41,7 +43,15 @@ public final class Secured {
                 {"name": "gateway", "subject": "CN=gateway", "grants": [{"role": "operate", "namespace": "*"}]}
               ]
             }
-            """.replace("HASH", hash));
+            """.replace("HASH", passwordHash()));
+    }
+
+    /** The hash of {@link #PASSWORD}. All tests share it, because each one costs the start of a JVM. */
+    static synchronized String passwordHash() throws IOException, InterruptedException {
+        if (passwordHash == null) {
+            passwordHash = command(PASSWORD + '\n', "hash-password").strip();
+        }
+        return passwordHash;
     }
 
     /** Runs a command of the server program and returns its output. */
