@@ -56,7 +56,7 @@ class UnreadResponsesTest {
                 .port(0)
                 .set(Setting.SHUTDOWN_GRACE, 0)
                 .set(Setting.MAX_UNREAD_BYTES, MAX_UNREAD)
-                // Nobody sends heartbeats.
+                // The test sends no heartbeats.
                 .set(Setting.HEARTBEAT_TIMEOUT, 600_000)
                 .set(Setting.DELETE_TIMEOUT, 900_000)
                 .start();
