@@ -344,7 +344,7 @@ SPDX-License-Identifier: Apache-2.0
             </goals>
             <configuration>
               <target>
-                <copy file="${project.build.directory}/commit" todir="${project.build.outputDirectory}/io/roster/server/operator"
+                <copy file="${project.build.directory}/commit" todir="${project.build.outputDirectory}/io/roster/server/admin/api"
                       overwrite="true"/>
               </target>
             </configuration>

@@ -3,17 +3,17 @@
 package io.roster.server;
 
 import io.roster.proto.storage.v1.Record;
+import io.roster.server.admin.api.ServerVersion;
 import io.roster.server.cluster.Cluster;
 import io.roster.server.cluster.member.MemberList;
 import io.roster.server.cluster.member.MemberSource;
 import io.roster.server.cluster.member.MemberWatcher;
+import io.roster.server.cluster.member.Members;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.durable.DurableStore;
 import io.roster.server.durable.LogPeers;
 import io.roster.server.health.probe.CheckPeers;
-import io.roster.server.operator.Members;
-import io.roster.server.operator.ServerVersion;
 import io.roster.server.security.tls.ServerTls;
 import io.roster.server.security.tls.TlsFiles;
 import io.roster.server.settings.BindFailedException;

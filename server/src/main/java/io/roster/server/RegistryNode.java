@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server;
 
+import io.roster.server.admin.OperatorService;
+import io.roster.server.admin.api.ServerInfo;
+import io.roster.server.admin.metrics.QueryCounts;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientManager;
 import io.roster.server.client.CloseReason;
@@ -15,12 +18,10 @@ import io.roster.server.config.ListeningClients;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.RegistryShard;
+import io.roster.server.durable.Namespaces;
 import io.roster.server.health.heartbeat.HealthCheckScheduler;
 import io.roster.server.health.probe.ActiveChecks;
 import io.roster.server.loop.EventLoop;
-import io.roster.server.operator.Namespaces;
-import io.roster.server.operator.OperatorService;
-import io.roster.server.operator.ServerInfo;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.push.Fanout;
 import io.roster.server.push.Fanouts;
@@ -28,7 +29,6 @@ import io.roster.server.push.Propagation;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.AuthorizedRegistry;
 import io.roster.server.settings.NodeSettings;
-import io.roster.server.telemetry.QueryCounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -3,7 +3,7 @@
 package io.roster.server;
 
 import io.grpc.ServerServiceDefinition;
-import io.roster.server.operator.ServerState;
+import io.roster.server.admin.api.ServerState;
 import io.roster.server.settings.ConfigException;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;

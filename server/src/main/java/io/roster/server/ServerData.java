@@ -2,17 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server;
 
+import io.roster.server.admin.api.ServerVersion;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.HistoryLimits;
 import io.roster.server.durable.DurableCommands;
 import io.roster.server.durable.DurableFiles;
+import io.roster.server.durable.DurableLogView;
 import io.roster.server.durable.DurableStore;
 import io.roster.server.durable.LogPeers;
+import io.roster.server.durable.Namespaces;
 import io.roster.server.durable.UpgradeBackup;
 import io.roster.server.durable.ratis.RatisLog;
-import io.roster.server.operator.DurableLogView;
-import io.roster.server.operator.Namespaces;
-import io.roster.server.operator.ServerVersion;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;
 import java.io.IOException;

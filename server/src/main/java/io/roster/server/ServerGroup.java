@@ -4,12 +4,12 @@ package io.roster.server;
 
 import io.roster.proto.storage.v1.Record;
 import io.roster.server.cluster.member.MemberSource;
+import io.roster.server.cluster.member.Members;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.durable.DurableStore;
 import io.roster.server.durable.LogPeers;
 import io.roster.server.health.probe.CheckPeers;
-import io.roster.server.operator.Members;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

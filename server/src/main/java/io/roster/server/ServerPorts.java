@@ -2,15 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server;
 
+import io.roster.server.admin.api.ServerIdentity;
+import io.roster.server.admin.api.ServerInfo;
+import io.roster.server.admin.api.ServerState;
+import io.roster.server.admin.api.ServerVersion;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.move.Moves;
-import io.roster.server.move.OwnSide;
-import io.roster.server.operator.ServerIdentity;
-import io.roster.server.operator.ServerInfo;
-import io.roster.server.operator.ServerState;
-import io.roster.server.operator.ServerVersion;
+import io.roster.server.migration.mirror.Moves;
+import io.roster.server.migration.mirror.OwnSide;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.settings.BindFailedException;
 import io.roster.server.settings.ResourceLimits;

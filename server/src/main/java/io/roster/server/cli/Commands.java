@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli;
 
+import io.roster.server.admin.api.ServerVersion;
 import io.roster.server.cli.client.ClientCommands;
 import io.roster.server.cli.client.Completion;
 import io.roster.server.files.PrivateFiles;
-import io.roster.server.operator.ServerVersion;
 import io.roster.server.settings.ConfigException;
 import io.roster.server.text.Suggestion;
 import io.roster.server.text.Text;

@@ -16,8 +16,6 @@ import io.roster.server.core.command.NamespaceCommand;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.Namespace;
 import io.roster.server.core.state.Registry;
-import io.roster.server.operator.DurableLogView;
-import io.roster.server.operator.Namespaces;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
-import io.roster.server.operator.DurableLogView;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 

@@ -3,7 +3,6 @@
 package io.roster.server.durable;
 
 import io.roster.server.loop.Threads;
-import io.roster.server.operator.DurableLogView;
 import io.roster.server.storage.NewerVersionException;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol;
 
+import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ContentStore;
-import io.roster.server.operator.ConfigOperations;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol;
 
+import io.roster.server.admin.OperatorService;
+import io.roster.server.admin.metrics.QueryCounts;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.client.ClientManager;
 import io.roster.server.client.ConnectionBasedClient;
@@ -13,14 +15,12 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
-import io.roster.server.operator.OperatorService;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.Fanouts;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.AuthorizedRegistry;
 import io.roster.server.security.Caller;
-import io.roster.server.telemetry.QueryCounts;
 import org.jspecify.annotations.Nullable;
 
 /**

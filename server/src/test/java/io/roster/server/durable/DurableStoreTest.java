@@ -22,7 +22,6 @@ import io.roster.server.core.state.OverrideView;
 import io.roster.server.durable.ratis.RatisLog;
 import io.roster.server.fixture.InstanceText;
 import io.roster.server.fixture.TestNode;
-import io.roster.server.operator.DurableLogView;
 import io.roster.server.outcome.Ack;
 import io.roster.server.security.AccountCommand;
 import io.roster.server.security.UserRole;

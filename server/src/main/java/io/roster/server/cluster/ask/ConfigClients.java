@@ -43,7 +43,7 @@ public final class ConfigClients {
         this.own = own;
     }
 
-    /** See {@link io.roster.server.operator.Members#listening}. */
+    /** See {@link io.roster.server.cluster.member.Members#listening}. */
     public CompletableFuture<Map<String, List<ListeningClient>>> ofOthers(ConfigKey key) {
         return ask(ListeningClientsRequest.newBuilder()
                 .setKey(ConfigMapper.stored(key))
@@ -88,7 +88,7 @@ public final class ConfigClients {
                 .toList();
     }
 
-    /** See {@link io.roster.server.operator.Members#reports}. */
+    /** See {@link io.roster.server.cluster.member.Members#reports}. */
     public CompletableFuture<Map<String, String>> reportsOfOthers(String address, @Nullable ConfigKey key) {
         ClientReportsRequest.Builder request = ClientReportsRequest.newBuilder().setAddress(address);
         if (key != null) {

@@ -48,7 +48,7 @@ public final class MemberChanges {
                 watcher.thread());
     }
 
-    /** Changes the files of all servers; see {@link io.roster.server.operator.Members#change}. */
+    /** Changes the files of all servers; see {@link io.roster.server.cluster.member.Members#change}. */
     public CompletableFuture<List<String>> apply(MemberChange change) {
         return applyHere(change)
                 .thenCompose(unused -> calls.ask(

@@ -3,7 +3,7 @@
 package io.roster.server.cluster.copy;
 
 import io.roster.proto.cluster.v1.Beacon;
-import io.roster.server.operator.MemberView;
+import io.roster.server.cluster.member.MemberView;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;

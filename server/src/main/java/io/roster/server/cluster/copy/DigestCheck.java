@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.copy;
 
-import io.roster.server.operator.MemberView;
+import io.roster.server.cluster.member.MemberView;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.copy;
 
-import io.roster.server.operator.MemberView;
+import io.roster.server.cluster.member.MemberView;
 import java.util.Arrays;
 
 /** The delays that were measured within the last minute, one a second. Used by one thread. */

@@ -5,7 +5,7 @@ package io.roster.server.cluster.copy;
 import io.roster.proto.cluster.v1.Beacon;
 import io.roster.proto.cluster.v1.FeedStart;
 import io.roster.server.cluster.member.Member;
-import io.roster.server.operator.MemberInfo;
+import io.roster.server.cluster.member.MemberInfo;
 
 /** Converts what members report of themselves. Stateless; thread: any. */
 final class MemberMapper {

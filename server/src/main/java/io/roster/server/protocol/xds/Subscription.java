@@ -3,9 +3,9 @@
 package io.roster.server.protocol.xds;
 
 import com.google.rpc.Status;
+import io.roster.server.admin.clients.DiscoveryClientView;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.operator.DiscoveryClientView;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.Receipts;
 import io.roster.server.text.Text;

@@ -4,10 +4,10 @@ package io.roster.server.cluster.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.server.cluster.member.MemberView;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.fixture.InstanceText;
-import io.roster.server.operator.MemberView;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.copy;
 
+import io.roster.server.cluster.member.MemberInfo;
 import io.roster.server.fixture.TestNode;
-import io.roster.server.operator.MemberInfo;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;

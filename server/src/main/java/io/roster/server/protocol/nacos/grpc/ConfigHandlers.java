@@ -4,6 +4,7 @@ package io.roster.server.protocol.nacos.grpc;
 
 import static java.util.Map.entry;
 
+import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigEntry;
@@ -12,7 +13,6 @@ import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
 import io.roster.server.config.GrayVersion;
-import io.roster.server.operator.ConfigOperations;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;

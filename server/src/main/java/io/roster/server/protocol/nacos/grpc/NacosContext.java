@@ -3,7 +3,7 @@
 package io.roster.server.protocol.nacos.grpc;
 
 import com.google.common.net.HostAndPort;
-import io.roster.server.operator.MemberView;
+import io.roster.server.cluster.member.MemberView;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.protocol.nacos.model.InstanceKinds;
 import io.roster.server.protocol.nacos.model.NacosDecoder;

@@ -4,10 +4,10 @@ package io.roster.server.protocol.nacos.grpc;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.common.collect.Iterators;
+import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.operator.ConfigOperations;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.security.Caller;
 import java.io.IOException;

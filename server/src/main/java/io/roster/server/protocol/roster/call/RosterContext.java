@@ -3,7 +3,8 @@
 package io.roster.server.protocol.roster.call;
 
 import io.roster.proto.v1.Have;
-import io.roster.server.operator.MemberView;
+import io.roster.server.admin.api.NativeDecoder;
+import io.roster.server.cluster.member.MemberView;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.push.Outbox;
 import io.roster.server.text.Text;

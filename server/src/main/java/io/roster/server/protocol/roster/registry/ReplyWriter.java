@@ -4,10 +4,10 @@ package io.roster.server.protocol.roster.registry;
 
 import io.roster.proto.v1.Reply;
 import io.roster.proto.v1.ServerMessage;
+import io.roster.server.admin.api.NativeEncoder;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.protocol.roster.call.NativeEncoder;
 import io.roster.server.transport.grpc.EncodedMessage;
 import io.roster.server.transport.grpc.GrpcOutboundStream;
 import org.jspecify.annotations.Nullable;

@@ -3,11 +3,11 @@
 package io.roster.server.protocol.roster.registry;
 
 import io.roster.proto.v1.ListServicesRequest;
+import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.protocol.roster.call.NativeDecoder;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -4,10 +4,10 @@ package io.roster.server.protocol.nacos.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.server.admin.api.ServerState;
+import io.roster.server.cluster.member.Members;
+import io.roster.server.durable.DurableLogView;
 import io.roster.server.fixture.NoHttp2;
-import io.roster.server.operator.DurableLogView;
-import io.roster.server.operator.Members;
-import io.roster.server.operator.ServerState;
 import io.roster.server.protocol.nacos.http.server.HealthCalls;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.Permission;

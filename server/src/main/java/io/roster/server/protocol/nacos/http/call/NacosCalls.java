@@ -4,10 +4,10 @@ package io.roster.server.protocol.nacos.http.call;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.roster.server.admin.OperatorService;
+import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.state.Registry;
-import io.roster.server.operator.ConfigOperations;
-import io.roster.server.operator.OperatorService;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.ProtocolContext;

@@ -4,9 +4,9 @@ package io.roster.server.protocol.nacos.http.config;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
+import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigVersion;
-import io.roster.server.operator.ConfigOperations;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.NamePattern;
 import io.roster.server.transport.http.JsonText;

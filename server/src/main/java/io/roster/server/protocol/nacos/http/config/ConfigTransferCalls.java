@@ -2,6 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http.config;
 
+import io.roster.server.admin.configs.ConfigTransfers;
+import io.roster.server.admin.configs.ConfigTransfers.Effect;
+import io.roster.server.admin.configs.ConfigTransfers.Existing;
+import io.roster.server.admin.configs.ConfigTransfers.Imported;
 import io.roster.server.config.ConfigArchive;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigChange;
@@ -10,10 +14,6 @@ import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigVersion;
-import io.roster.server.operator.ConfigTransfers;
-import io.roster.server.operator.ConfigTransfers.Effect;
-import io.roster.server.operator.ConfigTransfers.Existing;
-import io.roster.server.operator.ConfigTransfers.Imported;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
 import io.roster.server.protocol.nacos.http.call.FormReader;

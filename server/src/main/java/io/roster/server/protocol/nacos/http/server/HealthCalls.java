@@ -3,9 +3,9 @@
 package io.roster.server.protocol.nacos.http.server;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.roster.server.operator.DurableLogView;
-import io.roster.server.operator.Members;
-import io.roster.server.operator.ServerState;
+import io.roster.server.admin.api.ServerState;
+import io.roster.server.cluster.member.Members;
+import io.roster.server.durable.DurableLogView;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.PlainApi;
 import java.util.Map;

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http.server;
 
+import io.roster.server.admin.diagnosis.Explanation;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.operator.Explanation;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
 import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.transport.http.Exchange;

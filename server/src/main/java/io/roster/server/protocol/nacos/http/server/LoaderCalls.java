@@ -9,7 +9,7 @@ import com.google.common.net.HostAndPort;
 import com.google.common.primitives.Doubles;
 import io.roster.server.client.Client;
 import io.roster.server.client.ConnectionBasedClient;
-import io.roster.server.operator.MemberView;
+import io.roster.server.cluster.member.MemberView;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
 import io.roster.server.protocol.nacos.http.call.NacosApi;

@@ -3,11 +3,11 @@
 package io.roster.server.protocol.nacos.http.server;
 
 import com.google.common.base.Suppliers;
+import io.roster.server.admin.metrics.Metrics;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
 import io.roster.server.protocol.nacos.http.call.NacosCalls;
-import io.roster.server.telemetry.Metrics;
 import io.roster.server.text.Text;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;

@@ -4,12 +4,12 @@ package io.roster.server.protocol.nacos.http.server;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.net.InetAddresses;
+import io.roster.server.admin.server.ServerStats;
 import io.roster.server.client.Client;
 import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.IpPortBasedClient;
-import io.roster.server.operator.DurableLogView;
-import io.roster.server.operator.MemberView;
-import io.roster.server.operator.ServerStats;
+import io.roster.server.cluster.member.MemberView;
+import io.roster.server.durable.DurableLogView;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
 import io.roster.server.protocol.nacos.http.call.NacosApi;

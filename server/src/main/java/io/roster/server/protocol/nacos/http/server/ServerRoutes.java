@@ -9,7 +9,7 @@ import static io.roster.server.security.Permission.OPTIONAL;
 import static io.roster.server.security.Permission.READ_ALL;
 import static io.roster.server.security.Permission.READ_ANY;
 
-import io.roster.server.operator.ServerInfo;
+import io.roster.server.admin.api.ServerInfo;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
 import io.roster.server.protocol.nacos.http.call.NacosApi;
 import io.roster.server.protocol.nacos.http.call.RouteGroup;

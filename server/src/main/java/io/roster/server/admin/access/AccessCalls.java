@@ -1,0 +1,136 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.access;
+
+import com.google.common.collect.Lists;
+import io.roster.proto.v1.CreateTokenResponse;
+import io.roster.proto.v1.Grant;
+import io.roster.proto.v1.ListPrincipalsResponse;
+import io.roster.proto.v1.ListUserRolesResponse;
+import io.roster.proto.v1.OperatorGrpc;
+import io.roster.proto.v1.Principal;
+import io.roster.server.admin.api.UnaryMethods;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.Accounts;
+import io.roster.server.security.PrincipalView;
+import io.roster.server.security.Role;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The calls of the Operator service about users and tokens. Thread: any. */
+public final class AccessCalls {
+
+    private static final String ALL_CONFIGS = "*";
+
+    private AccessCalls() {}
+
+    public static void addTo(UnaryMethods methods, AccessOperations operations) {
+        methods.now(
+                OperatorGrpc.getListPrincipalsMethod(),
+                (request, caller) -> ListPrincipalsResponse.newBuilder()
+                        .addAllPrincipals(Lists.transform(operations.principals(caller), AccessCalls::message))
+                        .build());
+        methods.now(OperatorGrpc.getListUserRolesMethod(), (request, caller) -> roles(operations.accounts(caller)));
+        methods.empty(OperatorGrpc.getSetUserMethod(), (user, caller) -> {
+            var grants = grants(user.getGrantsList());
+            String password = user.hasPassword() ? user.getPassword() : null;
+            return operations.change(
+                    caller,
+                    "SetUser",
+                    user.getName(),
+                    editor -> editor.setUser(user.getName(), password, grants, user.getRolesList()));
+        });
+        methods.empty(
+                OperatorGrpc.getDeleteUserMethod(),
+                (user, caller) -> operations.change(
+                        caller, "DeleteUser", user.getName(), editor -> editor.deleteUser(user.getName())));
+        methods.empty(OperatorGrpc.getSetUserRoleMethod(), (request, caller) -> {
+            String name = request.getRole().getName();
+            var grants = grants(request.getRole().getGrantsList());
+            return operations.change(caller, "SetUserRole", name, editor -> editor.editRole(name, present -> grants));
+        });
+        methods.empty(
+                OperatorGrpc.getDeleteUserRoleMethod(),
+                (role, caller) -> operations.change(
+                        caller, "DeleteUserRole", role.getName(), editor -> editor.deleteRole(role.getName())));
+        methods.later(OperatorGrpc.getCreateTokenMethod(), (request, caller) -> {
+            var grants = grants(request.getGrantsList());
+            return operations
+                    .change(
+                            caller,
+                            "CreateToken",
+                            request.getName(),
+                            editor -> editor.createToken(request.getName(), grants))
+                    .thenApply(token -> CreateTokenResponse.newBuilder()
+                            .setToken(token.secret())
+                            .build());
+        });
+        methods.empty(
+                OperatorGrpc.getDeleteTokenMethod(),
+                (token, caller) -> operations.change(
+                        caller, "DeleteToken", token.getName(), editor -> editor.deleteToken(token.getName())));
+    }
+
+    private static ListUserRolesResponse roles(Accounts accounts) {
+        ListUserRolesResponse.Builder response = ListUserRolesResponse.newBuilder();
+        for (var role : accounts.roles()) {
+            response.addRolesBuilder()
+                    .setName(role.name())
+                    .addAllGrants(Lists.transform(role.grants(), AccessCalls::message));
+        }
+        return response.build();
+    }
+
+    private static Principal message(PrincipalView view) {
+        Principal.Builder message = Principal.newBuilder()
+                .setName(view.name())
+                .setKind(Principal.Kind.valueOf("KIND_" + view.kind().name()))
+                .addAllRoles(view.roles())
+                .setInUsersFile(view.isInFile());
+        view.grants().forEach(grant -> message.addGrants(message(grant)));
+        return message.build();
+    }
+
+    private static Grant message(io.roster.server.security.Grant grant) {
+        Grant.Builder message = Grant.newBuilder()
+                .setRole(Grant.Role.valueOf("ROLE_" + grant.role().name()))
+                .setNamespace(grant.namespace())
+                .setServicePrefix(grant.servicePrefix());
+        if (grant.scope() == io.roster.server.security.Grant.Scope.CONFIGS) {
+            message.setConfigPrefix(grant.prefix().isEmpty() ? ALL_CONFIGS : grant.prefix());
+        }
+        return message.build();
+    }
+
+    private static List<io.roster.server.security.Grant> grants(List<Grant> messages) {
+        List<io.roster.server.security.Grant> grants = new ArrayList<>();
+        for (Grant message : messages) {
+            Role role = switch (message.getRole()) {
+                case ROLE_READ -> Role.READ;
+                case ROLE_WRITE -> Role.WRITE;
+                case ROLE_OPERATE -> Role.OPERATE;
+                case ROLE_UNSPECIFIED, UNRECOGNIZED ->
+                    throw RegistryException.invalid(
+                            "grants.role", message.getRoleValue(), "ROLE_READ, ROLE_WRITE or ROLE_OPERATE");
+            };
+            String config = message.getConfigPrefix();
+            if (!config.isEmpty() && !message.getServicePrefix().isEmpty()) {
+                throw RegistryException.invalid("grants.config_prefix", config, "no service_prefix at the same time");
+            }
+            String prefix = io.roster.server.security.Grant.prefixOf(config + message.getServicePrefix());
+            if (prefix == null || message.getServicePrefix().strip().equals("*")) {
+                throw RegistryException.invalid(
+                        config.isEmpty() ? "grants.service_prefix" : "grants.config_prefix",
+                        config + message.getServicePrefix(),
+                        io.roster.server.security.Grant.PREFIXES + "; none for all");
+            }
+            String namespace = message.getNamespace().strip();
+            grants.add(
+                    config.isEmpty()
+                            ? new io.roster.server.security.Grant(role, namespace, prefix)
+                            : new io.roster.server.security.Grant(
+                                    role, namespace, io.roster.server.security.Grant.Scope.CONFIGS, prefix));
+        }
+        return grants;
+    }
+}

@@ -1,0 +1,66 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.access;
+
+import io.roster.server.outcome.Futures;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.AccessControl;
+import io.roster.server.security.AccountEditor;
+import io.roster.server.security.Accounts;
+import io.roster.server.security.Caller;
+import io.roster.server.security.PrincipalView;
+import io.roster.server.security.Role;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * The operations about users and tokens. Each method authorizes its caller first; a refusal is thrown as a
+ * {@link RegistryException}. Thread: any; no method blocks.
+ */
+public final class AccessOperations {
+
+    private final AccessControl access;
+
+    public AccessOperations(AccessControl access) {
+        this.access = access;
+    }
+
+    /** All users, tokens and certificates. */
+    public List<PrincipalView> principals(Caller caller) {
+        access.authorizeAll(caller, Role.OPERATE, "ListPrincipals");
+        return access.principals();
+    }
+
+    /** The durable accounts and roles. */
+    public Accounts accounts(Caller caller) {
+        access.authorizeAll(caller, Role.OPERATE, "ListUserRoles");
+        return access.isOn() ? access.editor().accounts() : Accounts.NONE;
+    }
+
+    /**
+     * Changes users, tokens or roles. The streams of a removed user or token end.
+     *
+     * @param action the name of the call, for the audit log
+     * @param name the user, token or role
+     */
+    public <T> CompletableFuture<T> change(
+            Caller caller, String action, String name, Function<AccountEditor, CompletableFuture<T>> change) {
+        access.authorizeAll(caller, Role.OPERATE, action);
+        return audited(caller, action, name, change.apply(access.editor()));
+    }
+
+    /** Gives the caller another password; this needs no permission. */
+    public CompletableFuture<Void> setOwnPassword(Caller caller, String action, String password) {
+        String name = caller.authenticatedName();
+        return audited(caller, action, name, access.editor().setOwnPassword(name, password));
+    }
+
+    private <T> CompletableFuture<T> audited(Caller caller, String action, String name, CompletableFuture<T> change) {
+        return change.whenComplete((done, failure) -> access.auditOperation(
+                caller,
+                action,
+                name,
+                failure == null ? "OK" : String.valueOf(Futures.cause(failure).getMessage())));
+    }
+}

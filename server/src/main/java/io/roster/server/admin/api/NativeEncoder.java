@@ -1,0 +1,272 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.api;
+
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.WireFormat;
+import io.roster.proto.v1.Diff;
+import io.roster.proto.v1.Reply;
+import io.roster.proto.v1.ServerMessage;
+import io.roster.proto.v1.ServiceRef;
+import io.roster.proto.v1.Snapshot;
+import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.LargeValue;
+import io.roster.server.core.model.SelectedInstances;
+import io.roster.server.core.model.ServiceDiff;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.core.model.View;
+import io.roster.server.push.Encoder;
+import io.roster.server.push.PushProtocol;
+import io.roster.server.transport.grpc.EncodedMessage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes lists and differences for the native protocol. Each list is encoded once; pushes, replies to queries and
+ * unary responses share the bytes. A list of more than {@value #PART_BYTES} bytes is split into several messages for clients
+ * that accept parts, because clients limit the size of a message. Stateless; thread: any.
+ */
+public final class NativeEncoder implements Encoder {
+
+    /** For clients that join the parts of a long list. */
+    private static final NativeEncoder IN_PARTS = new NativeEncoder(true);
+
+    /** For other clients: each list is one message. */
+    private static final NativeEncoder WHOLE = new NativeEncoder(false);
+
+    /** The size at which a part of a list ends. The smallest limit of clients is 4 MiB. */
+    private static final int PART_BYTES = 1 << 20;
+
+    private static final byte[] NONE = new byte[0];
+
+    /** The encoded field that marks a Snapshot as sent during startup grace; it may precede the others. */
+    private static final byte[] STARTUP_GRACE =
+            Snapshot.newBuilder().setStartupGrace(true).build().toByteArray();
+
+    private final boolean inParts;
+
+    private NativeEncoder(boolean inParts) {
+        this.inParts = inParts;
+    }
+
+    /** The encoder for a client that joins the parts of a long list, or that does not. */
+    public static NativeEncoder of(boolean acceptsParts) {
+        return acceptsParts ? IN_PARTS : WHOLE;
+    }
+
+    @Override
+    public PushProtocol protocol() {
+        return PushProtocol.ROSTER;
+    }
+
+    /** The key of an encoded list in the cache of its snapshot. */
+    private record ListKey(View view, boolean inParts) {}
+
+    /** An encoded list: one Snapshot message, or several parts. */
+    private record EncodedList(List<EncodedMessage> parts) implements LargeValue {
+
+        @Override
+        public int bytes() {
+            return parts.stream().mapToInt(EncodedMessage::length).sum();
+        }
+
+        /** One message for each part, linked. */
+        EncodedMessage messages(UnaryOperator<EncodedMessage> message) {
+            EncodedMessage next = null;
+            for (int i = parts.size() - 1; i >= 0; i--) {
+                next = message.apply(parts.get(i)).followedBy(next);
+            }
+            return Objects.requireNonNull(next);
+        }
+    }
+
+    @Override
+    public EncodedMessage full(ServiceSnapshot snapshot, View view) {
+        return encodedList(snapshot, view, inParts)
+                .messages(part -> part.withHead(head(ServerMessage.SNAPSHOT_FIELD_NUMBER, part.length())));
+    }
+
+    @Override
+    public EncodedMessage fullDuringStartupGrace(ServiceSnapshot snapshot, View view) {
+        return encodedList(snapshot, view, inParts).messages(part -> {
+            byte[] head = head(ServerMessage.SNAPSHOT_FIELD_NUMBER, STARTUP_GRACE.length + part.length());
+            byte[] flagged = Arrays.copyOf(head, head.length + STARTUP_GRACE.length);
+            System.arraycopy(STARTUP_GRACE, 0, flagged, head.length, STARTUP_GRACE.length);
+            return part.withHead(flagged);
+        });
+    }
+
+    /** A difference that is longer than a part of a list is replaced by the list. */
+    @Override
+    public @Nullable EncodedMessage diff(ServiceDiff change) {
+        SelectedInstances listing = change.to().select(change.view());
+        Diff.Builder diff = Diff.newBuilder()
+                .setService(ref(change.to().service()))
+                .setEpoch(change.to().epoch())
+                .setFromRevision(change.fromRevision())
+                .setToRevision(change.to().revision())
+                .setDigest(listing.digest())
+                .setProtected(listing.isProtected())
+                .setSelfPreservation(change.to().isSelfPreserving());
+        if (!change.view().isAll()) {
+            diff.setView(view(change.view()));
+        }
+        change.upserted().forEach(instance -> diff.addUpserted(instance(instance)));
+        change.removed().forEach(key -> diff.addRemoved(key(key)));
+        byte[] encoded = ServerMessage.newBuilder().setDiff(diff).build().toByteArray();
+        return encoded.length > PART_BYTES ? null : EncodedMessage.shared(encoded);
+    }
+
+    /** A list as the response to a unary call. */
+    public static EncodedMessage list(ServiceSnapshot snapshot, View view) {
+        return encodedList(snapshot, view, false).parts().get(0);
+    }
+
+    /**
+     * The reply to a successful request. It is by far the most frequent message, so it is encoded without a message
+     * object.
+     */
+    public static EncodedMessage ok(long requestId, long revision) {
+        return new EncodedMessage(replyHead(requestId, revision, 0, 0), NONE);
+    }
+
+    /** A list as the reply to a query on a stream. */
+    public EncodedMessage reply(long requestId, ServiceSnapshot snapshot, View view) {
+        return encodedList(snapshot, view, inParts).messages(part -> {
+            int listHead = CodedOutputStream.computeTagSize(Reply.SNAPSHOT_FIELD_NUMBER)
+                    + CodedOutputStream.computeUInt32SizeNoTag(part.length());
+            return part.withPlainHead(replyHead(requestId, snapshot.revision(), listHead, part.length()));
+        });
+    }
+
+    /**
+     * The bytes of an OK reply up to its list.
+     *
+     * @param listHead the length of the list's tag and length prefix, or 0 for a reply without a list
+     */
+    private static byte[] replyHead(long requestId, long revision, int listHead, int listLength) {
+        int own = CodedOutputStream.computeUInt64Size(Reply.REQUEST_ID_FIELD_NUMBER, requestId)
+                + CodedOutputStream.computeEnumSize(Reply.CODE_FIELD_NUMBER, Reply.Code.CODE_OK_VALUE)
+                + CodedOutputStream.computeUInt64Size(Reply.REVISION_FIELD_NUMBER, revision);
+        int length = own + listHead + listLength;
+        byte[] head = new byte
+                [CodedOutputStream.computeTagSize(ServerMessage.REPLY_FIELD_NUMBER)
+                        + CodedOutputStream.computeUInt32SizeNoTag(length)
+                        + own
+                        + listHead];
+        try {
+            CodedOutputStream output = CodedOutputStream.newInstance(head);
+            output.writeTag(ServerMessage.REPLY_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+            output.writeUInt32NoTag(length);
+            output.writeUInt64(Reply.REQUEST_ID_FIELD_NUMBER, requestId);
+            output.writeEnum(Reply.CODE_FIELD_NUMBER, Reply.Code.CODE_OK_VALUE);
+            output.writeUInt64(Reply.REVISION_FIELD_NUMBER, revision);
+            if (listHead > 0) {
+                output.writeTag(Reply.SNAPSHOT_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+                output.writeUInt32NoTag(listLength);
+            }
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+        return head;
+    }
+
+    private static EncodedList encodedList(ServiceSnapshot snapshot, View view, boolean inParts) {
+        EncodedList list =
+                snapshot.derived(view).get(new ListKey(view, true), () -> encode(snapshot, view, PART_BYTES));
+        return inParts || list.parts().size() == 1
+                ? list
+                : snapshot.derived(view).get(new ListKey(view, false), () -> encode(snapshot, view, Integer.MAX_VALUE));
+    }
+
+    private static EncodedList encode(ServiceSnapshot snapshot, View view, int partBytes) {
+        SelectedInstances listing = snapshot.select(view);
+        List<EncodedMessage> parts = new ArrayList<>(1);
+        Snapshot.Builder part = start(snapshot, view, listing);
+        long bytes = 0;
+        for (Instance instance : listing.instances()) {
+            io.roster.proto.v1.Instance message = instance(instance);
+            if (bytes + message.getSerializedSize() > partBytes) {
+                parts.add(EncodedMessage.shared(part.setMore(true).build().toByteArray()));
+                part = start(snapshot, view, listing);
+                bytes = 0;
+            }
+            part.addInstances(message);
+            bytes += message.getSerializedSize();
+        }
+        parts.add(EncodedMessage.shared(part.build().toByteArray()));
+        return new EncodedList(List.copyOf(parts));
+    }
+
+    private static Snapshot.Builder start(ServiceSnapshot snapshot, View view, SelectedInstances listing) {
+        Snapshot.Builder message = Snapshot.newBuilder()
+                .setService(ref(snapshot.service()))
+                .setEpoch(snapshot.epoch())
+                .setRevision(snapshot.revision())
+                .setDigest(listing.digest())
+                .setProtected(listing.isProtected())
+                .setSelfPreservation(snapshot.isSelfPreserving());
+        if (!view.isAll()) {
+            message.setView(view(view));
+        }
+        return message;
+    }
+
+    /** The tag and the length prefix of an embedded message. */
+    private static byte[] head(int field, int length) {
+        int size = CodedOutputStream.computeTagSize(field) + CodedOutputStream.computeUInt32SizeNoTag(length);
+        byte[] head = new byte[size];
+        try {
+            CodedOutputStream output = CodedOutputStream.newInstance(head);
+            output.writeTag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+            output.writeUInt32NoTag(length);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+        return head;
+    }
+
+    public static ServiceRef ref(ServiceName name) {
+        return ServiceRef.newBuilder()
+                .setNamespace(name.namespace())
+                .setGroup(name.group())
+                .setName(name.name())
+                .build();
+    }
+
+    public static io.roster.proto.v1.View view(View view) {
+        return io.roster.proto.v1.View.newBuilder()
+                .addAllClusters(view.clusters())
+                .setHealthyOnly(view.healthyOnly())
+                .build();
+    }
+
+    public static io.roster.proto.v1.InstanceKey key(InstanceKey key) {
+        return io.roster.proto.v1.InstanceKey.newBuilder()
+                .setIp(key.ip())
+                .setPort(key.port())
+                .setCluster(key.cluster())
+                .build();
+    }
+
+    public static io.roster.proto.v1.Instance instance(Instance instance) {
+        return io.roster.proto.v1.Instance.newBuilder()
+                .setIp(instance.key().ip())
+                .setPort(instance.key().port())
+                .setCluster(instance.key().cluster())
+                .setWeight(instance.weight())
+                .setEnabled(instance.isEnabled())
+                .setHealthy(instance.isHealthy())
+                .setEphemeral(!instance.isPersistent())
+                .putAllMetadata(instance.metadata())
+                .build();
+    }
+}

@@ -1,0 +1,11 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.api;
+
+/**
+ * Identifies a running server.
+ *
+ * @param serverId the same until the server stops; another after a restart
+ * @param version the version of the program
+ */
+public record ServerIdentity(String serverId, String version) {}

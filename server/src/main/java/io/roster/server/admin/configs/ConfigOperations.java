@@ -1,0 +1,371 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.configs;
+
+import io.roster.server.cluster.member.Members;
+import io.roster.server.config.ConfigChange;
+import io.roster.server.config.ConfigCommand;
+import io.roster.server.config.ConfigEntry;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ConfigListener;
+import io.roster.server.config.ConfigQuota;
+import io.roster.server.config.ConfigRules;
+import io.roster.server.config.ConfigState;
+import io.roster.server.config.ConfigStore;
+import io.roster.server.config.ConfigSyntax;
+import io.roster.server.config.ConfigVersion;
+import io.roster.server.config.ListeningClient;
+import io.roster.server.config.ListeningClients;
+import io.roster.server.files.PrivateFiles;
+import io.roster.server.loop.Threads;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Futures;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.AccessControl;
+import io.roster.server.security.Caller;
+import io.roster.server.security.Role;
+import io.roster.server.text.Text;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The operations about configurations, the same for every protocol. Each method authorizes its caller first; a refusal is
+ * thrown as a {@link RegistryException}. Thread: any; no method blocks.
+ */
+public final class ConfigOperations {
+
+    /** Contents that wait for the disk. */
+    private static final int MAX_READS = 10_000;
+
+    /** Calls that wait because others look through all configurations. */
+    private static final int MAX_SEARCHES = 1_000;
+
+    /** The most contents that wait for a check of their syntax. */
+    private static final int MAX_CHECKS = 10_000;
+
+    /** The most characters in them. Each request is in memory with its text and its bytes until the check is done. */
+    private static final long MAX_CHECKED_LENGTH = Math.max(
+            ConfigRules.MAX_CONTENT_BYTES,
+            Math.min(100 << 20, Runtime.getRuntime().maxMemory() / 16));
+
+    private final ConfigStore store;
+    private final AccessControl access;
+    private final ListeningClients clients;
+    private final Members members;
+    private final ConfigTransfers transfers = new ConfigTransfers(this);
+    private final LongAdder changes = new LongAdder();
+    private final LongAdder reads = new LongAdder();
+
+    /** Reads contents that are not in memory. */
+    private final Executor disk = threads("roster-config", 2, MAX_READS, "reads that wait");
+
+    /** Answers calls that look through many configurations. */
+    private final Executor searches = threads("roster-config-search", 2, MAX_SEARCHES, "searches that wait");
+
+    /** Checks the syntax of contents. This takes long for some, so other contents are read meanwhile. */
+    private final Executor syntax = threads("roster-syntax", 1, MAX_CHECKS, "contents that wait for a check");
+
+    /** The characters of the contents that wait for a check. */
+    private final AtomicLong checkedLength = new AtomicLong();
+
+    /**
+     * @param clients the clients of this server that listen to configurations
+     */
+    public ConfigOperations(ConfigStore store, AccessControl access, ListeningClients clients, Members members) {
+        this.store = store;
+        this.access = access;
+        this.clients = clients;
+        this.members = members;
+        store.listen(clients);
+    }
+
+    /**
+     * Threads that end when they have nothing to do. If too many tasks are waiting, another one is refused with a
+     * RegistryException.
+     *
+     * @param waiting describes the tasks that wait
+     */
+    static Executor threads(String name, int count, int mostWaiting, String waiting) {
+        return Threads.pool(name, count, mostWaiting, (task, full) -> {
+            throw RegistryException.exhausted(waiting, mostWaiting, "try again later");
+        });
+    }
+
+    /** For calls that look through many configurations: an event loop would not do its other work meanwhile. */
+    public Executor searches() {
+        return searches;
+    }
+
+    private static String name(ConfigKey key) {
+        return key.group() + '/' + key.dataId();
+    }
+
+    /** Checks that a caller has a role on a configuration and, for a read, that this server has the data. */
+    public void authorize(Caller caller, Role role, ConfigKey key, String action) {
+        access.authorizeConfig(caller, role, key.namespace(), name(key), action);
+        if (role == Role.READ) {
+            store.checkPresent();
+        }
+    }
+
+    /** Checks that a caller has a role on some configurations of a namespace, before a long request is read. */
+    public void authorizeSome(Caller caller, Role role, String namespace, String action) {
+        access.authorizeSomeConfig(caller, role, namespace, action);
+    }
+
+    /** Tests whether a caller may read a configuration. Each test uses the present permissions. */
+    public Predicate<ConfigKey> readable(Caller caller) {
+        store.checkPresent();
+        return key -> access.mayConfig(caller, Role.READ, key.namespace(), name(key));
+    }
+
+    /** The configurations of a namespace that exist and that the caller may read, in order. Not for an event loop. */
+    public Stream<ConfigEntry> readable(Caller caller, String namespace) {
+        Predicate<ConfigKey> readable = readable(caller);
+        return store.configs().ofNamespace(namespace).stream()
+                .filter(entry -> entry.current() != null && readable.test(entry.key()));
+    }
+
+    /** A configuration, or null if there is none. */
+    public @Nullable ConfigEntry find(Caller caller, ConfigKey key, String action) {
+        authorize(caller, Role.READ, key, action);
+        return store.configs().find(key);
+    }
+
+    /** The same for a program that reads it: the configuration may be inherited. */
+    public @Nullable ConfigEntry findOrInherit(Caller caller, ConfigKey key, String action) {
+        authorize(caller, Role.READ, key, action);
+        return store.configs().findOrInherit(key);
+    }
+
+    /** The namespaces that have configurations, sorted. */
+    public List<String> namespaces(int most) {
+        List<String> found = new ArrayList<>();
+        Iterator<ConfigEntry> rest = store.configs().all().iterator();
+        while (rest.hasNext() && found.size() < most) {
+            String namespace = rest.next().key().namespace();
+            // Removed configurations stay for their history.
+            if (count(namespace) > 0) {
+                found.add(namespace);
+            }
+            rest = store.configs()
+                    .after(new ConfigKey(namespace + '\0', "", ""))
+                    .iterator();
+        }
+        return found;
+    }
+
+    /** How many configurations a namespace has. */
+    public int count(String namespace) {
+        return store.configs().count(namespace, "");
+    }
+
+    /** All configurations. The caller of this method must test each with {@link #readable}. */
+    public ConfigState all() {
+        return store.configs();
+    }
+
+    /** The content of a version. Fails with INTERNAL if its file is damaged. */
+    public CompletableFuture<byte[]> content(ConfigVersion version) {
+        reads.increment();
+        byte[] cached = store.configs().contents().cached(version.digest());
+        return cached != null
+                ? CompletableFuture.completedFuture(cached)
+                : CompletableFuture.supplyAsync(() -> read(version), disk);
+    }
+
+    /**
+     * The same on the caller's thread, which waits for the disk.
+     *
+     * @throws RegistryException INTERNAL if the file is damaged
+     */
+    public byte[] read(ConfigVersion version) {
+        try {
+            return store.configs().contents().read(version.digest());
+        } catch (IOException unreadable) {
+            throw RegistryException.of(
+                    RegistryException.Code.INTERNAL,
+                    "the content of a configuration cannot be read: " + PrivateFiles.problem(unreadable));
+        }
+    }
+
+    /** Describes a change that a caller makes now. Its time decides which versions of all configurations are too old. */
+    public ConfigChange change(Caller caller, String message) {
+        return new ConfigChange(caller.authenticatedName(), Text.host(caller.from()), message, members.wallClockMs());
+    }
+
+    /** The same for a change that the server makes for an author. */
+    public ConfigChange changeOfServer(String author, String message) {
+        return new ConfigChange(author, "", message, members.wallClockMs());
+    }
+
+    /** Changes one configuration. The change is recorded in the audit log. */
+    public void execute(Caller caller, ConfigKey key, String action, ConfigCommand command, Ack<@Nullable Void> ack) {
+        authorize(caller, Role.WRITE, key, action);
+        executeAudited(caller, action, key.toString(), withAttributes(command), Ack.keyed(ack.requestKey(), outcome -> {
+            changes.add(outcome.refusal() == null ? 1 : 0);
+            ack.done(outcome);
+        }));
+    }
+
+    /** A change that the server makes itself. Fails with its refusal. */
+    public CompletableFuture<?> execute(ConfigCommand command) {
+        return Futures.<@Nullable Void>applied(ack -> store.execute(command, ack));
+    }
+
+    /** A new gray version has the attributes of its configuration, as far as the command names no others. */
+    private ConfigCommand withAttributes(ConfigCommand command) {
+        if (!(command instanceof ConfigCommand.Publish gray) || gray.gray().isEmpty()) {
+            return command;
+        }
+        ConfigEntry entry = all().find(gray.key());
+        ConfigVersion current = entry == null || entry.gray(gray.gray()) != null ? null : entry.current();
+        return current == null
+                ? command
+                : new ConfigCommand.Publish(
+                        gray.key(),
+                        gray.gray(),
+                        gray.rule(),
+                        gray.content(),
+                        current.attributes().with(gray.attributes()).asPatch(),
+                        gray.condition(),
+                        gray.change());
+    }
+
+    /** A removal as in Nacos: of one version only. */
+    public ConfigCommand removalOfOne(ConfigKey key, String gray, ConfigChange change) {
+        ConfigEntry entry = all().find(key);
+        // Older servers know the command without the flag.
+        boolean keepsGray = gray.isEmpty() && entry != null && !entry.grays().isEmpty();
+        return new ConfigCommand.Remove(
+                key, ConfigRules.removedGray(gray), ConfigCommand.Condition.NONE, change, keepsGray);
+    }
+
+    /** The quotas of the namespaces and groups that a caller may read, sorted. */
+    public List<ConfigQuota> quotas(Caller caller, String action) {
+        access.authorizeAny(caller, Role.READ, action);
+        Predicate<ConfigKey> readable = readable(caller);
+        return store.configs().quotas().stream()
+                .filter(quota -> readable.test(quota.scope()))
+                .toList();
+    }
+
+    /** Sets a quota, or removes it if it limits nothing. The change is recorded in the audit log. */
+    public CompletableFuture<?> setQuota(Caller caller, String action, ConfigQuota quota) {
+        access.authorizeAll(caller, Role.OPERATE, action);
+        ConfigCommand command = new ConfigCommand.SetQuota(ConfigRules.quota(quota));
+        return Futures.<@Nullable Void>applied(ack -> executeAudited(caller, action, quota.toString(), command, ack));
+    }
+
+    private void executeAudited(
+            Caller caller, String action, String subject, ConfigCommand command, Ack<@Nullable Void> ack) {
+        store.execute(command, Ack.keyed(ack.requestKey(), outcome -> {
+            access.auditOperation(caller, action, subject, outcome.text());
+            ack.done(outcome);
+        }));
+    }
+
+    /**
+     * Changes several configurations together, or none. The caller of this method must have authorized each of them. Fails with
+     * the refusal; completes with the revision of the changes.
+     *
+     * @param namespace the one of all these configurations, for the audit log
+     */
+    CompletableFuture<Long> executeAll(Caller caller, String namespace, String action, List<ConfigCommand> commands) {
+
+        String subject = commands.size() + " configurations in " + namespace;
+        return Futures.<@Nullable Void>applied(
+                        ack -> executeAudited(caller, action, subject, new ConfigCommand.Batch(commands), ack))
+                .thenApply(outcome -> {
+                    changes.add(commands.size());
+                    return outcome.revision();
+                });
+    }
+
+    /** The configurations in numbers. Needs no permission. */
+    public ConfigStats stats() {
+        return new ConfigStats(store.configs().count(), changes.sum(), reads.sum(), clients.counts());
+    }
+
+    /** Copies configurations out of the server and into it. */
+    public ConfigTransfers transfers() {
+        return transfers;
+    }
+
+    /** The first mistake in the syntax of a content, or an empty text. */
+    public CompletableFuture<String> syntaxProblem(String type, String content) {
+        int length = content.length();
+        if (checkedLength.addAndGet(length) > MAX_CHECKED_LENGTH) {
+            checkedLength.addAndGet(-length);
+            throw RegistryException.exhausted(
+                    "characters that wait for a check", MAX_CHECKED_LENGTH, "try again later, or do without the check");
+        }
+        try {
+            return CompletableFuture.supplyAsync(
+                            () -> Objects.requireNonNullElse(ConfigSyntax.problem(type, content), ""), syntax)
+                    .whenComplete((problem, failure) -> checkedLength.addAndGet(-length));
+        } catch (RegistryException full) {
+            checkedLength.addAndGet(-length);
+            throw full;
+        }
+    }
+
+    /** The clients of this server that listen to configurations. Each protocol adds its own. */
+    public ListeningClients clients() {
+        return clients;
+    }
+
+    /** The clients of all servers that listen to a configuration, by the names of their servers. */
+    public CompletableFuture<Map<String, List<ListeningClient>>> listening(
+            Caller caller, ConfigKey key, String action) {
+        authorize(caller, Role.OPERATE, key, action);
+        return listening(key);
+    }
+
+    /** The same for use within the server. Needs no permission. */
+    public CompletableFuture<Map<String, List<ListeningClient>>> listening(ConfigKey key) {
+        return members.listening(key).thenApply(others -> {
+            Map<String, List<ListeningClient>> all = new LinkedHashMap<>();
+            all.put("", clients.of(key));
+            all.putAll(others);
+            return all;
+        });
+    }
+
+    /**
+     * What the clients at an address report about themselves; see {@link ListeningClients#reports}.
+     *
+     * @param isWholeCluster whether to ask the clients of all servers, or only those of this one
+     */
+    public CompletableFuture<Map<String, String>> reports(
+            Caller caller, String address, @Nullable ConfigKey key, boolean isWholeCluster, String action) {
+        access.authorizeAll(caller, Role.OPERATE, action);
+        if (key != null) {
+            authorize(caller, Role.READ, key, action);
+        }
+        CompletableFuture<Map<String, String>> own = clients.reports(address, key);
+        return isWholeCluster
+                ? own.thenCombine(members.reports(address, key), (mine, others) -> {
+                    mine.putAll(others);
+                    return mine;
+                })
+                : own;
+    }
+
+    /** Adds a listener for all changes. */
+    public void listen(ConfigListener listener) {
+        store.listen(listener);
+    }
+}

@@ -1,0 +1,239 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.configs;
+
+import io.roster.server.config.ConfigArchive;
+import io.roster.server.config.ConfigAttributes;
+import io.roster.server.config.ConfigChange;
+import io.roster.server.config.ConfigCommand;
+import io.roster.server.config.ConfigEntry;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ConfigRules;
+import io.roster.server.config.ConfigSyntax;
+import io.roster.server.config.ConfigVersion;
+import io.roster.server.config.ContentDigest;
+import io.roster.server.outcome.Futures;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.Caller;
+import io.roster.server.security.Role;
+import io.roster.server.text.Text;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Copies configurations out of the server and into it. Thread: any; no method waits. */
+public final class ConfigTransfers {
+
+    /** Archives are written in memory, so the longest one depends on the size of the heap. */
+    private static final int MAX_ARCHIVE_BYTES =
+            (int) Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 16);
+
+    private static final int MAX_EXPORTS = 10;
+
+    /** Archives that wait are in memory, too. */
+    private static final int MAX_IMPORTS = Math.max(1, Math.min(10, MAX_ARCHIVE_BYTES / ConfigRules.MAX_CONTENT_BYTES));
+
+    private final ConfigOperations configs;
+
+    /** Writes one archive at a time. */
+    private final Executor archives = ConfigOperations.threads("roster-export", 1, MAX_EXPORTS, "exports that wait");
+
+    /** Reads one archive at a time. */
+    private final Executor imports = ConfigOperations.threads("roster-import", 1, MAX_IMPORTS, "imports that wait");
+
+    ConfigTransfers(ConfigOperations configs) {
+        this.configs = configs;
+    }
+
+    /** What happens to configurations that exist already with another content. */
+    public enum Existing {
+        /** Nothing is published at all. */
+        REFUSE,
+        SKIP,
+        REPLACE
+    }
+
+    /** What an import does with one configuration. */
+    public enum Effect {
+        ADDED,
+        REPLACED,
+        /** It exists already, and the import may not replace it. */
+        SKIPPED,
+        /** It exists already with this content. */
+        UNCHANGED
+    }
+
+    /** One configuration of an import. */
+    public record Imported(ConfigKey key, Effect effect) {}
+
+    /**
+     * What an import has done.
+     *
+     * @param revision the revision of the changes; 0 if nothing was published
+     */
+    public record Import(List<Imported> configurations, long revision) {}
+
+    /**
+     * A zip file with some configurations. The caller of this method must be allowed to read them. Fails with RESOURCE_EXHAUSTED if
+     * it would be too long, or if too many others are being written.
+     *
+     * @param isVersion1 whether to use the format of Nacos 1
+     */
+    public CompletableFuture<byte[]> archive(List<ConfigEntry> entries, boolean isVersion1) {
+        Iterable<ConfigArchive.Item> items = () -> entries.stream()
+                .filter(entry -> entry.current() != null)
+                .map(this::item)
+                .iterator();
+        return CompletableFuture.supplyAsync(() -> ConfigArchive.write(items, isVersion1, MAX_ARCHIVE_BYTES), archives);
+    }
+
+    /** For calls that read an archive: it can take seconds, and much memory. */
+    public Executor imports() {
+        return imports;
+    }
+
+    /** The first mistake in the syntax of each configuration of an archive, or an empty text. Takes long. */
+    public static List<String> syntaxProblems(List<ConfigArchive.Item> items) {
+        return items.stream()
+                .map(item -> {
+                    String type = Objects.requireNonNullElse(item.attributes().type(), ConfigAttributes.DEFAULT_TYPE);
+                    String content = new String(item.content(), StandardCharsets.UTF_8);
+                    return Objects.requireNonNullElse(ConfigSyntax.problem(type, content), "");
+                })
+                .toList();
+    }
+
+    private ConfigArchive.Item item(ConfigEntry entry) {
+        ConfigVersion current = Objects.requireNonNull(entry.current());
+        return item(entry, current, configs.read(current));
+    }
+
+    private static ConfigArchive.Item item(ConfigEntry entry, ConfigVersion version, byte[] content) {
+        return new ConfigArchive.Item(
+                entry.key().group(),
+                entry.key().dataId(),
+                content,
+                version.attributes().asPatch());
+    }
+
+    /**
+     * The content and the attributes of some configurations, which can be published together. The caller of this method must be
+     * allowed to read them.
+     *
+     * @throws RegistryException with INVALID_ARGUMENT if they are too long together
+     */
+    public CompletableFuture<List<ConfigArchive.Item>> items(List<ConfigEntry> entries) {
+        List<CompletableFuture<ConfigArchive.Item>> items = new ArrayList<>();
+        long bytes = 0;
+        for (ConfigEntry entry : entries) {
+            ConfigVersion current = entry.current();
+            if (current != null) {
+                bytes += current.digest().length();
+                if (bytes > ConfigRules.MAX_CONTENT_BYTES) {
+                    throw RegistryException.invalid(
+                            "configurations",
+                            "more than " + ConfigRules.MAX_CONTENT_BYTES + " bytes together",
+                            "fewer at a time");
+                }
+                items.add(configs.content(current).thenApply(content -> item(entry, current, content)));
+            }
+        }
+        return Futures.all(items);
+    }
+
+    /**
+     * Publishes several configurations: all of them, or none. Fails with a RegistryException: ABORTED if somebody changes one of
+     * them at the same time.
+     *
+     * @param isPreview whether to return only what would happen
+     * @param action the request, for the audit log
+     */
+    public CompletableFuture<Import> publish(
+            Caller caller,
+            String namespace,
+            List<ConfigArchive.Item> items,
+            Existing existing,
+            boolean isPreview,
+            ConfigChange change,
+            String action) {
+        List<Imported> effects = new ArrayList<>();
+        List<ConfigCommand> commands = new ArrayList<>();
+        Set<ConfigKey> keys = new HashSet<>();
+        boolean isRefused = false;
+        for (ConfigArchive.Item item : items) {
+            ConfigKey key = key(namespace, item);
+            if (!keys.add(key)) {
+                throw RegistryException.invalid("configurations", key + " twice", "each of them once");
+            }
+            configs.authorize(caller, Role.WRITE, key, action);
+
+            ConfigEntry entry = configs.all().find(key);
+            ConfigVersion current = entry == null ? null : entry.current();
+            Effect effect = effect(current, item, existing);
+            effects.add(new Imported(key, effect));
+            isRefused |= effect == Effect.SKIPPED && existing == Existing.REFUSE;
+            if (effect == Effect.ADDED || effect == Effect.REPLACED) {
+                commands.add(new ConfigCommand.Publish(
+                        key,
+                        "",
+                        null,
+                        item.content(),
+                        attributes(item),
+                        new ConfigCommand.Condition(current == null ? 0 : current.revision(), null),
+                        change));
+            }
+        }
+        if (isPreview || isRefused || commands.isEmpty()) {
+            return CompletableFuture.completedFuture(new Import(effects, 0));
+        }
+        return configs.executeAll(caller, namespace, action, commands)
+                .thenApply(revision -> new Import(effects, revision));
+    }
+
+    private static ConfigKey key(String namespace, ConfigArchive.Item item) {
+        try {
+            return ConfigRules.key(namespace, item.group(), item.dataId());
+        } catch (RegistryException refusal) {
+            throw refusal.within(Text.shown(item.group() + '/' + item.dataId()));
+        }
+    }
+
+    private static ConfigAttributes.Patch attributes(ConfigArchive.Item item) {
+        try {
+            return ConfigRules.attributes(item.attributes());
+        } catch (RegistryException refusal) {
+            throw refusal.within(item.group() + '/' + item.dataId());
+        }
+    }
+
+    private static Effect effect(@Nullable ConfigVersion current, ConfigArchive.Item item, Existing existing) {
+        if (current == null) {
+            return Effect.ADDED;
+        }
+        boolean isEqual = ContentDigest.of(item.content()).equals(current.digest())
+                && current.attributes().has(item.attributes());
+        return isEqual ? Effect.UNCHANGED : existing == Existing.REPLACE ? Effect.REPLACED : Effect.SKIPPED;
+    }
+
+    /** Removes several configurations together. Those that do not exist have no effect. */
+    public CompletableFuture<Void> remove(Caller caller, List<ConfigKey> keys, ConfigChange change, String action) {
+
+        keys.forEach(key -> configs.authorize(caller, Role.WRITE, key, action));
+        return keys.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : configs.executeAll(
+                                caller,
+                                keys.get(0).namespace(),
+                                action,
+                                keys.stream()
+                                        .map(key -> configs.removalOfOne(key, "", change))
+                                        .toList())
+                        .thenApply(revision -> null);
+    }
+}

@@ -1,0 +1,158 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.console;
+
+import io.roster.server.admin.api.ServerInfo;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.protocol.ProtocolContext;
+import io.roster.server.security.Grant;
+import io.roster.server.security.LoginService;
+import io.roster.server.security.Permission;
+import io.roster.server.security.Role;
+import io.roster.server.transport.http.Exchange;
+import io.roster.server.transport.http.Parameters;
+import io.roster.server.transport.http.PlainApi;
+import io.roster.server.transport.http.Router;
+import io.roster.server.transport.http.SessionCookie;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The web console on the main port, below {@code /ui/}. Thread: any. */
+public final class Console implements AutoCloseable {
+
+    private static final String HOME = "/ui/";
+    private static final String FILE = "file";
+
+    private final ProtocolContext shared;
+    private final StaticFiles files = new StaticFiles();
+    private final LiveEvents events;
+
+    public Console(ProtocolContext shared) {
+        this.shared = shared;
+        this.events =
+                new LiveEvents(shared.registry(), shared.fanouts().all().get(0).loop());
+        shared.access().onChange(events::endAll);
+    }
+
+    /**
+     * Adds the routes.
+     *
+     * @param nacosPath the path of Nacos's console, which leads to this one
+     */
+    public void addTo(Router router, String nacosPath) {
+        PlainApi api = PlainApi.INSTANCE;
+        for (String path : List.of("/", "/ui", nacosPath, nacosPath + '/')) {
+            if (!path.isEmpty()) {
+                router.add("GET", path, api, Permission.NONE, Console::redirect);
+            }
+        }
+        router.add("GET", HOME, api, Permission.NONE, exchange -> files.answer(exchange, "index.html"));
+        router.addPrefix(
+                HOME,
+                FILE,
+                api,
+                Permission.NONE,
+                exchange -> files.answer(exchange, exchange.parameters().text(FILE, "")));
+        router.add("GET", HOME + "events", api, Permission.READ_ANY, this::events);
+        router.add("GET", HOME + "session", api, Permission.READ_ANY, this::session);
+        router.add("POST", HOME + "login", api, Permission.NONE, this::logIn);
+        router.add("POST", HOME + "logout", api, Permission.NONE, this::logOut);
+    }
+
+    private static void redirect(Exchange exchange) {
+        exchange.setHeader("Location", HOME);
+        exchange.empty(302);
+    }
+
+    private void events(Exchange exchange) {
+        Parameters parameters = exchange.parameters();
+        String name = parameters.find("service");
+        ServiceName service = name == null ? null : service(parameters, name);
+        if (service != null) {
+            shared.access().authorize(exchange.caller(), Role.READ, service, "events");
+        }
+        events.open(exchange, service);
+    }
+
+    private @Nullable ServiceName service(Parameters parameters, String name) {
+        return shared.registry()
+                .limits()
+                .service(
+                        parameters.text("namespace", ServiceName.DEFAULT_NAMESPACE),
+                        parameters.text("group", ServiceName.DEFAULT_GROUP),
+                        name);
+    }
+
+    /**
+     * Who uses the console, and what it may do with services.
+     *
+     * @param user empty if the server requires no authentication
+     */
+    private record Session(String user, List<GrantView> grants, String version, String grpc, boolean cluster) {}
+
+    private record GrantView(String role, String namespace, String prefix) {
+
+        static GrantView of(Grant grant) {
+            return new GrantView(
+                    grant.role().name().toLowerCase(Locale.ROOT), grant.namespace(), grant.servicePrefix());
+        }
+    }
+
+    private void session(Exchange exchange) {
+        ServerInfo server = shared.operator().server();
+        exchange.setHeader("Cache-Control", "no-store");
+        String token = SessionCookie.read(exchange);
+        LoginService logins = shared.access().logins();
+        if (token != null && logins != null) {
+            // An open page sends this request regularly, so its user stays logged in.
+            String renewed = logins.renew(token);
+            if (renewed != null) {
+                SessionCookie.set(exchange, renewed, logins.tokenLifetimeMs());
+            }
+        }
+        exchange.json(
+                200,
+                new Session(
+                        exchange.caller().authenticatedName(),
+                        shared.access().grants(exchange.caller()).stream()
+                                .filter(grant -> grant.scope() != Grant.Scope.CONFIGS)
+                                .map(GrantView::of)
+                                .toList(),
+                        server.identity().version(),
+                        server.settings().getOrDefault("grpc-port", ""),
+                        !server.members().all().isEmpty()));
+    }
+
+    private void logIn(Exchange exchange) {
+        LoginService logins = shared.access().logins();
+        if (logins == null) {
+            exchange.json(200, List.of());
+            return;
+        }
+        // Not stripped: a password may begin or end with a space.
+        Map<String, String> form = exchange.parameters().values();
+        exchange.answerWhen(
+                logins.login(form.getOrDefault("user", ""), form.getOrDefault("password", ""), exchange.host()),
+                login -> {
+                    SessionCookie.set(exchange, login.token(), login.lifetimeMs());
+                    exchange.json(200, List.of());
+                });
+    }
+
+    private void logOut(Exchange exchange) {
+        String token = SessionCookie.read(exchange);
+        LoginService logins = shared.access().logins();
+        if (token != null && logins != null) {
+            logins.end(token);
+        }
+        SessionCookie.delete(exchange);
+        exchange.json(200, List.of());
+    }
+
+    @Override
+    public void close() {
+        events.endAll();
+    }
+}

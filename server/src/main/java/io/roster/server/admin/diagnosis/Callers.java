@@ -1,0 +1,213 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.diagnosis;
+
+import com.google.common.collect.Collections2;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
+import io.roster.proto.v1.DiagnosisGrpc;
+import io.roster.proto.v1.ListCallersRequest;
+import io.roster.proto.v1.ListCallersResponse;
+import io.roster.proto.v1.ListUnusedRequest;
+import io.roster.proto.v1.ListUnusedResponse;
+import io.roster.proto.v1.ServiceCaller;
+import io.roster.proto.v1.ServiceRef;
+import io.roster.server.admin.OperatorService;
+import io.roster.server.admin.api.NativeEncoder;
+import io.roster.server.admin.api.Question;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.Applications;
+import io.roster.server.core.state.Registry;
+import io.roster.server.core.state.ScannedService;
+import io.roster.server.loop.EventLoop;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.roster.call.RosterContext;
+import io.roster.server.push.SubscriptionView;
+import io.roster.server.text.Suggestion;
+import io.roster.server.text.Text;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Who subscribes to a service, and which services and subscriptions are of no use. Thread: any. */
+public final class Callers {
+
+    private static final int MAX_CALLERS = 1_000;
+    private static final int MAX_MISSING = 100;
+    private static final int MAX_UNUSED = 5_000;
+    private static final int MAX_CALLERS_OF_MISSING = 10;
+
+    /** The most names that are compared with a missing one. */
+    private static final int MAX_COMPARED = 20_000;
+
+    private static final long DEFAULT_UNUSED_MS = TimeUnit.DAYS.toMillis(30);
+
+    private final RosterContext context;
+    private final Registry registry;
+    private final Question<ListCallersRequest, ListCallersResponse> callers;
+    private final Question<ListUnusedRequest, ListUnusedResponse> unused;
+
+    public Callers(RosterContext context) {
+        this.context = context;
+        this.registry = context.shared().registry();
+        OperatorService operator = context.shared().operator();
+        this.callers = new Question<>(
+                operator,
+                DiagnosisGrpc.getListCallersMethod(),
+                request -> ownCallers(context.decoder().service(request.getService()))
+                        .thenApply(all -> ListCallersResponse.newBuilder()
+                                .addAllCallers(all)
+                                .build()));
+        this.unused = new Question<>(operator, DiagnosisGrpc.getListUnusedMethod(), this::ownUnused);
+    }
+
+    /** The subscribers of all servers. */
+    public CompletableFuture<ListCallersResponse> of(ServiceName service) {
+        return callers.askAll(ListCallersRequest.newBuilder()
+                        .setService(NativeEncoder.ref(service))
+                        .build())
+                .thenApply(answers -> {
+                    ListCallersResponse.Builder all =
+                            ListCallersResponse.newBuilder().setProblem(answers.problem());
+                    answers.byServer()
+                            .forEach((server, answer) -> all.addAllCallers(onServer(answer.getCallersList(), server)));
+                    return all.build();
+                });
+    }
+
+    private static List<ServiceCaller> onServer(List<ServiceCaller> callers, String server) {
+        return Lists.transform(
+                callers, each -> each.toBuilder().setServer(server).build());
+    }
+
+    private CompletableFuture<List<ServiceCaller>> ownCallers(ServiceName service) {
+        record Group(String app, String host, String namespace) {}
+        return EventLoop.concatenate(Stream.concat(Stream.of(service), registry.inheritance().heirs(service).stream())
+                        .map(context.shared().fanouts()::subscriptionsTo)
+                        .toList())
+                .thenApply(all -> all.stream()
+                        .collect(Collectors.groupingBy(
+                                each -> new Group(
+                                        Applications.of(each.client()),
+                                        Text.host(each.client().info().address()),
+                                        each.service().namespace()),
+                                Collectors.mapping(SubscriptionView::client, Collectors.toSet())))
+                        .entrySet()
+                        .stream()
+                        .map(each -> ServiceCaller.newBuilder()
+                                .setApp(each.getKey().app())
+                                .setHost(each.getKey().host())
+                                .setNamespace(each.getKey().namespace())
+                                .setClients(each.getValue().size())
+                                .build())
+                        .sorted(Comparator.comparing(ServiceCaller::getApp).thenComparing(ServiceCaller::getHost))
+                        .limit(MAX_CALLERS)
+                        .toList());
+    }
+
+    /** A service is unused if it is so on each server. Waits. */
+    ListUnusedResponse unused(ListUnusedRequest request) {
+        if (request.getUnusedMs() < 0) {
+            throw RegistryException.invalid("unused_ms", request.getUnusedMs(), "at least 0");
+        }
+        ListUnusedResponse here = unused.askHere(request).join();
+        var answers = unused.askOthers(
+                        request.toBuilder()
+                                .clearAmong()
+                                .addAllAmong(here.getUnusedList())
+                                .build(),
+                        here)
+                .join();
+        Set<ServiceRef> everywhere = new LinkedHashSet<>(here.getUnusedList());
+        Map<ServiceRef, ListUnusedResponse.Missing.Builder> missing = new LinkedHashMap<>();
+        answers.byServer().forEach((server, answer) -> {
+            everywhere.retainAll(Set.copyOf(answer.getUnusedList()));
+            answer.getMissingList()
+                    .forEach(each -> missing.computeIfAbsent(each.getService(), this::missing)
+                            .addAllCallers(onServer(each.getCallersList(), server)));
+        });
+        return ListUnusedResponse.newBuilder()
+                .addAllUnused(everywhere)
+                .addAllMissing(Collections2.transform(missing.values(), ListUnusedResponse.Missing.Builder::build))
+                .setUnusedMs(answers.byServer().values().stream()
+                        .mapToLong(ListUnusedResponse::getUnusedMs)
+                        .reduce(Long.MAX_VALUE, Math::min))
+                .setProblem(answers.problem())
+                .build();
+    }
+
+    /** A missing service with the most similar one: the same name in another group or namespace, else a similar name beside it. */
+    private ListUnusedResponse.Missing.Builder missing(ServiceRef service) {
+        ListUnusedResponse.Missing.Builder missing =
+                ListUnusedResponse.Missing.newBuilder().setService(service);
+        Streams.stream(registry.names(null, null, null))
+                .limit(MAX_COMPARED)
+                .filter(each -> each.name().equals(service.getName()))
+                .findFirst()
+                .map(NativeEncoder::ref)
+                .or(() -> Suggestion.nearest(
+                                service.getName(),
+                                Streams.stream(registry.inheritance()
+                                                .names(service.getNamespace(), service.getGroup(), null))
+                                        .limit(MAX_COMPARED)
+                                        .map(ServiceName::name)
+                                        .toList())
+                        .map(name -> service.toBuilder().setName(name).build()))
+                .ifPresent(missing::setSimilar);
+        return missing;
+    }
+
+    private CompletableFuture<ListUnusedResponse> ownUnused(ListUnusedRequest request) {
+        record Found(ServiceName service, boolean isMissing) {}
+        long ms = Math.min(
+                request.getUnusedMs() == 0 ? DEFAULT_UNUSED_MS : request.getUnusedMs(),
+                context.shared().operator().stats().uptimeMs());
+        Set<ServiceName> among =
+                request.getAmongList().stream().map(context.decoder()::service).collect(Collectors.toSet());
+        return ScannedService.<Found>scan(registry, (service, found) -> {
+                    if (service.exists() && !service.wasUsedWithin(ms)) {
+                        if (among.isEmpty() || among.contains(service.name())) {
+                            found.accept(new Found(service.name(), false));
+                        }
+                    } else if (!service.exists() && service.isSubscribed() && !service.hadInstances()) {
+                        found.accept(new Found(service.name(), true));
+                    }
+                })
+                .thenApplyAsync(
+                        found -> {
+                            ListUnusedResponse.Builder answer =
+                                    ListUnusedResponse.newBuilder().setUnusedMs(ms);
+                            for (Found each : found.stream()
+                                    .sorted(Comparator.comparing(Found::service))
+                                    .toList()) {
+                                if (!each.isMissing() && answer.getUnusedCount() < MAX_UNUSED) {
+                                    answer.addUnused(NativeEncoder.ref(each.service()));
+                                } else if (each.isMissing() && answer.getMissingCount() < MAX_MISSING) {
+                                    addMissing(answer, each.service());
+                                }
+                            }
+                            return answer.build();
+                        },
+                        context.shared().operator().configs().searches());
+    }
+
+    private void addMissing(ListUnusedResponse.Builder answer, ServiceName service) {
+        // The subscribers in a namespace that inherits are named with the service at the top, unless one between has
+        // it.
+        if (registry.snapshot(service).origin() == null) {
+            List<ServiceCaller> all = ownCallers(service).join();
+            if (!all.isEmpty()) {
+                answer.addMissingBuilder()
+                        .setService(NativeEncoder.ref(service))
+                        .addAllCallers(all.subList(0, Math.min(all.size(), MAX_CALLERS_OF_MISSING)));
+            }
+        }
+    }
+}

@@ -1,0 +1,188 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.diagnosis;
+
+import io.roster.server.admin.api.ServerInfo;
+import io.roster.server.cluster.member.OtherServers;
+import io.roster.server.core.command.DurableCommand.SetHealth;
+import io.roster.server.core.model.HealthCheck;
+import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.IpNetwork;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.core.model.View;
+import io.roster.server.core.state.ClaimView;
+import io.roster.server.core.state.Registry;
+import io.roster.server.health.probe.ActiveChecks;
+import io.roster.server.health.probe.AddressDoctor;
+import io.roster.server.health.probe.AddressProblem;
+import io.roster.server.health.probe.CheckView;
+import io.roster.server.outcome.Futures;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.AccessControl;
+import io.roster.server.security.AuthorizedRegistry;
+import io.roster.server.security.Caller;
+import io.roster.server.security.Role;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The operations for operators about the health of instances. Each method with a caller authorizes it first; a refusal is
+ * thrown as a {@link RegistryException}. Thread: any; no method blocks.
+ */
+public final class HealthOperations {
+
+    /** The question to the server that has the client of an instance. */
+    private static final String ADDRESS_PROBLEM = "AddressProblem";
+
+    private final AuthorizedRegistry commands;
+    private final Registry registry;
+    private final AccessControl access;
+    private final ActiveChecks checks;
+    private final Function<ServiceName, String> dns;
+    private final OtherServers others;
+
+    /**
+     * @param dns see {@link ServerInfo#dns}
+     */
+    public HealthOperations(
+            AuthorizedRegistry commands, ActiveChecks checks, Function<ServiceName, String> dns, OtherServers others) {
+        this.commands = commands;
+        this.registry = commands.registry();
+        this.access = commands.access();
+        this.checks = checks;
+        this.dns = dns;
+        this.others = others;
+        others.answer(ADDRESS_PROBLEM, request -> {
+            String[] parts = new String(request, StandardCharsets.UTF_8).split("\n", 6);
+            InstanceKey key = new InstanceKey(parts[3], Integer.parseInt(parts[4]), parts[5]);
+            return addressProblem(new ServiceName(parts[0], parts[1], parts[2]), key)
+                    .thenApply(text -> text.getBytes(StandardCharsets.UTF_8));
+        });
+    }
+
+    /** Knows the registered addresses that are probably wrong. Needs no permission. */
+    public AddressDoctor doctor() {
+        return checks.doctor();
+    }
+
+    /** What is probably wrong with the address of an instance of this server's clients, or empty. */
+    private CompletableFuture<String> addressProblem(ServiceName service, InstanceKey key) {
+        return registry.claimsAt(service, key.ip(), key.port())
+                .thenApply(claims -> claims.stream()
+                        .map(claim -> doctor().of(claim.registration()))
+                        .filter(problem -> problem != null && problem.instance().equals(key))
+                        .map(AddressProblem::text)
+                        .findFirst()
+                        .orElse(""));
+    }
+
+    /** The same for the clients of all servers. */
+    private CompletableFuture<String> addressProblemAnywhere(ServiceName service, InstanceKey key) {
+        String request = String.join(
+                "\n",
+                service.namespace(),
+                service.group(),
+                service.name(),
+                key.ip(),
+                String.valueOf(key.port()),
+                key.cluster());
+        return addressProblem(service, key)
+                .thenCombine(
+                        others.call(ADDRESS_PROBLEM, request.getBytes(StandardCharsets.UTF_8)),
+                        (own, answers) -> answers.values().stream()
+                                .map(answer -> new String(answer, StandardCharsets.UTF_8))
+                                .reduce(own, (first, next) -> first.isEmpty() ? next : first));
+    }
+
+    /** The health checks of a service for which this server connects to the instances, sorted by instance. */
+    public CompletableFuture<List<CheckView>> checks(Caller caller, ServiceName service) {
+        access.authorize(caller, Role.OPERATE, service, "ListHealthChecks");
+        return checks.views(service);
+    }
+
+    /**
+     * Why a view contains an instance or does not.
+     *
+     * @param user the name of the user, token or certificate that wants to read the service; empty: any
+     * @param consumer the IP address or the zone of the consumer, or empty
+     */
+    public CompletableFuture<Explanation> explain(
+            Caller caller, ServiceName service, InstanceKey instance, View view, String user, String consumer) {
+        access.authorize(caller, Role.OPERATE, service, "Explain");
+        List<Explanation.Fact> facts = new ArrayList<>(List.of(permission(caller, service, user)));
+        String dnsName = dns.apply(service);
+        if (!dnsName.isEmpty()) {
+            facts.add(new Explanation.Fact(Explanation.Topic.DNS, dnsName, false));
+        }
+        ServiceSnapshot origin = registry.snapshot(service).origin();
+        ServiceName source = origin == null || origin.find(instance) == null ? service : origin.service();
+        if (!source.equals(service)) {
+            access.authorize(caller, Role.OPERATE, source, "Explain");
+            String text =
+                    "the service has no instance in this namespace, so it inherits those of " + source.namespace();
+            facts.add(0, new Explanation.Fact(Explanation.Topic.NAMESPACE, text, false));
+        }
+        String zone = IpNetwork.literal(consumer) == null
+                ? consumer
+                : registry.lists().zoneAt(consumer);
+        return addressProblemAnywhere(source, instance).thenCompose(problem -> {
+            if (!problem.isEmpty()) {
+                facts.add(0, new Explanation.Fact(Explanation.Topic.ADDRESS, problem, false));
+            }
+            return registry.claims(source)
+                    .thenCombine(
+                            checks.views(source),
+                            (claims, health) -> new Explainer(
+                                            registry.snapshot(service), instance, view, registry.nowMs())
+                                    .inZone(registry.traffic().zones(), zone)
+                                    .explain(claims, health, facts));
+        });
+    }
+
+    private Explanation.Fact permission(Caller caller, ServiceName service, String user) {
+        boolean isRefused = access.isOn() && !user.isEmpty() && !access.may(caller, user, Role.READ, service);
+        String text = !access.isOn()
+                ? "every client may read the service: authentication is off"
+                : user.isEmpty()
+                        ? "only users with the role read see the service"
+                        : "user " + user + (isRefused ? " may not read" : " may read") + " the service";
+        return new Explanation.Fact(Explanation.Topic.PERMISSION, text, isRefused);
+    }
+
+    /**
+     * Sets the health of a persistent instance. Refused (FAILED_PRECONDITION) while a health check decides about it, as in
+     * Nacos.
+     */
+    public CompletableFuture<Long> setHealth(Caller caller, SetHealth command) {
+        access.authorize(caller, Role.OPERATE, command.service(), "SetHealth");
+        InstanceKey key = command.key();
+        return registry.claimsAt(command.service(), key.ip(), key.port()).thenCompose(claims -> {
+            if (claims.stream().anyMatch(claim -> isChecked(command, claim))) {
+                throw RegistryException.precondition("the health check of " + key
+                        + " is still working (expected: roster.check=none, or the checker NONE of its cluster)");
+            }
+            return Futures.<@Nullable Void>applied(ack -> commands.executeIfAuthorized(caller, command, ack))
+                    .thenApply(Outcome::revision);
+        });
+    }
+
+    private boolean isChecked(SetHealth command, ClaimView claim) {
+        return claim.registration().instance().key().equals(command.key())
+                && isChecked(command.service(), claim.effective());
+    }
+
+    /** Whether a health check decides about an instance. Its health cannot be set then. */
+    public boolean isChecked(ServiceName service, Instance instance) {
+        return checks.isOn()
+                && instance.isPersistent()
+                && HealthCheck.of(registry.settings(service), instance).isSome()
+                && registry.limits().checked().allows(instance.key().ip());
+    }
+}

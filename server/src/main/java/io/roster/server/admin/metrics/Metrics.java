@@ -1,0 +1,277 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.metrics;
+
+import io.prometheus.metrics.config.EscapingScheme;
+import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
+import io.prometheus.metrics.expositionformats.ExpositionFormats;
+import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.roster.server.admin.OperatorService;
+import io.roster.server.admin.configs.ConfigStats;
+import io.roster.server.admin.server.ServerStats;
+import io.roster.server.client.PauseDetector;
+import io.roster.server.cluster.member.MemberView;
+import io.roster.server.core.state.RegistryStats;
+import io.roster.server.durable.DurableLogView;
+import io.roster.server.health.probe.AddressProblem;
+import io.roster.server.loop.DelayHistogram;
+import io.roster.server.push.Fanouts;
+import io.roster.server.push.PushProtocol;
+import io.roster.server.security.AccessControl;
+import io.roster.server.security.LoginService;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The metrics of the server for Prometheus. The server counts anyway; this class reads its counters when it is asked. No label
+ * contains text from clients, so the number of series is bounded. Thread: any.
+ */
+public final class Metrics {
+
+    private final OperatorService operator;
+    private final Fanouts fanouts;
+    private final ExpositionFormats formats = ExpositionFormats.init();
+    private final PrometheusRegistry jvm = new PrometheusRegistry();
+    private final AccessControl access;
+    private final PauseDetector pauses;
+    private final QueryCounts queries;
+
+    public Metrics(
+            OperatorService operator,
+            Fanouts fanouts,
+            AccessControl access,
+            PauseDetector pauses,
+            QueryCounts queries) {
+        this.operator = operator;
+        this.fanouts = fanouts;
+        this.access = access;
+        this.pauses = pauses;
+        this.queries = queries;
+        JvmMetrics.builder().register(jvm);
+    }
+
+    /**
+     * An answer to a monitoring system.
+     *
+     * @param type its media type
+     */
+    public record Page(String type, String body) {}
+
+    /**
+     * All metrics.
+     *
+     * @param accept the header Accept of the request, or null
+     */
+    public Page all(@Nullable String accept) {
+        Series all = new Series();
+        ServerStats stats = operator.stats();
+        changes(all, stats.registry());
+        server(all, stats);
+        configs(all);
+        traffic(all, stats);
+        return page(accept, all.and(jvm.scrape()));
+    }
+
+    /** The metrics under the names of Nacos, so that its dashboards work. */
+    public Page ofNacos(@Nullable String accept) {
+        ServerStats stats = operator.stats();
+        Series all = new Series();
+        var monitor = all.gauge("nacos_monitor", "The registry, as Nacos names it");
+        monitor.add(stats.registry().services(), "module", "naming", "name", "serviceCount");
+        monitor.add(stats.registry().claims(), "module", "naming", "name", "ipCount");
+        monitor.add(stats.subscriptions(), "module", "naming", "name", "subscriberCount");
+        List<DelayHistogram> delays =
+                Arrays.stream(PushProtocol.values()).flatMap(this::pushDelays).toList();
+        long pushes = Arrays.stream(Series.counts(delays)).sum();
+        monitor.add(pushes, "module", "naming", "name", "totalPush");
+        monitor.add(
+                pushes == 0 ? -1 : (double) Series.sumMs(delays) / pushes, "module", "naming", "name", "avgPushCost");
+        monitor.add(stats.slowConsumers(), "module", "naming", "name", "failedPush");
+        monitor.add(stats.checks().run(), "module", "naming", "name", "tcpHealthCheck");
+        monitor.add(stats.streams(), "module", "core", "name", "longConnection");
+        ConfigStats configs = operator.configs().stats();
+        long polls = configs.listened().getOrDefault("http", 0L);
+        monitor.add(configs.count(), "module", "config", "name", "configCount");
+        monitor.add(configs.reads(), "module", "config", "name", "getConfig");
+        monitor.add(configs.changes(), "module", "config", "name", "publish");
+        monitor.add(polls, "module", "config", "name", "longPolling");
+        all.gauge("nacos_config_subscriber", "Configurations that clients listen to")
+                .add(polls, "version", "v1")
+                .add(configs.listened().getOrDefault("nacos-grpc", 0L), "version", "v2");
+        return page(accept, all.and(jvm.scrape()));
+    }
+
+    private Page page(@Nullable String accept, MetricSnapshots metrics) {
+        ExpositionFormatWriter wanted = formats.findWriter(accept);
+        // Protobuf needs another library; each client that asks for it also reads text.
+        ExpositionFormatWriter writer = wanted.isAvailable() ? wanted : formats.getPrometheusTextFormatWriter();
+        ByteArrayOutputStream body = new ByteArrayOutputStream(16_384);
+        try {
+            writer.write(body, metrics, EscapingScheme.UNDERSCORE_ESCAPING);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return new Page(writer.getContentType(), body.toString(StandardCharsets.UTF_8));
+    }
+
+    private Stream<DelayHistogram> pushDelays(PushProtocol protocol) {
+        return fanouts.all().stream().map(fanout -> fanout.delays(protocol));
+    }
+
+    /** The value of a label: in lower case, with hyphens. */
+    private static String label(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** The metrics of changes to the registry and of pushes to subscribers. */
+    private void changes(Series all, RegistryStats stats) {
+        var commands = all.counter("roster_commands", "Executed changes of the registry");
+        stats.commands().forEach(each -> {
+            commands.add(each.applied(), "command", each.command(), "outcome", "applied");
+            commands.add(each.refused(), "command", each.command(), "outcome", "refused");
+        });
+        var removed = all.counter("roster_removed_registrations", "Registrations that were removed");
+        stats.removed().forEach((reason, count) -> removed.add(count, "reason", label(reason)));
+        var pushes = all.delays(
+                "roster_push_delay_seconds", "Time from a change of a list until it was written to a subscriber");
+        for (PushProtocol protocol : PushProtocol.values()) {
+            pushes.add(pushDelays(protocol).toList(), "protocol", label(protocol));
+        }
+        all.counter("roster_added_registrations", "New registrations by clients of this server")
+                .add(stats.added());
+        all.counter("roster_published_lists", "Changed lists of instances that were published")
+                .add(stats.published());
+        all.counter("roster_queried_lists", "Lists that clients have asked for")
+                .add(queries.overRoster().sum(), "protocol", "roster")
+                .add(queries.overNacosGrpc().sum(), "protocol", "nacos-grpc")
+                .add(queries.overHttp().sum(), "protocol", "http")
+                .add(queries.overDns().sum(), "protocol", "dns");
+        all.delays("roster_loop_delay_seconds", "How late the timers of event loops run")
+                .add(pauses.delays());
+    }
+
+    private void server(Series all, ServerStats stats) {
+        LoginService logins = access.logins();
+        var lag = all.gauge(
+                "roster_member_lag_seconds",
+                "Replication lag: time until a change on this server is visible on another one");
+        var connected = all.gauge("roster_member_connected", "Whether another server of the cluster is connected");
+        var instances = all.gauge("roster_member_instances", "Registrations that clients of a server have made");
+        var waiting = all.gauge(
+                "roster_member_waiting_services", "Services with changes that were not sent to another server yet");
+        var repairs = all.counter(
+                "roster_member_repairs", "How often the registrations of another server were replicated again");
+        for (MemberView member : operator.server().members().all()) {
+            instances.add(member.instances(), "member", member.name());
+            if (member.state() != MemberView.State.SELF) {
+                MemberView.Replication replication = member.replication();
+                lag.add(replication.lag().medianMs() / 1e3, "member", member.name(), "quantile", "0.5");
+                lag.add(replication.lag().p99Ms() / 1e3, "member", member.name(), "quantile", "0.99");
+                waiting.add(replication.waitingServices(), "member", member.name());
+                repairs.add(replication.repairs(), "member", member.name());
+                connected.add(member.state() == MemberView.State.CONNECTED ? 1 : 0, "member", member.name());
+            }
+        }
+        DurableLogView log = operator.server().durableLog().get();
+        all.gauge("roster_info", "The version of the server")
+                .add(1, "version", operator.server().identity().version());
+        all.gauge("roster_uptime_seconds", "Time since the start").add(stats.uptimeMs() / 1e3);
+        all.gauge("roster_services", "Services that exist").add(stats.registry().services());
+        all.gauge("roster_registrations", "Registrations, visible to consumers or not")
+                .add(stats.registry().claims());
+        all.gauge("roster_listed_instances", "Instances that consumers get")
+                .add(stats.registry().healthy(), "health", "healthy")
+                .add(stats.registry().listed() - stats.registry().healthy(), "health", "unhealthy");
+        all.gauge("roster_registry_bytes", "Memory of services and registrations, by estimate")
+                .add(stats.registry().bytes());
+        all.gauge("roster_clients", "Clients that are connected, send heartbeats or may still return")
+                .add(stats.clients());
+        all.gauge("roster_subscriptions", "Subscriptions of all streams").add(stats.subscriptions());
+        all.gauge("roster_streams", "Open gRPC streams").add(stats.streams());
+        all.gauge("roster_connections", "Open connections of all ports").add(stats.connections());
+        all.gauge("roster_waiting_streams", "Slow consumers: streams with lists waiting to be read")
+                .add(fanouts.slowConsumers());
+        all.counter("roster_logins", "Login attempts")
+                .add(logins == null ? 0 : logins.accepted(), "outcome", "accepted")
+                .add(logins == null ? 0 : logins.refused(), "outcome", "refused");
+        all.gauge("roster_held_removals", "Evictions that self-preservation has suspended")
+                .add(stats.registry().heldRemovals());
+        all.counter("roster_self_preservation_activations", "How often self-preservation began for a service")
+                .add(stats.registry().selfPreservationActivations());
+        all.gauge("roster_startup_grace_seconds", "How long the startup grace still lasts; 0 if it is over")
+                .add(stats.startupGraceMs() / 1e3);
+        all.counter("roster_refusals", "Rejections because of a limit")
+                .add(stats.registry().rejectedCommands(), "of", "command")
+                .add(stats.rejectedStreams(), "of", "stream")
+                .add(stats.rejectedConnections(), "of", "connection");
+        all.counter("roster_slow_consumers", "Slow consumers that were disconnected")
+                .add(stats.slowConsumers(), "of", "stream")
+                .add(stats.slowConsumerConnections(), "of", "connection");
+        all.gauge("roster_unread_bytes", "Memory of large responses that clients have not read")
+                .add(stats.unreadBytes());
+        all.gauge("roster_partial_message_bytes", "Memory of requests that are not answered")
+                .add(stats.partialMessageBytes());
+        all.counter("roster_internal_failures", "Failures that the server has recovered from")
+                .add(stats.registry().failures());
+        all.gauge("roster_checked_instances", "Instances with a health check on this server")
+                .add(stats.checks().instances());
+        all.counter("roster_probes", "Connections for health checks")
+                .add(stats.checks().run() - stats.checks().failed(), "outcome", "passed")
+                .add(stats.checks().failed(), "outcome", "failed");
+        all.counter("roster_late_probes", "Health checks that began more than 500 ms late")
+                .add(stats.checks().late());
+        all.gauge("roster_durable_writable", "Whether durable data can be written; 1 also if there is none")
+                .add(log.problem().isEmpty() ? 1 : 0);
+        all.counter("roster_durable_failed_changes", "Changes of durable data through this server that failed")
+                .add(log.failedChanges());
+        all.gauge(
+                        "roster_durable_silent_voters",
+                        "Voting members that do not follow the Raft log; reported by the leader")
+                .add(log.silentVoters().size());
+        all.counter("roster_durable_entries", "Raft log entries applied on this server")
+                .add(Math.max(0, log.applied()));
+        all.gauge("roster_durable_term", "Raft term; grows with each leader election")
+                .add(log.term());
+        all.gauge("roster_durable_bytes", "Data that a start of this server would read")
+                .add(log.bytes());
+    }
+
+    private void configs(Series all) {
+        ConfigStats stats = operator.configs().stats();
+        var listened = all.gauge("roster_listened_configs", "Configurations that clients of this server listen to");
+        stats.listened().forEach((protocol, count) -> listened.add(count, "protocol", protocol));
+        all.gauge("roster_configs", "Configurations that exist").add(stats.count());
+        all.counter("roster_config_changes", "Configurations that were changed on this server")
+                .add(stats.changes());
+        all.counter("roster_config_reads", "Contents of configurations that this server has read")
+                .add(stats.reads());
+        all.gauge("roster_held_bytes", "Memory that max-held-bytes limits, by estimate")
+                .add(operator.configs().all().memory().used(), "of", "configurations")
+                .add(operator.server().listening().used(), "of", "listeners");
+    }
+
+    private void traffic(Series all, ServerStats stats) {
+        all.counter(
+                        "roster_deregistrations",
+                        "Deregistrations, by whether all subscribers had the new list before the response")
+                .add(stats.confirmedDeregistrations(), "outcome", "confirmed")
+                .add(stats.unconfirmedDeregistrations(), "outcome", "unconfirmed");
+        List<AddressProblem> problems = operator.health().doctor().problems();
+        long unreachable =
+                problems.stream().filter(AddressProblem::isUnreachable).count();
+        all.gauge(
+                        "roster_address_problems",
+                        "Registered addresses that are probably wrong; of at most 1,000 clients for each kind")
+                .add(unreachable, "kind", "unreachable")
+                .add(problems.size() - unreachable, "kind", "different");
+    }
+}

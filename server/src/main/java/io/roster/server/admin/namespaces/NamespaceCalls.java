@@ -1,0 +1,63 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.namespaces;
+
+import com.google.common.collect.Lists;
+import io.roster.proto.v1.ListNamespacesResponse;
+import io.roster.proto.v1.OperatorGrpc;
+import io.roster.server.admin.OperatorService;
+import io.roster.server.admin.api.NativeDecoder;
+import io.roster.server.admin.api.UnaryMethods;
+import io.roster.server.admin.server.OperatorEncoder;
+import io.roster.server.core.command.DurableCommand.DeclareService;
+import io.roster.server.core.command.NamespaceCommand;
+import io.roster.server.core.model.Namespace;
+import io.roster.server.outcome.Futures;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.Caller;
+import org.jspecify.annotations.Nullable;
+
+/** The calls of the Operator service about namespaces. Thread: any. */
+public final class NamespaceCalls {
+
+    private NamespaceCalls() {}
+
+    public static void addTo(UnaryMethods methods, OperatorService operator, NativeDecoder decoder) {
+        methods.now(OperatorGrpc.getListNamespacesMethod(), (request, caller) -> {
+            operator.authorize(caller, "ListNamespaces");
+            return ListNamespacesResponse.newBuilder()
+                    .addAllNamespaces(Lists.transform(operator.namespaces().list(caller), OperatorEncoder::namespace))
+                    .build();
+        });
+        methods.later(OperatorGrpc.getSetNamespaceMethod(), (request, caller) -> {
+            operator.authorize(caller, "SetNamespace");
+            Namespace namespace = NativeDecoder.within("namespace", () -> decoder.namespace(request.getNamespace()));
+            // Older servers know the command without the flag.
+            boolean removesParent = request.getNamespace().hasParent()
+                    && namespace.parent().isEmpty()
+                    && !parentOf(operator, caller, namespace).isEmpty();
+            NamespaceCommand put = new NamespaceCommand.Put(namespace, DeclareService.Condition.ALWAYS, removesParent);
+            return Futures.<@Nullable Void>applied(ack -> operator.namespaces().execute(caller, put, ack))
+                    .thenApply(done ->
+                            OperatorEncoder.namespace(namespace.withParent(parentOf(operator, caller, namespace))));
+        });
+        methods.empty(OperatorGrpc.getDeleteNamespaceMethod(), (request, caller) -> {
+            operator.authorize(caller, "DeleteNamespace");
+            if (request.getId().isEmpty()) {
+                throw RegistryException.invalid("id", "", "the id of a namespace");
+            }
+            NamespaceCommand remove =
+                    new NamespaceCommand.Remove(decoder.limits().namespace(request.getId()));
+            return Futures.<@Nullable Void>applied(ack -> operator.namespaces().execute(caller, remove, ack));
+        });
+    }
+
+    /** The parent that a namespace has now, or empty. */
+    private static String parentOf(OperatorService operator, Caller caller, Namespace namespace) {
+        return operator.namespaces().list(caller).stream()
+                .filter(each -> each.id().equals(namespace.id()))
+                .map(Namespace::parent)
+                .findAny()
+                .orElse("");
+    }
+}

@@ -1,0 +1,116 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.namespaces;
+
+import io.roster.server.admin.configs.ConfigOperations;
+import io.roster.server.config.ConfigEntry;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.core.command.NamespaceCommand;
+import io.roster.server.core.model.Namespace;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.Registry;
+import io.roster.server.durable.Namespaces;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.AccessControl;
+import io.roster.server.security.Caller;
+import io.roster.server.security.Role;
+import io.roster.server.text.Suggestion;
+import java.util.Iterator;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The operations about namespaces. A refusal is thrown as a {@link RegistryException}. Thread: any; no method blocks. */
+public final class NamespaceOperations {
+
+    private static final Namespace DEFAULT_NAMESPACE =
+            new Namespace(ServiceName.DEFAULT_NAMESPACE, ServiceName.DEFAULT_NAMESPACE, "Default Namespace");
+
+    /** The most namespaces that one answer contains. */
+    private static final int MAX_NAMESPACES = 1_000;
+
+    private final Namespaces namespaces;
+    private final Registry registry;
+    private final ConfigOperations configs;
+    private final AccessControl access;
+
+    public NamespaceOperations(
+            Namespaces namespaces, Registry registry, ConfigOperations configs, AccessControl access) {
+        this.namespaces = namespaces;
+        this.registry = registry;
+        this.configs = configs;
+        this.access = access;
+    }
+
+    /**
+     * The namespaces that operators have created and those that only have services, sorted by id. The default namespace
+     * always exists and comes first. Contains only what the caller may see.
+     */
+    public List<Namespace> list(Caller caller) {
+        TreeMap<String, Namespace> all = new TreeMap<>();
+        registry.namespaces(MAX_NAMESPACES).forEach(id -> all.put(id, new Namespace(id, id, "")));
+        configs.namespaces(MAX_NAMESPACES).forEach(id -> all.put(id, new Namespace(id, id, "")));
+        namespaces.all().forEach(namespace -> all.put(namespace.id(), namespace));
+        all.remove(ServiceName.DEFAULT_NAMESPACE);
+        return Stream.concat(
+                        Stream.of(DEFAULT_NAMESPACE),
+                        all.values().stream().filter(namespace -> access.maySee(caller, namespace.id())))
+                .toList();
+    }
+
+    /**
+     * Creates, changes or removes a namespace. The default one cannot be changed, and one that has services cannot be
+     * removed (FAILED_PRECONDITION).
+     */
+    public void execute(Caller caller, NamespaceCommand command, Ack<@Nullable Void> ack) {
+        String action = command instanceof NamespaceCommand.Put ? "PutNamespace" : "RemoveNamespace";
+        access.authorizeAll(caller, Role.OPERATE, action);
+        if (command.id().equals(ServiceName.DEFAULT_NAMESPACE)) {
+            throw RegistryException.precondition("the default namespace cannot be changed");
+        }
+        if (command instanceof NamespaceCommand.Remove) {
+            registry.inheritance().lineage().checkChildless(command.id());
+            checkEmpty(command.id());
+        } else if (namespaces.all().size() >= MAX_NAMESPACES
+                && namespaces.all().stream().noneMatch(present -> present.id().equals(command.id()))) {
+            throw RegistryException.exhausted(
+                    "namespaces: there are " + MAX_NAMESPACES + " already (expected: at most " + MAX_NAMESPACES + ")");
+        }
+        if (command instanceof NamespaceCommand.Put put
+                && !put.namespace().parent().isEmpty()) {
+            checkKnown(caller, put.namespace());
+        }
+        namespaces.execute(command, outcome -> {
+            access.auditOperation(caller, action, command.id(), outcome.text());
+            ack.done(outcome);
+        });
+    }
+
+    private void checkEmpty(String namespace) {
+        Iterator<ServiceName> services = registry.names(namespace, null, null);
+        if (services.hasNext()) {
+            throw RegistryException.precondition("namespace " + namespace + " still has services, for example "
+                    + services.next() + " (expected: an empty namespace)");
+        }
+        for (ConfigEntry entry : configs.all().after(new ConfigKey(namespace, "", ""))) {
+            if (!entry.key().namespace().equals(namespace)) {
+                return;
+            }
+            if (entry.current() != null || !entry.grays().isEmpty()) {
+                throw RegistryException.precondition("namespace " + namespace
+                        + " still has configurations, for example " + entry.key() + " (expected: an empty namespace)");
+            }
+        }
+    }
+
+    /** With a mistyped parent, programs would find nothing. */
+    private void checkKnown(Caller caller, Namespace child) {
+        List<String> known = list(caller).stream().map(Namespace::id).toList();
+        if (!known.contains(child.parent()) && !child.id().equals(child.parent())) {
+            throw RegistryException.notFound(
+                    "parent: namespace " + child.parent() + " does not exist" + Suggestion.of(child.parent(), known));
+        }
+    }
+}

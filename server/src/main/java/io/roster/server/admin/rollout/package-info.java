@@ -1,0 +1,7 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+/** Publishes a configuration in steps, and withdraws it if the programs that have it fail. */
+@NullMarked
+package io.roster.server.admin.rollout;
+
+import org.jspecify.annotations.NullMarked;

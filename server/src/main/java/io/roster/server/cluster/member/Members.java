@@ -1,0 +1,98 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cluster.member;
+
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ListeningClient;
+import io.roster.server.outcome.RegistryException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The servers of the cluster, and what operators can change about them. Thread: any; does not block. */
+public interface Members {
+
+    /** A server without a cluster. */
+    Members NONE = new Members() {};
+
+    /** The time of day in milliseconds since 1970: that of the other servers, if the clock of this one is far from theirs. */
+    default long wallClockMs() {
+        return System.currentTimeMillis();
+    }
+
+    default OtherSubscribers subscribers() {
+        return OtherSubscribers.NONE;
+    }
+
+    default OtherServers others() {
+        return OtherServers.NONE;
+    }
+
+    /**
+     * The clients of the other connected servers that listen to a configuration, by the names of the servers. Each server first
+     * applies all changes of configurations that this one has applied.
+     */
+    default CompletableFuture<Map<String, List<ListeningClient>>> listening(ConfigKey key) {
+        return CompletableFuture.completedFuture(Map.of());
+    }
+
+    /**
+     * What clients of the other connected servers report about themselves; see {@link
+     * io.roster.server.config.ListeningClients#reports}.
+     */
+    default CompletableFuture<Map<String, String>> reports(String address, @Nullable ConfigKey key) {
+        return CompletableFuture.completedFuture(Map.of());
+    }
+
+    /**
+     * Completes when this server lists everything that the connected servers list now, or after half a second. A client that comes
+     * from another server waits for it, so that its lists do not become older.
+     *
+     * @return whether this server knows everything that all others list
+     */
+    default CompletableFuture<Boolean> catchUp() {
+        return CompletableFuture.completedFuture(true);
+    }
+
+    /**
+     * Why this server does not know what the whole cluster knows, or what it cannot do therefore; empty if there is no problem, or no
+     * cluster.
+     */
+    default String problem() {
+        return "";
+    }
+
+    /** All servers, this one first, as they were up to half a second ago; empty without a cluster. */
+    default List<MemberView> all() {
+        return List.of();
+    }
+
+    /**
+     * A server has ended and will not return: its clients' instances are removed at once, and it does not count for the majority
+     * until it connects again. Fails with a RegistryException if it is connected or unknown.
+     */
+    default CompletableFuture<Void> forget(String member) {
+        return noCluster();
+    }
+
+    /**
+     * Lets a server lead the durable log. Fails with a RegistryException if it does not.
+     */
+    default CompletableFuture<Void> lead(String member) {
+        return noCluster();
+    }
+
+    /**
+     * Adds an address to the files with the members, or removes it. Completes with the servers whose files could not be changed;
+     * fails with a RegistryException if this server's own file could not.
+     */
+    default CompletableFuture<List<String>> change(String member, boolean isAdded) {
+        return noCluster();
+    }
+
+    private static <T> CompletableFuture<T> noCluster() {
+        return CompletableFuture.failedFuture(
+                RegistryException.precondition("this server belongs to no cluster (expected: cluster-members is set)"));
+    }
+}

@@ -1,0 +1,35 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.durable;
+
+import io.roster.server.core.command.NamespaceCommand;
+import io.roster.server.core.model.Namespace;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The namespaces that operators have created. Thread: any; does not block. */
+public interface Namespaces {
+
+    /** The namespaces of a server without durable data: there are none, and none can be created. */
+    Namespaces NONE = new Namespaces() {
+        @Override
+        public List<Namespace> all() {
+            return List.of();
+        }
+
+        @Override
+        public void execute(NamespaceCommand command, Ack<@Nullable Void> ack) {
+            ack.done(Outcome.refused(RegistryException.precondition(
+                    "this server keeps no durable data, so namespaces cannot be changed (expected: durable=true)")));
+        }
+    };
+
+    /** All namespaces, sorted by id. */
+    List<Namespace> all();
+
+    /** Applies a command; its outcome comes when the change is on disk and visible. */
+    void execute(NamespaceCommand command, Ack<@Nullable Void> ack);
+}

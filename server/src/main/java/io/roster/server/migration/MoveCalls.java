@@ -1,0 +1,85 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.migration;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerServiceDefinition;
+import io.roster.proto.v1.CheckSourceRequest;
+import io.roster.proto.v1.MoveGrpc;
+import io.roster.proto.v1.MoveStatus;
+import io.roster.server.admin.api.NativeDecoder;
+import io.roster.server.admin.api.NativeEncoder;
+import io.roster.server.admin.api.UnaryMethods;
+import io.roster.server.migration.mirror.Moves;
+import io.roster.server.outcome.Futures;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.ProtocolContext;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** The Move service. Thread: any. */
+public final class MoveCalls {
+    /** Longer than any valid address of a source. */
+    private static final int MAX_SOURCE = 1_024;
+
+    private final UnaryMethods methods;
+    private final ProtocolContext shared;
+    private final Moves moves;
+
+    private MoveCalls(ProtocolContext shared, Moves moves) {
+        this.methods = new UnaryMethods(shared, MoveGrpc.getServiceDescriptor());
+        this.shared = shared;
+        this.moves = moves;
+    }
+
+    /** The service with all its calls. */
+    public static ServerServiceDefinition definition(ProtocolContext shared, NativeDecoder decoder, Moves moves) {
+        MoveCalls calls = new MoveCalls(shared, moves);
+        calls.add(MoveGrpc.getCheckSourceMethod(), request -> moves.check(checked(request)));
+        calls.add(MoveGrpc.getStartMoveMethod(), moves::start);
+        calls.add(MoveGrpc.getGetMoveMethod(), request -> moves.status());
+        calls.add(
+                MoveGrpc.getSendClientsMethod(),
+                request -> moves.clients()
+                        .send(
+                                request.hasService()
+                                        ? request.toBuilder()
+                                                .setService(NativeEncoder.ref(decoder.service(request.getService())))
+                                                .build()
+                                        : request));
+        calls.add(MoveGrpc.getStopSendingMethod(), request -> moves.clients().stopSending());
+        calls.add(MoveGrpc.getExpectClientsMethod(), request -> moves.clients().expect(request.getMinutes()));
+        calls.add(MoveGrpc.getFinishMoveMethod(), request -> moves.finish(request.getForce()));
+        return calls.methods.service().build();
+    }
+
+    /** The error does not repeat the address, which may contain a password. */
+    private static CheckSourceRequest checked(CheckSourceRequest request) {
+        if (request.getSource().length() > MAX_SOURCE) {
+            throw RegistryException.invalid(
+                    "source", request.getSource().length() + " characters", "the address of a registry");
+        }
+        return request;
+    }
+
+    private <Q> void add(MethodDescriptor<Q, MoveStatus> method, Function<Q, MoveStatus> body) {
+        String action = String.valueOf(method.getBareMethodName());
+        methods.later(method, (request, caller) -> {
+            shared.operator().authorize(caller, action);
+            return CompletableFuture.supplyAsync(() -> body.apply(request), moves.threads())
+                    .whenComplete((status, failure) -> {
+                        if (!method.isSafe()) {
+                            shared.access()
+                                    .auditOperation(
+                                            caller,
+                                            action,
+                                            failure == null ? status.getSource() : "the move",
+                                            failure == null
+                                                    ? "OK"
+                                                    : String.valueOf(Futures.cause(failure)
+                                                            .getMessage()));
+                        }
+                    });
+        });
+    }
+}

@@ -1,0 +1,127 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.migration.mirror;
+
+import com.google.common.collect.Maps;
+import io.roster.proto.cluster.v1.MovePlan;
+import io.roster.proto.v1.ClientSending;
+import io.roster.proto.v1.MoveStatus;
+import io.roster.proto.v1.MoveStatus.State;
+import io.roster.proto.v1.SendClientsRequest;
+import io.roster.server.loop.Threads;
+import io.roster.server.outcome.RegistryException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+
+/** What operators can ask about the clients of a move, with the rules of {@link Moves}. */
+public final class ClientMoves {
+    private static final int DEFAULT_BATCH = 50;
+
+    private static final int MAX_BATCH = 1_000;
+
+    private static final int MAX_EXPECTED_MINUTES = 60;
+
+    private final Moves moves;
+    private final OwnSide own;
+    private final StatusReader reader;
+    private final OwnAddresses addresses;
+
+    ClientMoves(Moves moves, OwnSide own, StatusReader reader, OwnAddresses addresses) {
+        this.moves = moves;
+        this.own = own;
+        this.reader = reader;
+        this.addresses = addresses;
+    }
+
+    /** Begins or stops to send clients. The request has the whole name of a service, or none. */
+    public MoveStatus send(SendClientsRequest request) {
+        if (request.getBatch() < 0 || request.getBatch() > MAX_BATCH) {
+            throw RegistryException.invalid("batch", request.getBatch(), "1 to " + MAX_BATCH);
+        }
+        if (!request.getTo().matches("|([\\w.-]{1,253}|\\[[\\p{XDigit}:.]{2,45}]):([1-5]?\\d{1,4}|6[0-4]\\d{3})")) {
+            throw RegistryException.invalid("to", request.getTo(), "HOST:PORT, with the main port");
+        }
+        Source source = reachedSource();
+        Moves.checkEqual(reader.read(), request.getForce());
+        List<String> ownServers = request.getTo().isEmpty()
+                ? addresses.seenFrom(moves.address(moves.shared().plan().getSource()))
+                : List.of();
+        MovePlan started = moves.change(plan -> {
+            if (reader.isSending(plan)) {
+                throw RegistryException.precondition("clients are being sent already");
+            }
+            plan.setSendingId(ThreadLocalRandom.current().nextLong())
+                    .setSending(ClientSending.newBuilder().setRunning(true).setBack(request.getBack()));
+            removeEndedBridges(plan);
+        });
+        ClientSender sender = new ClientSender(
+                own,
+                moves.shared(),
+                source,
+                request.toBuilder()
+                        .setBatch(request.getBatch() == 0 ? DEFAULT_BATCH : request.getBatch())
+                        .build(),
+                started.getSendingId());
+        Threads.oneEach("roster-move").execute(Item.logged(() -> sender.run(ownServers)));
+        return reader.read();
+    }
+
+    private void removeEndedBridges(MovePlan.Builder plan) {
+        List.copyOf(Maps.filterValues(
+                                plan.getBridgesMap(),
+                                untilMs -> untilMs <= own.members().wallClockMs())
+                        .keySet())
+                .forEach(plan::removeBridges);
+    }
+
+    private Source reachedSource() {
+        MoveStatus status = reader.read();
+        Source source = moves.worker().source();
+        if (status.getState() != State.STATE_RUNNING) {
+            throw RegistryException.precondition("no mirror runs (expected: roster migrate start)");
+        } else if (source == null) {
+            throw RegistryException.unavailable("this server does not reach the source"
+                    + (status.getProblem().isEmpty() ? "" : ": " + status.getProblem()));
+        }
+        return source;
+    }
+
+    public MoveStatus stopSending() {
+        moves.change(plan -> {
+            if (!reader.isSending(plan)) {
+                throw RegistryException.precondition("no clients are being sent");
+            }
+            plan.getSendingBuilder().setRunning(false).setProblem("an operator has stopped it");
+        });
+        return reader.read();
+    }
+
+    public MoveStatus expect(int minutes) {
+        if (minutes < 1 || minutes > MAX_EXPECTED_MINUTES) {
+            throw RegistryException.invalid("minutes", minutes, "1 to " + MAX_EXPECTED_MINUTES);
+        }
+        ClientSource clients = reachedSource().clients();
+        List<ClientSource.Place> places = new ArrayList<>();
+        ClientSender.clientsHere(moves.shared()).forEach(client -> places.addAll(ClientSender.places(client)));
+        try {
+            // A bridge would replace the registration of one that sends heartbeats. It stays there long enough without
+            // one.
+            for (ClientSource.Remote client :
+                    Objects.requireNonNullElse(clients.all(), List.<ClientSource.Remote>of())) {
+                places.addAll(client.address() == null ? clients.registrations(client) : List.of());
+            }
+            long untilMs = own.members().wallClockMs() + TimeUnit.MINUTES.toMillis(minutes);
+            ClientSender.awaitBridges(own, moves.shared(), moves.change(plan -> {
+                removeEndedBridges(plan.setExpectedUntilMs(untilMs));
+                places.forEach(place -> plan.putBridges(place.address(), untilMs));
+            }));
+        } catch (IOException failure) {
+            throw RegistryException.unavailable(String.valueOf(failure.getMessage()));
+        }
+        return reader.read();
+    }
+}

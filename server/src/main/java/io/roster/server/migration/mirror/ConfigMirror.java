@@ -1,0 +1,226 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.migration.mirror;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
+import io.roster.proto.cluster.v1.PendingChange;
+import io.roster.proto.v1.StartMoveRequest.Conflicts;
+import io.roster.server.config.ConfigAttributes;
+import io.roster.server.config.ConfigChange;
+import io.roster.server.config.ConfigCommand;
+import io.roster.server.config.ConfigEntry;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ConfigRules;
+import io.roster.server.config.ConfigVersion;
+import io.roster.server.config.GrayRule;
+import io.roster.server.config.GrayVersion;
+import io.roster.server.durable.ChangeJournal;
+import io.roster.server.durable.Subjects;
+import io.roster.server.migration.mirror.ConfigSource.Version;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.Text;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Mirrors one configuration with its gray versions. */
+final class ConfigMirror extends Item {
+    /** The history of a configuration is copied as one entry of the log. */
+    private static final int MAX_HISTORY_LENGTH = 1 << 20;
+
+    /** A namespace with more configurations than this does not lose half of them without an operator. */
+    private static final int FEW = 10;
+
+    private final ConfigKey key;
+    private final OwnSide own;
+
+    /** The gray versions that either side had at the last comparison. */
+    private Set<String> known = Set.of();
+
+    ConfigMirror(SourceMirror mirror, ConfigKey key) {
+        super(mirror, mirror.otherThreads());
+        this.key = key;
+        this.own = mirror.own();
+    }
+
+    @Override
+    String namespace() {
+        return key.namespace();
+    }
+
+    @Override
+    String subject() {
+        return "configuration " + key;
+    }
+
+    @Override
+    long periodMs() {
+        return mirror.refreshMs();
+    }
+
+    @Override
+    synchronized List<String> sync(Source source) throws IOException {
+        ConfigSource configs = source.configs();
+        if (configs == null || !mirror.owns(key) || !mirror.mayWrite()) {
+            known.forEach(gray -> mirror.agreed().set(id(gray), Agreed.ABSENT));
+            mirror.drop(key, this);
+            return List.of();
+        }
+        check(own, key);
+        own.configs().checkPresent();
+        ChangeJournal.View view = own.journal().view(Subjects.of(key));
+        ConfigEntry entry = view.data().config();
+        Map<String, Version> ours = own.versions(entry);
+        Map<String, Version> theirs = configs.read(key);
+        Set<String> present = Sets.union(ours.keySet(), theirs.keySet());
+        Set<String> all = new TreeSet<>(Sets.union(present, known));
+        all.addAll(view.changes().keySet());
+        known = Set.copyOf(present);
+        // Deleting a configuration there would also delete the gray versions that this side has lost or never had.
+        boolean hasUnknownVersion =
+                !Sets.union(ours.keySet(), view.changes().keySet()).containsAll(theirs.keySet());
+        List<String> differences = new ArrayList<>();
+        for (String gray : all) {
+            Version here = ours.get(gray);
+            Version there = theirs.get(gray);
+            if (here != null && here.rule() != null && !configs.knows(gray, here.rule())) {
+                differences.add("the source cannot have gray version " + gray);
+                settle(view.changes().get(gray));
+                continue;
+            }
+            PendingChange change = gray.isEmpty() && here == null && hasUnknownVersion
+                    ? null
+                    : view.changes().get(gray);
+            String what = gray.isEmpty() ? "its content" : "gray version " + gray;
+            differences.addAll(new Merge<>(this, ValueKind.VERSION, id(gray), what, here, there, change)
+                    .winningConflictIf(isOursNewer(here, there))
+                    .run(
+                            value -> writeHere(configs, entry, gray, value),
+                            value -> configs.write(key, gray, value, there)));
+        }
+        if (present.isEmpty() && !own.journal().hasChanges(Subjects.of(key))) {
+            mirror.drop(key, this);
+        }
+        return differences;
+    }
+
+    private String id(String gray) {
+        return subject() + ' ' + gray;
+    }
+
+    /** The operator's choice counts for what was there before the move; after that, the later change. */
+    private boolean isOursNewer(@Nullable Version here, @Nullable Version there) {
+        long hereMs = here == null ? 0 : here.change().atMs();
+        long thereMs = there == null ? 0 : there.change().atMs();
+        boolean isOld = Math.max(hereMs, thereMs) < mirror.plan().getSinceMs();
+        return switch (isOld ? mirror.plan().getOptions().getConflicts() : Conflicts.CONFLICTS_NEWEST) {
+            case CONFLICTS_OURS -> true;
+            case CONFLICTS_THEIRS -> false;
+            case CONFLICTS_NEWEST, CONFLICTS_UNSPECIFIED, UNRECOGNIZED -> hereMs > thereMs;
+        };
+    }
+
+    private void writeHere(ConfigSource configs, @Nullable ConfigEntry entry, String gray, @Nullable Version there)
+            throws IOException {
+        GrayVersion grayHere = entry == null ? null : entry.gray(gray);
+        ConfigVersion present =
+                grayHere != null ? grayHere.version() : entry != null && gray.isEmpty() ? entry.current() : null;
+        ConfigCommand.Condition unchanged = new ConfigCommand.Condition(present == null ? 0 : present.revision(), null);
+        if (there == null) {
+            if (gray.isEmpty()) {
+                checkRemoved(configs);
+            }
+            own.copy(new ConfigCommand.Remove(
+                    key,
+                    gray,
+                    unchanged,
+                    change(new ConfigChange("", "", "", 0)),
+                    gray.isEmpty() && entry != null && !entry.grays().isEmpty()));
+            return;
+        }
+        List<ConfigCommand> commands = new ArrayList<>();
+        if (entry == null && gray.isEmpty() && mirror.plan().getOptions().getHistory()) {
+            List<Version> earlier = configs.history(key, MAX_HISTORY_LENGTH).stream()
+                    .dropWhile(each -> each.content().equals(there.content()))
+                    .filter(each -> !each.content().isBlank())
+                    .toList();
+            for (Version version : Lists.reverse(earlier)) {
+                commands.add(publication(
+                        key,
+                        "",
+                        new Version(version.content(), there.attributes(), null, change(version.change())),
+                        commands.isEmpty() ? unchanged : ConfigCommand.Condition.NONE));
+            }
+        }
+        // In one command, so that no client gets an earlier version.
+        commands.add(publication(
+                key,
+                gray,
+                new Version(there.content(), there.attributes(), there.rule(), change(there.change())),
+                commands.isEmpty() ? unchanged : ConfigCommand.Condition.NONE));
+        own.copy(commands.size() == 1 ? commands.get(0) : new ConfigCommand.Batch(commands));
+    }
+
+    /** A source with an empty database, or a proxy without the route, has removed nothing. */
+    private void checkRemoved(ConfigSource configs) throws IOException {
+        Set<ConfigKey> left = configs.keys(key.namespace());
+        int count = own.configs().configs().count(key.namespace(), "");
+        if (left.contains(key)) {
+            throw RegistryException.unavailable("the source lists it, but does not return it");
+        } else if (count > FEW && left.size() < count / 2) {
+            throw RegistryException.precondition(
+                    "the source has lost more than half of the configurations of the namespace; delete it here, or publish it again");
+        }
+    }
+
+    /** Its time stays, unless the clock of the source is ahead. */
+    private ConfigChange change(ConfigChange original) {
+        long nowMs = own.members().wallClockMs();
+        return new ConfigChange(
+                Text.shown(original.author()),
+                Text.shown(original.address()),
+                "copied from " + mirror.origin(),
+                original.atMs() <= 0 ? nowMs : Math.min(nowMs, original.atMs()));
+    }
+
+    /** Throws why this server would refuse a name. */
+    static void check(OwnSide own, ConfigKey key) {
+        ConfigRules.key(own.registry().limits().namespace(key.namespace()), key.group(), key.dataId());
+    }
+
+    /** Throws why this server would refuse a version. */
+    static ConfigCommand publication(ConfigKey key, String gray, Version version, ConfigCommand.Condition condition) {
+        GrayRule rule = version.rule();
+        return new ConfigCommand.Publish(
+                key,
+                gray,
+                rule == null ? null : ConfigRules.gray(gray, rule),
+                ConfigRules.content(version.bytes(), version.content().isBlank()),
+                ConfigRules.attributes(version.attributes().asPatch()),
+                condition,
+                version.change());
+    }
+
+    /** What each registry keeps of a version. */
+    static long digest(@Nullable Version version) {
+        if (version == null) {
+            return Agreed.ABSENT;
+        }
+        GrayRule rule = version.rule();
+        ConfigAttributes attributes = version.attributes();
+        return rule != null
+                ? Agreed.digest(version.content(), rule.kind(), rule.expression())
+                : Agreed.digest(
+                        version.content(),
+                        attributes.type(),
+                        attributes.app(),
+                        attributes.description(),
+                        new TreeSet<>(Splitter.on(',').splitToList(attributes.tags())));
+    }
+}

@@ -1,0 +1,341 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.migration.mirror;
+
+import com.google.common.collect.Sets;
+import io.roster.server.client.Client;
+import io.roster.server.core.command.EphemeralCommand;
+import io.roster.server.core.model.Copies;
+import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.core.state.ClaimView;
+import io.roster.server.core.state.Registration;
+import io.roster.server.core.state.SnapshotListener;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.Text;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Mirrors the ephemeral instances of one service, and compares the lists that both sides give their clients. */
+final class InstanceMirror extends Item implements SnapshotListener {
+    private static final long PERIOD_MS = 15_000;
+    private static final long WAITING_MS = 1_000;
+
+    private final ServiceName service;
+    private final OwnSide own;
+    private final RemoteCopies remote;
+
+    /** Its settings and persistent instances. */
+    final ServiceMirror durable;
+
+    private @Nullable WantedCopies wanted;
+    private @Nullable Source connection;
+    private Source.@Nullable Listing listing;
+    private List<Set<Instance>> persistent = List.of(Set.of(), Set.of());
+    private boolean isSubscribed;
+
+    /** The version of the plan with which it was last mirrored. */
+    private volatile long planVersion;
+
+    private volatile int countHere;
+    private volatile int countThere;
+
+    InstanceMirror(SourceMirror mirror, ServiceName service) {
+        super(mirror, mirror.urgentThreads());
+        this.service = service;
+        this.own = mirror.own();
+        this.remote = new RemoteCopies(service, mirror.mark());
+        this.durable = new ServiceMirror(mirror, service);
+    }
+
+    @Override
+    String namespace() {
+        return service.namespace();
+    }
+
+    @Override
+    String subject() {
+        return "service " + service;
+    }
+
+    @Override
+    long periodMs() {
+        return PERIOD_MS;
+    }
+
+    @Override
+    public void onSnapshot(ServiceSnapshot snapshot) {
+        request();
+    }
+
+    /** Takes over the copies that an earlier run or another server has made here, before they end with it. */
+    synchronized void adopt() {
+        try {
+            if (wanted == null && !isEnded() && own.registry().exists(service)) {
+                syncAlone();
+            }
+        } catch (RegistryException refusal) {
+            // The first comparison reports it.
+            request();
+        }
+    }
+
+    @Override
+    synchronized void syncAlone() {
+        own.check(service);
+        List<ClaimView> claims = own.claims(service);
+        writeHere(claims, update(claims, null));
+    }
+
+    @Override
+    synchronized List<String> sync(Source source) throws IOException {
+        own.check(service);
+        long version = mirror.plan().getVersion();
+        boolean isOwned = mirror.owns(service);
+        Source.Listing before = listing;
+        Source.Listing now = source.follow(service);
+        listing = now;
+        List<ClaimView> claims = own.claims(service);
+        if (source != connection) {
+            connection = source;
+            wanted(claims).onConnection(mirror.connection().connectedMs());
+            remote.onConnection();
+        }
+        Map<InstanceKey, String> refusals = new HashMap<>();
+        Map<InstanceKey, Instance> theirs = OwnSide.byKey(now.instances().stream()
+                .filter(each -> !Copies.isCopy(each) && isCopied(each) && isAccepted(each, refusals)));
+        WantedCopies copies = update(claims, theirs);
+        if (writeHere(claims, copies)) {
+            claims = own.claims(service);
+        }
+        Map<InstanceKey, Instance> there = isOwned ? marked(copies.there(), mirror.mark()) : Map.of();
+        if (isOwned && mirror.mayWrite()) {
+            long nowMs = mirror.nowMs();
+            remote.update(source, now, there, mirror.mayRemove(), nowMs);
+            if (remote.isWaiting(nowMs)) {
+                again(WAITING_MS);
+            }
+            if (remote.renew(source, there, mirror.nowMs())) {
+                again(0);
+            }
+        }
+        planVersion = version;
+        if (copies.isWaiting() || !isOwned) {
+            again(WAITING_MS);
+        }
+        noticeDurableChanges(claims, now, before);
+        if (isOwned ? isGone(claims, now) : ownCopies(claims).isEmpty()) {
+            // In this order: the next item of the service may subscribe at once.
+            source.unfollow(service);
+            mirror.drop(service, this);
+        }
+        return isOwned ? differences(claims, now, copies, refusals) : List.of();
+    }
+
+    /** Between two sites, persistent instances are a reserve, too. Else {@link ServiceMirror} has them. */
+    private boolean isCopied(Instance instance) {
+        return instance.isEnabled() && (!instance.isPersistent() || mirror.isReserve());
+    }
+
+    private boolean isAccepted(Instance instance, Map<InstanceKey, String> refusals) {
+        try {
+            own.check(instance);
+            return true;
+        } catch (RegistryException refusal) {
+            refusals.put(instance.key(), refusal.text());
+            return false;
+        }
+    }
+
+    private synchronized WantedCopies wanted(List<ClaimView> claims) {
+        if (wanted == null) {
+            wanted = new WantedCopies(OwnSide.byKey(claims.stream()
+                    .map(claim -> claim.registration().instance())
+                    .filter(each -> Copies.isFrom(each, mirror.origin()))));
+        }
+        return wanted;
+    }
+
+    private synchronized WantedCopies update(List<ClaimView> claims, @Nullable Map<InstanceKey, Instance> theirs) {
+        if (!isSubscribed) {
+            own.registry().subscribe(service, this);
+            isSubscribed = true;
+        }
+        Map<InstanceKey, Instance> ours = OwnSide.originals(claims);
+        ours.values().removeIf(each -> !isCopied(each));
+        WantedCopies copies = wanted(claims);
+        copies.update(ours, theirs, mirror::bridgedUntilMs, mirror.nowMs());
+        countHere = copies.countHere();
+        countThere = copies.countThere();
+        return copies;
+    }
+
+    private Map<InstanceKey, Instance> marked(Map<InstanceKey, Instance> instances, String origin) {
+        instances.replaceAll((key, instance) -> Copies.of(instance, origin, mirror.isReserve()));
+        return instances;
+    }
+
+    private Map<InstanceKey, Instance> ownCopies(List<ClaimView> claims) {
+        Client client = mirror.clients().of(service);
+        return OwnSide.byKey(claims.stream()
+                .map(ClaimView::registration)
+                .filter(claim -> claim.client() == client)
+                .map(Registration::instance));
+    }
+
+    /** Returns whether it has changed something. */
+    private boolean writeHere(List<ClaimView> claims, WantedCopies copies) {
+        Client client = mirror.clients().of(service);
+        Map<InstanceKey, Instance> present = ownCopies(claims);
+        Map<InstanceKey, Instance> next = marked(copies.here(), mirror.origin());
+        List<Registration> all = claims.stream()
+                .map(ClaimView::registration)
+                .filter(claim -> Copies.isFrom(claim.instance(), mirror.origin()))
+                .toList();
+        Map<InstanceKey, Client> newest = all.stream()
+                .collect(Collectors.toMap(
+                        claim -> claim.instance().key(), Registration::client, (first, older) -> first));
+        if (!mirror.owns(service)) {
+            // Another server has the service now. Each copy goes when that one has made its own the newest.
+
+            next.keySet().removeIf(key -> !client.equals(newest.get(key)));
+        }
+        boolean isChanged =
+                !next.equals(present) || next.keySet().stream().anyMatch(key -> !client.equals(newest.get(key)));
+        if (isChanged) {
+            own.execute(new EphemeralCommand.ReplaceInstances(service, client, List.copyOf(next.values())));
+        }
+        for (Client former : all.stream()
+                .filter(Registration::isAwaitingReturn)
+                .map(Registration::client)
+                .distinct()
+                .toList()) {
+            // The saved state has restored it.
+            own.execute(new EphemeralCommand.ReplaceInstances(service, former, List.of()));
+            isChanged = true;
+        }
+        return isChanged;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // See Source.follow.
+    private synchronized void noticeDurableChanges(
+            List<ClaimView> claims, Source.Listing now, Source.@Nullable Listing before) {
+        Set<Instance> here = Set.copyOf(OwnSide.originals(claims).values().stream()
+                .filter(Instance::isPersistent)
+                .toList());
+        Set<Instance> there = Set.copyOf(
+                now.instances().stream().filter(Instance::isPersistent).toList());
+        List<Set<Instance>> both = List.of(here, there);
+        boolean isNewThere = before != null
+                && before.instances().isEmpty()
+                && !now.instances().isEmpty();
+        // A list does not show settings, nor the health while it is protected.
+        boolean isHidden = before != null
+                && now != before
+                && (now.instances().equals(before.instances()) || (now.isProtected() && !there.isEmpty()));
+        if (!both.equals(persistent) || isNewThere || isHidden) {
+            durable.request();
+        }
+        persistent = both;
+    }
+
+    private boolean isGone(List<ClaimView> claims, Source.Listing now) {
+        return claims.isEmpty()
+                && now.instances().isEmpty()
+                && remote.isEmpty()
+                && !own.registry().exists(service)
+                && durable.isGone();
+    }
+
+    private List<String> differences(
+            List<ClaimView> claims, Source.Listing now, WantedCopies copies, Map<InstanceKey, String> refusals) {
+        Map<InstanceKey, Instance> here = OwnSide.byKey(claims.stream()
+                .filter(ClaimView::isNewest)
+                .map(ClaimView::effective)
+                .filter(Instance::isEnabled));
+        Map<InstanceKey, Instance> there =
+                OwnSide.byKey(now.instances().stream().sorted(Comparator.comparing(Copies::isCopy)));
+        List<String> found = new ArrayList<>();
+        for (InstanceKey key : new TreeSet<>(Sets.union(here.keySet(), there.keySet()))) {
+            String difference = difference(here.get(key), there.get(key), now.isProtected());
+            if (difference != null) {
+                boolean isOverridden = claims.stream()
+                        .anyMatch(claim -> claim.override() != null
+                                && claim.effective().key().equals(key));
+                String reason = refusals.containsKey(key)
+                        ? "Roster refuses it: " + refusals.get(key)
+                        : remote.refusal(key) != null
+                                ? "the source refuses it: " + remote.refusal(key)
+                                : copies.isMissing(key)
+                                        ? "its client may still return to the source"
+                                        : isOverridden && copies.here().containsKey(key)
+                                                ? "an operator has changed its copy here"
+                                                : reason(here.get(key), there.get(key));
+                found.add(Text.address(key.ip(), key.port()) + ' ' + difference + "; " + reason);
+            }
+        }
+        return found;
+    }
+
+    private String reason(@Nullable Instance here, @Nullable Instance there) {
+        if ((here != null && here.isPersistent()) || (there != null && there.isPersistent())) {
+            return "it is persistent, and each side checks its health";
+        } else if (here != null && there != null && !Copies.isCopy(here) && !Copies.isCopy(there)) {
+            return "it is registered on both sides";
+        } else if (here != null && !Copies.isCopy(here)) {
+            return "an operator may have changed its copy there";
+        }
+        return Stream.of(here, there).filter(Objects::nonNull).allMatch(Copies::isCopy)
+                ? "it is a copy without an original on either side"
+                : "its copy here has a health check, or is on its way";
+    }
+
+    private static @Nullable String difference(@Nullable Instance here, @Nullable Instance there, boolean isProtected) {
+        if (here == null || there == null) {
+            return here == null ? "is listed only there" : "is listed only here";
+        } else if (here.isHealthy() != there.isHealthy() && !isProtected) {
+            return here.isHealthy() ? "is healthy only here" : "is healthy only there";
+        } else if (here.weight() != there.weight()) {
+            return "has the weight " + here.weight() + " here and " + there.weight() + " there";
+        }
+        return Copies.plain(here).metadata().equals(Copies.plain(there).metadata()) ? null : "has other metadata there";
+    }
+
+    /** Ends it; its copies stay. */
+    synchronized void stop() {
+        end();
+        durable.stop();
+        if (isSubscribed) {
+            own.registry().unsubscribe(service, this);
+        }
+    }
+
+    /** Removes its copies from the source. */
+    synchronized void removeCopies(Source source) throws IOException {
+        remote.update(source, source.follow(service), Map.of(), true, mirror.nowMs());
+    }
+
+    long planVersion() {
+        return planVersion;
+    }
+
+    int countHere() {
+        return countHere;
+    }
+
+    int countThere() {
+        return countThere;
+    }
+}

@@ -1,0 +1,203 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.migration.mirror;
+
+import io.roster.proto.cluster.v1.PendingChange;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.Text;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Something that the mirror keeps equal on both sides. It is compared whenever one side reports a change, and from time to
+ * time. Thread: any; its state belongs to {@link #sync}, which runs with its lock.
+ */
+abstract class Item {
+    private static final Logger log = LoggerFactory.getLogger(Item.class);
+
+    /** A younger difference is a change on its way. */
+    private static final long ON_ITS_WAY_MS = 3_000;
+
+    private static final long FIRST_RETRY_MS = 1_000;
+    private static final int MAX_DIFFERENCES = 20;
+    private static final String WAITING = "it was not compared yet";
+
+    final SourceMirror mirror;
+    private final Executor threads;
+    private final AtomicBoolean isRequested = new AtomicBoolean();
+
+    /** Since when each difference has existed. */
+    private volatile Map<String, Long> differences;
+
+    /** Until then, a difference that the first comparison has found may still be on its way. */
+    private volatile long firstUntilMs;
+
+    private volatile long dueMs;
+    private volatile boolean isEnded;
+    private long retryMs = FIRST_RETRY_MS;
+
+    Item(SourceMirror mirror, Executor threads) {
+        this.mirror = mirror;
+        this.threads = threads;
+        this.differences = Map.of(WAITING, mirror.nowMs());
+    }
+
+    abstract String namespace();
+
+    /** Its kind and name, for people. */
+    abstract String subject();
+
+    /** The time between two comparisons without a reason. */
+    abstract long periodMs();
+
+    /** Changes what differs, as far as it can. Returns the differences that remain, as sentences. */
+    abstract List<String> sync(Source source) throws IOException;
+
+    /** Runs in place of {@link #sync} while the source cannot be reached. */
+    void syncAlone() {}
+
+    /** Compares it soon. Does not block. */
+    final void request() {
+        if (!isEnded && isRequested.compareAndSet(false, true)) {
+            threads.execute(this::run);
+        }
+    }
+
+    /** The last comparison says nothing any more. */
+    final void forgetResult() {
+        differences = Map.of(WAITING, mirror.nowMs());
+    }
+
+    /** Requests a comparison if its time has come. */
+    void tick(long nowMs) {
+        if (nowMs >= dueMs) {
+            request();
+        }
+    }
+
+    /** The next comparison comes at the latest after this time. */
+    final synchronized void again(long afterMs) {
+        dueMs = Math.min(dueMs, mirror.nowMs() + afterMs);
+    }
+
+    /** It is compared no more. */
+    final void end() {
+        isEnded = true;
+    }
+
+    final boolean isEnded() {
+        return isEnded;
+    }
+
+    private synchronized void run() {
+        isRequested.set(false);
+        if (isEnded || mirror.isClosed()) {
+            return;
+        }
+        // Items that began together spread out.
+        dueMs = mirror.nowMs() + ThreadLocalRandom.current().nextLong(periodMs() / 2, periodMs());
+        Source source = mirror.source();
+        try {
+            if (source == null) {
+                forgetResult();
+                syncAlone();
+                again(Agreed.SHOWN_WITHIN_MS);
+            } else {
+                report(sync(source));
+            }
+        } catch (IOException | RegistryException failure) {
+            report(List.of(String.valueOf(failure.getMessage())));
+        } catch (RuntimeException failure) {
+            log.error("the mirror has failed at {}", subject(), failure);
+            report(List.of(RegistryException.serverFailed().text()));
+        }
+    }
+
+    private synchronized void report(List<String> found) {
+        Map<String, Long> before = differences;
+        Map<String, Long> next = new LinkedHashMap<>();
+        found.stream()
+                .limit(MAX_DIFFERENCES)
+                .map(Text::shown)
+                .forEach(each -> next.put(each, before.getOrDefault(each, mirror.nowMs())));
+        firstUntilMs = next.isEmpty() ? 0 : before.containsKey(WAITING) ? mirror.nowMs() + ON_ITS_WAY_MS : firstUntilMs;
+        differences = next;
+        boolean isSame = !next.isEmpty() && next.keySet().equals(before.keySet());
+        retryMs = isSame ? Math.min(2 * retryMs, periodMs()) : FIRST_RETRY_MS;
+        if (!next.isEmpty()) {
+            again(retryMs);
+        }
+    }
+
+    final boolean isWaiting(long nowMs) {
+        return differences.containsKey(WAITING) || nowMs < firstUntilMs;
+    }
+
+    /** The differences that are no changes on their way. */
+    final Stream<String> differences(long nowMs) {
+        return differences.entrySet().stream()
+                .filter(each -> nowMs - each.getValue() >= ON_ITS_WAY_MS)
+                .map(Map.Entry::getKey);
+    }
+
+    /** A change of one side. */
+    @FunctionalInterface
+    interface Write {
+        void run() throws IOException;
+    }
+
+    /** Makes a change; its refusal becomes a difference, and the other changes go on. */
+    static boolean attempt(String what, List<String> differences, Write write) throws IOException {
+        try {
+            write.run();
+            return true;
+        } catch (RegistryException refusal) {
+            differences.add(what + ": " + refusal.text());
+            return false;
+        }
+    }
+
+    /**
+     * Forgets a value that neither side has, unless a write of it may still show up in the source.
+     *
+     * @return whether it is forgotten
+     */
+    final boolean forgetAbsent(String id, @Nullable PendingChange change) {
+        mirror.agreed().decide(id, Agreed.ABSENT, Agreed.ABSENT, mirror.nowMs());
+        if (mirror.agreed().isSent(id)) {
+            again(FIRST_RETRY_MS);
+            return false;
+        }
+        settle(change);
+        return true;
+    }
+
+    /** A change need not go to the source. */
+    final void settle(@Nullable PendingChange change) {
+        if (change != null) {
+            mirror.own().journal().settle(change);
+        }
+    }
+
+    /** A periodic task would end at its first failure. */
+    static Runnable logged(Runnable task) {
+        return () -> {
+            try {
+                task.run();
+            } catch (RegistryException refusal) {
+                log.debug("a step of the move was refused: {}", refusal.text());
+            } catch (RuntimeException failure) {
+                log.error("a step of the move has failed", failure);
+            }
+        };
+    }
+}

@@ -1,0 +1,122 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.migration.mirror;
+
+import com.google.protobuf.Message;
+import io.roster.proto.v1.MoveFinding;
+import io.roster.proto.v1.MoveLoad;
+import io.roster.proto.v1.MoveStatus;
+import io.roster.proto.v1.MovedNamespace;
+import io.roster.server.text.Text;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Adds up the items of one server, and the parts of all servers. Used by one thread. */
+final class MoveReport {
+    private static final int MAX_DIFFERENCES = 100;
+
+    private final long nowMs;
+    private final Map<String, MovedNamespace.Builder> namespaces = new TreeMap<>();
+    private final List<MoveFinding> differences = new ArrayList<>();
+
+    MoveReport(long nowMs) {
+        this.nowMs = nowMs;
+    }
+
+    static MoveFinding finding(MoveFinding.Kind kind, String subject, String text) {
+        return MoveFinding.newBuilder()
+                .setKind(kind)
+                .setSubject(Text.shown(subject))
+                .setText(Text.shown(text))
+                .build();
+    }
+
+    private MovedNamespace.Builder namespace(String id) {
+        return namespaces.computeIfAbsent(
+                Text.shown(id), shown -> MovedNamespace.newBuilder().setId(shown));
+    }
+
+    void addService(InstanceMirror item) {
+        MovedNamespace.Builder sum = namespace(item.namespace());
+        sum.setInstancesHere(sum.getInstancesHere() + item.countHere())
+                .setInstancesThere(sum.getInstancesThere() + item.countThere());
+        if (item.isWaiting(nowMs) || item.durable.isWaiting(nowMs)) {
+            sum.setWaiting(sum.getWaiting() + 1);
+        } else if (addDifferences(item, item.durable)) {
+            sum.setDifferentServices(sum.getDifferentServices() + 1);
+        } else {
+            sum.setEqualServices(sum.getEqualServices() + 1);
+        }
+    }
+
+    void addConfig(ConfigMirror item) {
+        MovedNamespace.Builder sum = namespace(item.namespace());
+        if (item.isWaiting(nowMs)) {
+            sum.setWaiting(sum.getWaiting() + 1);
+        } else if (addDifferences(item)) {
+            sum.setDifferentConfigs(sum.getDifferentConfigs() + 1);
+        } else {
+            sum.setEqualConfigs(sum.getEqualConfigs() + 1);
+        }
+    }
+
+    /** Returns whether the parts of one subject have any. */
+    boolean addDifferences(Item... parts) {
+        List<String> texts = Stream.of(parts)
+                .filter(part -> !part.isWaiting(nowMs))
+                .flatMap(part -> part.differences(nowMs))
+                .distinct()
+                .toList();
+        texts.stream()
+                .limit(MAX_DIFFERENCES - differences.size())
+                .forEach(text -> differences.add(finding(MoveFinding.Kind.KIND_DIFFERENCE, parts[0].subject(), text)));
+        return !texts.isEmpty();
+    }
+
+    MoveStatus.Builder status() {
+        MoveStatus.Builder status = MoveStatus.newBuilder();
+        namespaces.values().forEach(status::addNamespaces);
+        differences.stream()
+                .sorted(Comparator.comparing(MoveFinding::getSubject))
+                .limit(MAX_DIFFERENCES)
+                .forEach(status::addDifferences);
+        return status;
+    }
+
+    /** @param parts at least one; only those of the servers that share the work have items */
+    static MoveStatus.Builder sum(List<MoveStatus> parts) {
+        MoveReport all = new MoveReport(0);
+        MoveLoad.Builder load = MoveLoad.newBuilder();
+        for (MoveStatus part : parts) {
+            part.getNamespacesList().forEach(each -> add(each, all.namespace(each.getId())));
+            all.differences.addAll(part.getDifferencesList());
+            add(part.getLoad(), load);
+        }
+        MoveStatus.Builder status = all.status()
+                .setLoad(load)
+                .setServers(parts.size())
+                .setProblem(parts.stream()
+                        .map(MoveStatus::getProblem)
+                        .filter(each -> !each.isEmpty())
+                        .findFirst()
+                        .orElse(""));
+        return parts.stream().allMatch(MoveStatus::hasEqualMs)
+                ? status.setEqualMs(
+                        parts.stream().mapToLong(MoveStatus::getEqualMs).min().orElse(0))
+                : status;
+    }
+
+    private static void add(Message part, Message.Builder sum) {
+        part.getAllFields().forEach((field, value) -> {
+            if (value instanceof Integer number) {
+                sum.setField(field, number + (Integer) sum.getField(field));
+            } else if (value instanceof Long number) {
+                sum.setField(field, number + (Long) sum.getField(field));
+            }
+        });
+    }
+}

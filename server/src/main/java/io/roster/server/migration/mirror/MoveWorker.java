@@ -1,0 +1,243 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.migration.mirror;
+
+import com.google.common.net.HostAndPort;
+import io.roster.proto.cluster.v1.MovableClient;
+import io.roster.proto.cluster.v1.MoveAnswer;
+import io.roster.proto.cluster.v1.MovePlan;
+import io.roster.proto.cluster.v1.MoveQuestion;
+import io.roster.proto.v1.InstanceRef;
+import io.roster.proto.v1.MoveStatus;
+import io.roster.server.client.Client;
+import io.roster.server.client.ConnectionBasedClient;
+import io.roster.server.client.IpPortBasedClient;
+import io.roster.server.core.command.EphemeralCommand;
+import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.Registration;
+import io.roster.server.core.state.ServiceNamesListener;
+import io.roster.server.loop.Threads;
+import io.roster.server.outcome.RegistryException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts and stops this server's {@link SourceMirror} when the plan changes, and answers the other servers' questions.
+ * Without a move it has no thread. Thread: any.
+ */
+final class MoveWorker implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(MoveWorker.class);
+
+    private static final long ASK_MS = 1_000;
+    private static final int SAVED_EVERY = 5;
+
+    /** One heartbeat is missing after this time; after 15 s the instance would be unhealthy. */
+    private static final long SILENT_MS = 8_000;
+
+    private final OwnSide own;
+    private final Map<String, Source.Opener> openers;
+    private final SharedPlan shared;
+    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1, Threads.named("roster-move"));
+
+    /** Written by the thread. */
+    private volatile @Nullable SourceMirror mirror;
+
+    private volatile boolean isServing;
+
+    // The thread's own.
+    private @Nullable Future<?> asking;
+    private boolean isListening;
+    private int rounds;
+
+    MoveWorker(OwnSide own, Map<String, Source.Opener> openers, @Nullable Path file) {
+        this.own = own;
+        this.openers = openers;
+        this.shared = new SharedPlan(own.members(), own.journal(), file, this::answer, this::onPlan);
+        thread.setKeepAliveTime(10, TimeUnit.SECONDS);
+        thread.allowCoreThreadTimeOut(true);
+        thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+    }
+
+    SharedPlan shared() {
+        return shared;
+    }
+
+    /** Null unless the mirror runs and reaches it. */
+    @Nullable
+    Source source() {
+        SourceMirror running = mirror;
+        return running == null ? null : running.source();
+    }
+
+    /** The server has its data, and accepts clients. */
+    void serve() {
+        isServing = true;
+        onPlan();
+    }
+
+    private void onPlan() {
+        thread.execute(Item.logged(this::followPlan));
+    }
+
+    /** Completes when this server has followed the present plan. */
+    CompletableFuture<Void> whenFollowed() {
+        return CompletableFuture.runAsync(() -> {}, thread);
+    }
+
+    private void followPlan() {
+        SourceMirror running = mirror;
+        if (!isServing) {
+            return;
+        }
+        if (running == null && shared.plan().getState() == MoveStatus.State.STATE_RUNNING) {
+            // The others may have finished it, and it is better to know the own share before the work begins.
+            shared.ask(MoveQuestion.newBuilder());
+        }
+        MovePlan plan = shared.plan();
+        boolean isRunning = plan.getState() == MoveStatus.State.STATE_RUNNING;
+        if (running != null && isRunning && running.plan().getId().equals(plan.getId())) {
+            running.onPlan(plan);
+            return;
+        }
+        if (running != null) {
+            mirror = null;
+            Objects.requireNonNull(asking).cancel(false);
+            running.close(true);
+            log.info("the move from {} is finished", running.origin());
+        }
+        if (isRunning) {
+            start(plan);
+        }
+    }
+
+    private void start(MovePlan plan) {
+        SourceAddress address = SourceAddress.of(
+                plan.getSource(), openers.keySet(), own.registry().limits().checked());
+        SourceMirror started = new SourceMirror(
+                own, shared, address, Objects.requireNonNull(openers.get(address.scheme())), shared.agreed());
+        log.info("mirroring {}", address);
+        if (!isListening) {
+            isListening = true;
+            listen();
+        }
+        mirror = started;
+        asking = thread.scheduleWithFixedDelay(Item.logged(this::everySecond), ASK_MS, ASK_MS, TimeUnit.MILLISECONDS);
+        started.start();
+    }
+
+    private void listen() {
+        own.configs().listen(key -> Stream.ofNullable(mirror).forEach(running -> running.onConfig(key)));
+        own.registry().onServiceNames(new ServiceNamesListener() {
+            @Override
+            public void onListed(ServiceName service) {
+                Stream.ofNullable(mirror).forEach(running -> running.onService(service));
+            }
+
+            @Override
+            public void onUnlisted(ServiceName service) {}
+        });
+    }
+
+    private void everySecond() {
+        shared.ask(MoveQuestion.newBuilder());
+        own.journal().save();
+        if (++rounds % SAVED_EVERY == 0) {
+            shared.save();
+        }
+        SourceMirror running = mirror;
+        Source source = source();
+        if (running != null
+                && source != null
+                && shared.plan().getExpectedUntilMs() > own.members().wallClockMs()) {
+            own.programs()
+                    .filter(client -> client instanceof IpPortBasedClient
+                            && own.registry().nowMs() - client.lastActiveMs() >= SILENT_MS)
+                    .flatMap(OwnSide::registrations)
+                    .filter(claim -> running.bridgedUntilMs(claim.instance().key()) != 0
+                            && running.has(claim.service().namespace()))
+                    .toList()
+                    .forEach(claim -> handOver(claim, source));
+        }
+    }
+
+    /**
+     * A client that sends its heartbeats to Nacos again renews the copy there, and so never registers. The copy becomes its
+     * registration: Nacos then finds out by itself whether it lives.
+     */
+    private void handOver(Registration claim, Source source) {
+        try {
+            own.execute(new EphemeralCommand.DeregisterAll(claim.service(), claim.client()));
+            source.register(claim.service(), claim.instance());
+        } catch (IOException | RegistryException failure) {
+            log.warn(
+                    "{} of {} cannot be handed to the source: {}",
+                    claim.instance().key(),
+                    claim.service(),
+                    failure.getMessage());
+        }
+    }
+
+    private MoveAnswer.Builder answer(MoveQuestion question) {
+        SourceMirror running = mirror;
+        MoveAnswer.Builder answer = MoveAnswer.newBuilder()
+                .setIsWorking(running != null)
+                .setReachesSource(source() != null)
+                .setBridgedVersion(running == null ? 0 : running.bridgedVersion())
+                .setRefusals(own.access().refusals() + own.registry().stats().rejectedCommands());
+        question.getSendMap().forEach((client, address) -> {
+            if (own.clients().find(client) instanceof ConnectionBasedClient) {
+                own.mover().accept(client, HostAndPort.fromString(address));
+            }
+        });
+        if (question.getWantsStatus()) {
+            answer.setStatus((running == null ? MoveStatus.newBuilder() : running.status().toBuilder())
+                    .setClientsHere((int) own.programs().count()));
+        }
+        if (question.getWantsClients()) {
+            own.programs().map(MoveWorker::movable).forEach(answer::addClients);
+        }
+        return answer;
+    }
+
+    private static MovableClient movable(Client client) {
+        MovableClient.Builder movable = MovableClient.newBuilder()
+                .setId(client.id())
+                .setCanBeSent(client.info().protocol().equals("nacos")
+                        && ClientSource.followsReset(client.info().sdk()));
+        OwnSide.registrations(client).forEach(claim -> {
+            InstanceRef.Builder place = movable.addInstancesBuilder();
+            InstanceKey key = claim.instance().key();
+            place.getServiceBuilder()
+                    .setNamespace(claim.service().namespace())
+                    .setGroup(claim.service().group())
+                    .setName(claim.service().name());
+            place.getInstanceBuilder().setIp(key.ip()).setPort(key.port()).setCluster(key.cluster());
+        });
+        return movable.build();
+    }
+
+    /** The server stops. All copies stay. */
+    @Override
+    public void close() {
+        isServing = false;
+        thread.shutdownNow();
+        SourceMirror running = mirror;
+        mirror = null;
+        if (running != null) {
+            running.close(false);
+            shared.save();
+        }
+    }
+}

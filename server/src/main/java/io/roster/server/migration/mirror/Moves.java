@@ -1,0 +1,278 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.migration.mirror;
+
+import io.roster.proto.cluster.v1.MovePlan;
+import io.roster.proto.cluster.v1.MoveQuestion;
+import io.roster.proto.v1.CheckSourceRequest;
+import io.roster.proto.v1.MoveFinding;
+import io.roster.proto.v1.MoveFinding.Kind;
+import io.roster.proto.v1.MoveStatus;
+import io.roster.proto.v1.MoveStatus.State;
+import io.roster.proto.v1.SourceCheck;
+import io.roster.proto.v1.StartMoveRequest;
+import io.roster.server.loop.Threads;
+import io.roster.server.outcome.RegistryException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What operators can ask about a move; move.proto describes the calls. The caller must be authorized. Each call waits, so it
+ * must run on one of {@link #threads}, and throws its refusal.
+ */
+public final class Moves implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(Moves.class);
+
+    private static final long CHECK_VALID_MS = 3_600_000;
+
+    private final OwnSide own;
+    private final Map<String, Source.Opener> openers;
+    private final @Nullable Path file;
+    private final OwnAddresses addresses;
+    private final StatusReader reader;
+    private final ThreadPoolExecutor threads = pool(4);
+
+    /** Other servers must not wait for an operator's call. */
+    private final ThreadPoolExecutor answers = pool(2);
+
+    /** Made when it is first needed. Guarded by this object's lock. */
+    private @Nullable MoveWorker worker;
+
+    private boolean isServing;
+    private boolean isClosed;
+
+    /**
+     * Starts nothing yet.
+     *
+     * @param openers the kinds of sources, by the schemes of their addresses
+     * @param directory for the plan; null if the server writes no files
+     * @param mainPort where this server listens
+     */
+    public Moves(
+            OwnSide own,
+            Map<String, Source.Opener> openers,
+            @Nullable Path directory,
+            Supplier<InetSocketAddress> mainPort) {
+        this.own = own;
+        this.openers = openers;
+        this.file = directory == null ? null : directory.resolve("move.plan");
+        this.addresses = new OwnAddresses(own.members(), mainPort);
+        this.reader = new StatusReader(own, this::worker);
+        own.members()
+                .others()
+                .answer(
+                        SharedPlan.METHOD,
+                        question -> CompletableFuture.supplyAsync(() -> shared().answer(question), answers));
+    }
+
+    private static ThreadPoolExecutor pool(int count) {
+        return Threads.pool("roster-move", count, 100, (task, full) -> {
+            throw RegistryException.exhausted("calls about the move that wait", 100, "try again later");
+        });
+    }
+
+    public Executor threads() {
+        return threads;
+    }
+
+    /** Goes on with a move that an earlier run has saved. Called once, when the server accepts clients. */
+    public synchronized void resume() {
+        if (worker != null || (file != null && Files.exists(file))) {
+            shared().updateJournal();
+            worker().serve();
+        } else {
+            // Its plan may have been removed.
+            own.journal().end();
+        }
+        isServing = true;
+    }
+
+    synchronized MoveWorker worker() {
+        if (worker == null) {
+            worker = new MoveWorker(own, openers, file);
+            if (isServing && !isClosed) {
+                worker.serve();
+            }
+        }
+        return worker;
+    }
+
+    SharedPlan shared() {
+        return worker().shared();
+    }
+
+    /** Changes the latest plan of the cluster. */
+    MovePlan change(Consumer<MovePlan.Builder> change) {
+        shared().ask(MoveQuestion.newBuilder());
+        return shared().change(change);
+    }
+
+    public MoveStatus check(CheckSourceRequest request) {
+        SourceAddress address = address(request);
+        if (addresses.contains(address)) {
+            throw RegistryException.invalid(
+                    "source", address.text(), "another registry, not this server or its cluster");
+        }
+        if (request.getNamespacesCount() > OwnSide.MAX_NAMESPACES) {
+            throw RegistryException.invalid(
+                    "namespaces", request.getNamespacesCount(), "at most " + OwnSide.MAX_NAMESPACES);
+        }
+        List<String> only = request.getNamespacesList().stream()
+                .map(own.registry().limits()::namespace)
+                .toList();
+        String id = change(plan -> {
+                    if (plan.getState() == State.STATE_RUNNING) {
+                        throw RegistryException.precondition("the mirror of "
+                                + plan.getSource().getSource() + " runs (expected: it is finished first)");
+                    }
+                    if (plan.getState() == State.STATE_CHECKING && nowMs() - plan.getSinceMs() < SharedPlan.SILENT_MS) {
+                        throw RegistryException.precondition(
+                                "the check of " + plan.getSource().getSource() + " still runs");
+                    }
+                    String finished = plan.getFinishedId();
+                    reader.forget();
+                    plan.clear()
+                            .setFinishedId(finished)
+                            .setId(UUID.randomUUID().toString().substring(0, 8))
+                            .setState(State.STATE_CHECKING)
+                            .setSinceMs(nowMs())
+                            .setSource(CheckSourceRequest.newBuilder()
+                                    .setSource(address.text())
+                                    .setUser(address.user())
+                                    .setPassword(address.password())
+                                    .addAllNamespaces(only));
+                })
+                .getId();
+        Threads.oneEach("roster-move").execute(() -> {
+            SourceCheck result;
+            try {
+                result = Survey.of(own, address, Objects.requireNonNull(openers.get(address.scheme())), only);
+            } catch (RuntimeException failure) {
+                log.error("the check of {} has failed", address, failure);
+                result = SourceCheck.newBuilder()
+                        .addFindings(MoveReport.finding(
+                                Kind.KIND_PROBLEM,
+                                "this server",
+                                RegistryException.serverFailed().text()))
+                        .build();
+            }
+            finishCheck(id, result);
+        });
+        return status();
+    }
+
+    private void finishCheck(String id, SourceCheck result) {
+        shared().change(plan -> {
+            if (plan.getId().equals(id)) {
+                plan.setState(State.STATE_CHECKED).setSinceMs(nowMs()).setCheck(result);
+            }
+        });
+    }
+
+    SourceAddress address(CheckSourceRequest request) {
+        return SourceAddress.of(
+                request, openers.keySet(), own.registry().limits().checked());
+    }
+
+    public MoveStatus start(StartMoveRequest request) {
+        if (request.getConflicts() == StartMoveRequest.Conflicts.UNRECOGNIZED) {
+            throw RegistryException.invalid("conflicts", request.getConflictsValue(), "theirs, ours or newest");
+        }
+        change(plan -> {
+            if (plan.getState() != State.STATE_CHECKED || nowMs() - plan.getSinceMs() > CHECK_VALID_MS) {
+                throw RegistryException.precondition(
+                        plan.getState() == State.STATE_RUNNING
+                                ? "the mirror runs already"
+                                : "the source was not checked in the last hour (expected: roster migrate check ADDRESS)");
+            }
+            if (request.getReserve() && !address(plan.getSource()).scheme().equals("roster")) {
+                throw RegistryException.invalid("reserve", true, "only with roster://");
+            }
+            for (MoveFinding finding : plan.getCheck().getFindingsList()) {
+                boolean isOpen = finding.getKind() == Kind.KIND_CONFLICT
+                        && request.getConflicts() == StartMoveRequest.Conflicts.CONFLICTS_UNSPECIFIED;
+                if (isOpen || finding.getKind() == Kind.KIND_PROBLEM) {
+                    throw RegistryException.precondition(finding.getSubject() + ": " + finding.getText()
+                            + (isOpen ? " (expected: a choice for all conflicts: theirs, ours or newest)" : ""));
+                }
+            }
+            plan.setState(State.STATE_RUNNING)
+                    .setSinceMs(nowMs())
+                    .setOptions(request)
+                    .getCheckBuilder()
+                    .clearFindings()
+                    .clearNamespaces();
+        });
+        OwnSide.await(worker().whenFollowed());
+        return status();
+    }
+
+    public MoveStatus status() {
+        return reader.read();
+    }
+
+    static void checkEqual(MoveStatus status, boolean isForced) {
+        if (!status.hasEqualMs() && !isForced) {
+            throw RegistryException.precondition(
+                    "the sides are not equal; roster migrate status says why (expected: no difference, or force)");
+        }
+    }
+
+    public ClientMoves clients() {
+        return new ClientMoves(this, own, reader, addresses);
+    }
+
+    public MoveStatus finish(boolean isForced) {
+        MoveStatus status = reader.read(0);
+        if (status.getState() != State.STATE_RUNNING) {
+            throw RegistryException.precondition("no mirror runs");
+        }
+        if (!isForced && status.getClientsThere() > 0 && status.getClientsHere() > 0) {
+            throw RegistryException.precondition(
+                    status.getClientsThere() + " clients are there and " + status.getClientsHere()
+                            + " here; they would no longer find each other (expected: all on one side, or force)");
+        }
+        checkEqual(status, isForced);
+        change(plan -> {
+            String id = plan.getId();
+            String source = plan.getSource().getSource();
+            plan.clear()
+                    .setId(id)
+                    .setFinishedId(id)
+                    .setState(State.STATE_FINISHED)
+                    .setSinceMs(nowMs())
+                    .getSourceBuilder()
+                    .setSource(source);
+        });
+        // With very many copies, the rest goes after the answer.
+        OwnSide.await(worker().whenFollowed().completeOnTimeout(null, 20, TimeUnit.SECONDS));
+        return status();
+    }
+
+    private long nowMs() {
+        return own.members().wallClockMs();
+    }
+
+    /** Stops the mirror; its copies stay. Calling it again has no effect. */
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        if (worker != null) {
+            worker.close();
+        }
+    }
+}

@@ -1,0 +1,158 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.migration.mirror;
+
+import com.google.common.collect.Sets;
+import io.roster.proto.cluster.v1.PendingChange;
+import io.roster.server.core.command.DurableCommand;
+import io.roster.server.core.command.NamespaceCommand;
+import io.roster.server.core.model.Namespace;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.durable.ChangeJournal;
+import io.roster.server.durable.SubjectData;
+import io.roster.server.durable.Subjects;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.Account;
+import io.roster.server.security.AccountEditor;
+import io.roster.server.security.PrincipalView;
+import io.roster.server.security.UserRole;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Creates each namespace on both sides, and copies users and roles from the source. It removes none of them. */
+final class NamespaceMirror extends Item {
+    static final String KEY = "namespaces and users";
+
+    private static final long PERIOD_MS = 10_000;
+
+    private final OwnSide own;
+
+    NamespaceMirror(SourceMirror mirror) {
+        super(mirror, mirror.otherThreads());
+        this.own = mirror.own();
+    }
+
+    @Override
+    String namespace() {
+        return "";
+    }
+
+    @Override
+    String subject() {
+        return KEY;
+    }
+
+    @Override
+    long periodMs() {
+        return PERIOD_MS;
+    }
+
+    @Override
+    List<String> sync(Source source) throws IOException {
+        List<String> differences = new ArrayList<>();
+        if (!mirror.owns(KEY) || !mirror.mayWrite()) {
+            return differences;
+        }
+        Map<String, Namespace> theirs = byId(source.namespaces());
+        own.configs().checkPresent();
+        for (String id : Sets.union(theirs.keySet(), own.namespaceIds())) {
+            if (!id.equals(ServiceName.DEFAULT_NAMESPACE) && mirror.has(id)) {
+                differences.addAll(merge(source, id, theirs.get(id)));
+            }
+        }
+        if (own.access().isOn() && mirror.plan().getCheck().getUsers() > 0) {
+            attempt(
+                    "users cannot be read",
+                    differences,
+                    () -> copyUsers(source.clients().users(), differences));
+        }
+        return differences;
+    }
+
+    static Map<String, Namespace> byId(List<Namespace> all) {
+        return all.stream().collect(Collectors.toMap(Namespace::id, each -> each, (first, same) -> first));
+    }
+
+    private List<String> merge(Source source, String id, @Nullable Namespace listed) throws IOException {
+        String what = "namespace " + id;
+        ChangeJournal.View view = own.journal().view(Subjects.ofNamespace(id));
+        PendingChange change = view.changes().get(SubjectData.MAIN);
+        Namespace here = view.data().namespace();
+        // Here a namespace without a name gets its id as the name.
+        Namespace there =
+                listed != null && listed.name().isEmpty() ? new Namespace(id, id, listed.description()) : listed;
+        if (there == null ? mirror.agreed().get(what) != Agreed.ABSENT : here == null && change != null) {
+            // An operator has removed it on one side. A removal here stays pending, unlike lost data.
+            return List.of();
+        }
+        // One that only has services here is in no list.
+        Namespace ours = here == null && there == null ? new Namespace(id, id, "") : here;
+        return new Merge<>(this, ValueKind.NAMESPACE, what, what, ours, there, change)
+                .creatingIf(true)
+                .run(
+                        value -> {
+                            Namespace wanted = Objects.requireNonNull(value);
+                            own.copy(new NamespaceCommand.Put(
+                                    own.registry().limits().namespace(id, wanted.name(), wanted.description()),
+                                    DurableCommand.DeclareService.Condition.ALWAYS));
+                        },
+                        value -> source.put(Objects.requireNonNull(value)));
+    }
+
+    static long digest(@Nullable Namespace namespace) {
+        return namespace == null ? Agreed.ABSENT : Agreed.digest(namespace.name(), namespace.description());
+    }
+
+    /** A user or a role that exists here stays as it is. Its copy follows the source. */
+    private void copyUsers(ClientSource.Users users, List<String> differences) throws IOException {
+        AccountEditor editor = own.access().editor();
+        for (UserRole role : users.roles()) {
+            copy(
+                    "role " + role.name(),
+                    Agreed.digest(role.grants()),
+                    editor.accounts().role(role.name()) != null,
+                    differences,
+                    () -> OwnSide.await(editor.editRole(role.name(), former -> role.grants())));
+        }
+        Set<String> names =
+                own.access().principals().stream().map(PrincipalView::name).collect(Collectors.toSet());
+        for (Account user : users.accounts()) {
+            if (objection(editor, user) == null) {
+                copy(
+                        "user " + user.name(),
+                        Agreed.digest(user.secret(), user.roles()),
+                        names.contains(user.name()),
+                        differences,
+                        () -> OwnSide.await(editor.copyUser(user)));
+            }
+        }
+    }
+
+    private void copy(String what, long theirs, boolean isHere, List<String> differences, Write write)
+            throws IOException {
+        // After each loss of data, the copies are made again. A digest is odd.
+        long digest = theirs + 2L * own.journal().losses();
+        long copied = mirror.agreed().get(what);
+        if (copied != digest
+                && (copied != Agreed.ABSENT || !isHere)
+                && attempt(what + " cannot be copied here", differences, write)) {
+            mirror.agreed().set(what, digest);
+        }
+    }
+
+    /** Why a user cannot be copied; null if it can. */
+    static @Nullable String objection(AccountEditor editor, Account user) {
+        try {
+            editor.checkCopy(user);
+            return null;
+        } catch (RegistryException refusal) {
+            return refusal.text();
+        }
+    }
+}

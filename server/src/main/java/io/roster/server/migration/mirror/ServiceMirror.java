@@ -1,0 +1,317 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.migration.mirror;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.roster.server.core.command.DurableCommand;
+import io.roster.server.core.command.InstanceMatch;
+import io.roster.server.core.model.ClusterSettings;
+import io.roster.server.core.model.HealthCheck;
+import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.Limits;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.ServiceSettings;
+import io.roster.server.durable.ChangeJournal;
+import io.roster.server.durable.SubjectData;
+import io.roster.server.durable.Subjects;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.Text;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Mirrors the settings and the persistent instances of one service. */
+final class ServiceMirror extends Item {
+    private final ServiceName service;
+    private final OwnSide own;
+    private final StaleOverrides staleOverrides;
+
+    /** The parts that have values in {@link Agreed}. */
+    private final Set<String> parts = new HashSet<>();
+
+    /** The parts that the source lacked because it had no such service or cluster, until it has them. */
+    private final Set<String> vacant = new HashSet<>();
+
+    private @Nullable Source connection;
+    private volatile boolean isGone;
+
+    ServiceMirror(SourceMirror mirror, ServiceName service) {
+        super(mirror, mirror.otherThreads());
+        this.service = service;
+        this.own = mirror.own();
+        this.staleOverrides = new StaleOverrides(own, service);
+    }
+
+    @Override
+    String namespace() {
+        return service.namespace();
+    }
+
+    @Override
+    String subject() {
+        return "service " + service;
+    }
+
+    @Override
+    long periodMs() {
+        return mirror.refreshMs();
+    }
+
+    /** Whether the source did not have the service when it was last asked. */
+    boolean isGone() {
+        return isGone;
+    }
+
+    @Override
+    synchronized List<String> sync(Source source) throws IOException {
+        if (!mirror.owns(service) || !mirror.mayWrite()) {
+            forget();
+            return List.of();
+        }
+        own.check(service);
+        own.configs().checkPresent();
+        Source.Details there = source.details(service);
+        ChangeJournal.View view = own.journal().view(Subjects.of(service));
+        boolean isJustConnected = mirror.nowMs() - mirror.connection().connectedMs() < WantedCopies.RETURN_MS;
+        boolean isReconnected = source != connection && connection != null;
+        if (there == null && isReconnected) {
+            // The source may have lost its data.
+            forget();
+        }
+        if (there == null && (isReconnected || own.journal().losses() == 0)) {
+            view.data().instances().keySet().forEach(key -> vacant.add(SubjectData.instancePart(key)));
+        }
+        Set<String> earlier = Sets.union(parts, view.changes().keySet()).immutableCopy();
+        Set<String> present = new HashSet<>();
+        List<String> differences = mergeSettings(source, view, there == null ? null : there.settings(), present);
+        if (!mirror.isReserve()) {
+            Map<InstanceKey, Instance> theirs = OwnSide.byKey(
+                    there == null ? Stream.of() : there.instances().stream().filter(Instance::isPersistent));
+            boolean mayBeIncomplete = isJustConnected && mirror.connection().hasFailed();
+            present.addAll(staleOverrides.compare(view.data(), theirs, mayBeIncomplete));
+            for (InstanceKey key : Sets.union(view.data().instances().keySet(), theirs.keySet())) {
+                present.add(SubjectData.instancePart(key));
+                present.add(SubjectData.healthPart(key));
+                differences.addAll(mergeInstance(source, view, key, theirs.get(key), mayBeIncomplete));
+                differences.addAll(mergeHealth(source, view, key, theirs.get(key)));
+            }
+        }
+        for (String part : Sets.difference(earlier, present)) {
+            if (forgetAbsent(id(part), view.changes().get(part))) {
+                parts.remove(part);
+            }
+        }
+        vacant.retainAll(present);
+        isGone = there == null && !own.journal().hasChanges(Subjects.of(service));
+        connection = source;
+        return differences;
+    }
+
+    private synchronized String id(String part) {
+        parts.add(part);
+        return subject() + ' ' + part;
+    }
+
+    private <V> Merge<V> merge(
+            ValueKind<V> kind, ChangeJournal.View view, String part, String what, @Nullable V here, @Nullable V there) {
+        if (kind.digest(there) != Agreed.ABSENT) {
+            vacant.remove(part);
+        }
+        return new Merge<>(
+                        this, kind, id(part), what, here, there, view.changes().get(part))
+                .creatingIf(vacant.contains(part));
+    }
+
+    /** @param present gets the parts that either side has */
+    private List<String> mergeSettings(
+            Source source, ChangeJournal.View view, @Nullable ServiceSettings there, Set<String> present)
+            throws IOException {
+        ServiceSettings here = view.data().settings();
+        List<String> differences = new ArrayList<>();
+        if (there != null) {
+            present.add(SubjectData.SETTINGS);
+            differences.addAll(merge(ValueKind.SETTINGS, view, SubjectData.SETTINGS, "its settings", here, there)
+                    .run(
+                            value -> own.copy(command(own, service, here, Objects.requireNonNull(value))),
+                            value -> source.configure(service, Objects.requireNonNull(value))));
+        } else if (digest(here) != Agreed.ABSENT) {
+            // Nacos forgets an empty service with its settings.
+            present.add(SubjectData.SETTINGS);
+            vacate(SubjectData.SETTINGS);
+        }
+        Map<String, ClusterSettings> clusters = there == null ? Map.of() : there.clusters();
+        for (String name : Sets.union(here.clusters().keySet(), clusters.keySet())) {
+            String part = SubjectData.clusterPart(name);
+            present.add(part);
+            ClusterSettings theirs = clusters.get(name);
+            if (theirs == null) {
+                vacate(part);
+                continue;
+            }
+            differences.addAll(merge(
+                            ValueKind.CLUSTER,
+                            view,
+                            part,
+                            "the settings of cluster " + name,
+                            view.data().cluster(name),
+                            theirs)
+                    .run(
+                            value -> own.copy(command(own, service, name, Objects.requireNonNull(value))),
+                            value -> source.configure(service, name, Objects.requireNonNull(value))));
+        }
+        return differences;
+    }
+
+    private void vacate(String part) {
+        vacant.add(part);
+        mirror.agreed().set(id(part), Agreed.ABSENT);
+    }
+
+    /** Throws why this server would refuse the settings. */
+    static DurableCommand.ConfigureService command(
+            OwnSide own, ServiceName service, ServiceSettings here, ServiceSettings there) {
+        Limits limits = own.registry().limits();
+        Map<String, String> metadata = limits.metadata(metadata(there));
+        limits.checkRules(metadata);
+        boolean isDeclared = here.declared() != null
+                || !metadata.isEmpty()
+                || !there.selector().isEmpty();
+        return new DurableCommand.ConfigureService(
+                service,
+                limits.threshold(there.protectionThreshold()),
+                null,
+                isDeclared ? metadata : null,
+                limits.metadata(there.selector()),
+                here.revision());
+    }
+
+    /** The same for a cluster. */
+    static DurableCommand.ConfigureCluster command(
+            OwnSide own, ServiceName service, String name, ClusterSettings settings) {
+        Limits limits = own.registry().limits();
+        limits.metadata(settings.checker());
+        limits.checkRules(limits.metadata(settings.metadata()));
+        var unused = settings.check();
+        return new DurableCommand.ConfigureCluster(service, limits.cluster(name), settings);
+    }
+
+    private List<String> mergeInstance(
+            Source source, ChangeJournal.View view, InstanceKey key, @Nullable Instance there, boolean mayBeIncomplete)
+            throws IOException {
+        return merge(
+                        ValueKind.INSTANCE,
+                        view,
+                        SubjectData.instancePart(key),
+                        name(key),
+                        view.data().effective(key),
+                        there)
+                .run(
+                        value -> {
+                            if (value != null) {
+                                registerHere(value, view);
+                            } else if (mayBeIncomplete) {
+                                again(WantedCopies.RETURN_MS / 4);
+                                throw RegistryException.unavailable(
+                                        "it is missing there, but the source may still be starting");
+                            } else {
+                                own.copy(new DurableCommand.DeregisterPersistentInstances(
+                                        service, List.of(key), InstanceMatch.KEY));
+                            }
+                        },
+                        value -> {
+                            if (value == null) {
+                                source.deregister(service, Objects.requireNonNull(there));
+                            } else if (there == null) {
+                                source.register(service, value);
+                                agreeOnHealth(value);
+                            } else {
+                                // Its health needs a change of its own.
+                                source.register(service, value.withHealthy(there.isHealthy()));
+                            }
+                        });
+    }
+
+    private void registerHere(Instance instance, ChangeJournal.View view) {
+        own.check(instance);
+        staleOverrides.removeBefore(instance, view);
+        own.copy(new DurableCommand.RegisterPersistentInstances(service, List.of(instance), InstanceMatch.KEY));
+        agreeOnHealth(instance);
+    }
+
+    private void agreeOnHealth(Instance instance) {
+        mirror.agreed().set(id(SubjectData.healthPart(instance.key())), ValueKind.HEALTH.digest(instance));
+    }
+
+    /** Mirrors the health if no check finds it out, so that operators set it. */
+    private List<String> mergeHealth(Source source, ChangeJournal.View view, InstanceKey key, @Nullable Instance there)
+            throws IOException {
+        String part = SubjectData.healthPart(key);
+        Instance here = view.data().effective(key);
+        if (here == null || there == null || digest(here) != digest(there)) {
+            return List.of();
+        } else if (HealthCheck.of(view.data().settings(), here).isSome()) {
+            settle(view.changes().get(part));
+            return List.of();
+        }
+        return merge(ValueKind.HEALTH, view, part, "the health of " + name(key), here, there)
+                .run(
+                        value -> own.copy(new DurableCommand.SetHealth(service, key, there.isHealthy())),
+                        value -> source.register(service, here));
+    }
+
+    private static String name(InstanceKey key) {
+        return "instance " + Text.address(key.ip(), key.port());
+    }
+
+    static Map<String, String> metadata(ServiceSettings settings) {
+        return Objects.requireNonNullElse(settings.declared(), Map.of());
+    }
+
+    /** The default counts as absent. */
+    static long digest(ServiceSettings settings) {
+        String selector = settings.selector().getOrDefault("expression", "");
+        return settings.protectionThreshold() == 0 && metadata(settings).isEmpty() && selector.isEmpty()
+                ? Agreed.ABSENT
+                : Agreed.digest((float) settings.protectionThreshold(), new TreeMap<>(metadata(settings)), selector);
+    }
+
+    static long digest(ClusterSettings settings) {
+        return settings.equals(ClusterSettings.DEFAULT)
+                ? Agreed.ABSENT
+                : Agreed.digest(
+                        settings.checkPort(),
+                        settings.isInstancePortChecked(),
+                        new TreeMap<>(Maps.filterValues(settings.checker(), value -> !value.isEmpty())),
+                        new TreeMap<>(settings.metadata()));
+    }
+
+    private synchronized void forget() {
+        List.copyOf(parts).forEach(part -> mirror.agreed().set(id(part), Agreed.ABSENT));
+        parts.clear();
+        vacant.clear();
+    }
+
+    /** What another server changes from now on must not look like a change of one side later. */
+    synchronized void stop() {
+        end();
+        if (!mirror.isClosed()) {
+            forget();
+        }
+    }
+
+    /** Without its health, which a check may change at any time. */
+    static long digest(@Nullable Instance instance) {
+        return instance == null
+                ? Agreed.ABSENT
+                : Agreed.digest(instance.weight(), instance.isEnabled(), new TreeMap<>(instance.metadata()));
+    }
+}

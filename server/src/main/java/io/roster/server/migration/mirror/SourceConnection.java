@@ -1,0 +1,100 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.migration.mirror;
+
+import io.roster.server.text.Text;
+import java.util.concurrent.Callable;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The connection to the source of a running move. It is replaced when it breaks. Thread: any; one calls {@link #poll}. */
+final class SourceConnection implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(SourceConnection.class);
+
+    private static final long RETRY_MS = 1_000;
+
+    private final Callable<Source> opener;
+    private final LongSupplier clockMs;
+    private final Runnable onConnected;
+
+    private volatile @Nullable Source source;
+    private volatile String problem = "the mirror is connecting";
+    private volatile long connectedMs;
+    private volatile boolean hasFailed;
+    private volatile boolean isClosed;
+    private long nextAttemptMs = Long.MIN_VALUE;
+
+    SourceConnection(Callable<Source> opener, LongSupplier clockMs, Runnable onConnected) {
+        this.opener = opener;
+        this.clockMs = clockMs;
+        this.onConnected = onConnected;
+    }
+
+    /** Null while there is none. */
+    @Nullable
+    Source source() {
+        return source;
+    }
+
+    /** Why there is none; empty if there is one. */
+    String problem() {
+        return source == null ? problem : "";
+    }
+
+    long connectedMs() {
+        return connectedMs;
+    }
+
+    /** Whether the source was unreachable at any time, so that it may have restarted. */
+    boolean hasFailed() {
+        return hasFailed;
+    }
+
+    void poll() {
+        Source present = source;
+        try {
+            if (present != null) {
+                present.poll();
+            } else if (clockMs.getAsLong() >= nextAttemptMs) {
+                connect();
+            }
+        } catch (Exception failure) {
+            String text = Text.shown(String.valueOf(failure.getMessage()));
+            if (!isClosed && (present != null || !text.equals(problem))) {
+                log.warn("the mirror cannot reach its source; all copies stay: {}", text);
+            }
+            problem = text;
+            hasFailed = true;
+            nextAttemptMs = clockMs.getAsLong() + RETRY_MS;
+            disconnect();
+        }
+    }
+
+    private void connect() throws Exception {
+        Source opened = opener.call();
+        connectedMs = clockMs.getAsLong();
+        source = opened;
+        if (isClosed) {
+            disconnect();
+        } else {
+            log.info("the mirror is connected to {}", opened.product());
+            onConnected.run();
+        }
+    }
+
+    private void disconnect() {
+        Source former = source;
+        source = null;
+        if (former != null) {
+            former.close();
+        }
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        disconnect();
+    }
+}

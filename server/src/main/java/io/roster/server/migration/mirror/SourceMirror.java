@@ -1,0 +1,394 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.migration.mirror;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
+import com.google.common.collect.Streams;
+import io.roster.proto.cluster.v1.ChangeSubject;
+import io.roster.proto.cluster.v1.MovePlan;
+import io.roster.proto.v1.MoveStatus;
+import io.roster.proto.v1.StartMoveRequest;
+import io.roster.server.config.ConfigEntry;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.durable.Subjects;
+import io.roster.server.loop.Threads;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.Text;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This server's part of a running move: it finds the services and configurations of both sides, and keeps an {@link Item} for
+ * each one that is its turn. Thread: any; no method but {@link #close} blocks.
+ */
+final class SourceMirror implements Source.Listener {
+    private static final Logger log = LoggerFactory.getLogger(SourceMirror.class);
+
+    private static final long TICK_MS = 200;
+
+    /** The pause between two searches for new names. */
+    private static final long NAMES_MS = 2_000;
+
+    /** Items that are compared in each second without a reason. Each takes two or three requests. */
+    private static final int REFRESHED_PER_SECOND = 10;
+
+    private static final long LEAST_REFRESH_MS = 60_000;
+
+    /** The most services, and the most configurations, of one server. */
+    private static final int MAX_ITEMS = 200_000;
+
+    private final OwnSide own;
+    private final SharedPlan shared;
+    private final String origin;
+    private final Agreed agreed;
+    private final SourceLoad load = new SourceLoad();
+    private final SourceConnection connection;
+    private final Map<ServiceName, InstanceMirror> services = new ConcurrentHashMap<>();
+    private final Map<ConfigKey, ConfigMirror> configs = new ConcurrentHashMap<>();
+    private final ThreadPoolExecutor urgent = pool(6);
+    private final ThreadPoolExecutor other = pool(3);
+    private final ScheduledExecutorService timers = Executors.newScheduledThreadPool(3, Threads.named("roster-move"));
+    private final NamespaceMirror namespaces;
+    private final CopyClients clients;
+
+    private volatile MovePlan plan;
+    private volatile Workers workers;
+
+    /** Why the names of the source are not known; empty if they are. */
+    private volatile String namesProblem = "the mirror is reading the names";
+
+    /** Since when nothing has differed; null while something does. */
+    private volatile @Nullable Long equalSinceMs;
+
+    private volatile boolean isClosed;
+
+    /** The services that wait for the bridges of a version of the plan. */
+    private volatile Map.Entry<Long, List<InstanceMirror>> bridging = Map.entry(0L, List.of());
+
+    SourceMirror(OwnSide own, SharedPlan shared, SourceAddress address, Source.Opener opener, Agreed agreed) {
+        this.own = own;
+        this.shared = shared;
+        this.plan = shared.plan();
+        this.workers = shared.workers();
+        this.origin = address.origin();
+        this.agreed = agreed;
+        this.clients = new CopyClients(own.clients(), origin, nowMs());
+        this.connection = new SourceConnection(() -> opener.open(address, load, this), this::nowMs, this::onConnected);
+        this.namespaces = new NamespaceMirror(this);
+    }
+
+    /** Each item waits at most once, so the queue has their bound. */
+    private static ThreadPoolExecutor pool(int threads) {
+        return Threads.pool("roster-move", threads, Integer.MAX_VALUE, new ThreadPoolExecutor.DiscardPolicy());
+    }
+
+    void start() {
+        findOwnNames();
+        repeat(TICK_MS, connection::poll);
+        repeat(TICK_MS, this::tick);
+        repeat(1_000, load::onSecond);
+        repeat(NAMES_MS, this::findNames);
+    }
+
+    private void repeat(long pauseMs, Runnable task) {
+        var unused = timers.scheduleWithFixedDelay(Item.logged(task), 0, pauseMs, TimeUnit.MILLISECONDS);
+    }
+
+    private Stream<Item> items() {
+        return Streams.concat(
+                services.values().stream(),
+                services.values().stream().map(each -> each.durable),
+                configs.values().stream(),
+                Stream.of(namespaces));
+    }
+
+    private void onConnected() {
+        items().forEach(Item::forgetResult);
+        equalSinceMs = null;
+        items().forEach(Item::request);
+    }
+
+    private void tick() {
+        Workers next = shared.workers();
+        if (!next.equals(workers)) {
+            workers = next;
+            findOwnNames();
+            items().forEach(Item::request);
+        }
+        own.journal().takeChanged().forEach(this::onPending);
+        long nowMs = nowMs();
+        items().forEach(item -> item.tick(nowMs));
+        boolean isEqual = problem().isEmpty()
+                && items().allMatch(item -> item.differences(nowMs).findAny().isEmpty()
+                        && (equalSinceMs != null || !item.isWaiting(nowMs)));
+        equalSinceMs = isEqual ? Objects.requireNonNullElse(equalSinceMs, nowMs) : null;
+    }
+
+    /** Also takes over the copies that are here already. */
+    private void findOwnNames() {
+        for (String namespace : Sets.filter(own.namespaceIds(), this::has)) {
+            own.services(namespace).forEach(service -> {
+                InstanceMirror item = add(service);
+                if (item != null) {
+                    item.adopt();
+                }
+            });
+            own.configKeys(namespace).forEach(this::add);
+        }
+        own.journal().subjects().forEach(this::onPending);
+    }
+
+    /** A change is compared also if neither side lists its subject any more, so that it does not stay pending. */
+    private void onPending(ChangeSubject subject) {
+        switch (subject.getKind()) {
+            case KIND_CONFIG -> onConfig(Subjects.config(subject));
+            case KIND_SERVICE ->
+                Stream.ofNullable(add(Subjects.service(subject))).forEach(item -> item.durable.request());
+            default -> namespaces.request();
+        }
+    }
+
+    private void findNames() {
+        Source source = source();
+        if (source == null) {
+            return;
+        }
+        try {
+            Set<String> all = new TreeSet<>(own.namespaceIds());
+            source.namespaces().forEach(each -> all.add(each.id()));
+            ConfigSource theirs = source.configs();
+            for (String namespace : Iterables.limit(Sets.filter(all, this::has), OwnSide.MAX_NAMESPACES)) {
+                source.services(namespace).forEach(this::add);
+                if (theirs != null) {
+                    theirs.keys(namespace).forEach(this::add);
+                }
+            }
+            boolean isFull = services.size() >= MAX_ITEMS || configs.size() >= MAX_ITEMS;
+            namesProblem =
+                    isFull ? "the mirror has " + MAX_ITEMS + " services or configurations, and takes no more" : "";
+        } catch (IOException | RegistryException failure) {
+            log.debug("the names of the source cannot be read", failure);
+            namesProblem = Text.shown("new names cannot be read: " + failure.getMessage());
+        }
+    }
+
+    /** The item of a service, which is new if this server should have one. */
+    private @Nullable InstanceMirror add(ServiceName service) {
+        boolean isWanted = has(service.namespace()) && owns(service) && services.size() < MAX_ITEMS;
+        return isWanted
+                ? services.computeIfAbsent(service, name -> new InstanceMirror(this, name))
+                : services.get(service);
+    }
+
+    private @Nullable ConfigMirror add(ConfigKey key) {
+        boolean isWanted = has(key.namespace()) && owns(key) && configs.size() < MAX_ITEMS;
+        return isWanted ? configs.computeIfAbsent(key, name -> new ConfigMirror(this, name)) : configs.get(key);
+    }
+
+    @Override
+    public void onService(ServiceName service) {
+        Stream.ofNullable(add(service)).forEach(Item::request);
+    }
+
+    @Override
+    public void onConfig(ConfigKey key) {
+        Stream.ofNullable(add(key)).forEach(Item::request);
+    }
+
+    /** Neither side has the service any more, or another server mirrors it. */
+    void drop(ServiceName service, InstanceMirror item) {
+        item.stop();
+        services.remove(service, item);
+        // It may have returned just now.
+        if (own.registry().exists(service) || own.journal().hasChanges(Subjects.of(service))) {
+            onService(service);
+        }
+    }
+
+    void drop(ConfigKey key, ConfigMirror item) {
+        item.end();
+        configs.remove(key, item);
+        ConfigEntry entry = own.configs().configs().find(key);
+        if (entry != null && entry.current() != null && mayWrite()) {
+            add(key);
+        }
+    }
+
+    /** The same move has other bridges. */
+    synchronized void onPlan(MovePlan next) {
+        boolean hasOtherBridges = !next.getBridgesMap().equals(plan.getBridgesMap());
+        plan = next;
+        if (hasOtherBridges) {
+            List<InstanceMirror> concerned = services.entrySet().stream()
+                    .filter(each -> own.registry().snapshot(each.getKey()).all().instances().stream()
+                            .anyMatch(instance -> bridgedUntilMs(instance.key()) != 0))
+                    .map(Map.Entry::getValue)
+                    .toList();
+            bridging = Map.entry(next.getVersion(), concerned);
+            concerned.forEach(Item::request);
+        }
+    }
+
+    /** The version of the plan if its bridges are in place, else 0. */
+    synchronized long bridgedVersion() {
+        return bridging.getValue().stream().allMatch(item -> item.isEnded() || item.planVersion() >= bridging.getKey())
+                ? plan.getVersion()
+                : 0;
+    }
+
+    /** The numbers and differences of this server's items. */
+    MoveStatus status() {
+        long nowMs = nowMs();
+        Long sinceMs = equalSinceMs;
+        MoveReport report = new MoveReport(nowMs);
+        services.forEach((service, item) -> {
+            if (owns(service)) {
+                report.addService(item);
+            }
+        });
+        configs.values().forEach(report::addConfig);
+        report.addDifferences(namespaces);
+        MoveStatus.Builder status = report.status()
+                .setProblem(problem())
+                .setLoad(load.numbers().setSubscriptions(source() == null ? 0 : services.size()));
+        return (sinceMs == null
+                                || status.getDifferencesCount() > 0
+                                || !status.getProblem().isEmpty()
+                        ? status
+                        : status.setEqualMs(nowMs - sinceMs))
+                .build();
+    }
+
+    private String problem() {
+        return !mayWrite()
+                ? "this server does not reach half of its cluster"
+                : connection.problem().isEmpty() ? namesProblem : connection.problem();
+    }
+
+    /** @param isFinished whether the copies go; they stay if only the server stops */
+    void close(boolean isFinished) {
+        isClosed = true;
+        timers.shutdownNow();
+        urgent.shutdown();
+        other.shutdown();
+        Source source = source();
+        if (isFinished) {
+            services.values().forEach(InstanceMirror::stop);
+            clients.close();
+            try {
+                for (InstanceMirror item : source == null ? List.<InstanceMirror>of() : services.values()) {
+                    item.removeCopies(Objects.requireNonNull(source));
+                }
+            } catch (IOException | RegistryException failure) {
+                log.warn("some copies stay in the source until their heartbeats are missed: {}", failure.getMessage());
+            }
+        }
+        connection.close();
+    }
+
+    CopyClients clients() {
+        return clients;
+    }
+
+    OwnSide own() {
+        return own;
+    }
+
+    MovePlan plan() {
+        return plan;
+    }
+
+    Agreed agreed() {
+        return agreed;
+    }
+
+    SourceConnection connection() {
+        return connection;
+    }
+
+    /** Null while it cannot be reached. */
+    @Nullable
+    Source source() {
+        return connection.source();
+    }
+
+    /** The mark of the copies here. */
+    String origin() {
+        return origin;
+    }
+
+    /** The mark of the copies there. */
+    String mark() {
+        return "roster-" + plan.getId();
+    }
+
+    boolean owns(Object item) {
+        return workers.owns(item.toString());
+    }
+
+    boolean mayWrite() {
+        return workers.mayWrite();
+    }
+
+    boolean mayRemove() {
+        return workers.mayRemove() && !own.startupGrace().mayMissInstances();
+    }
+
+    boolean has(String namespace) {
+        return plan.getSource().getNamespacesCount() == 0
+                || plan.getSource().getNamespacesList().contains(namespace);
+    }
+
+    /** 0 if it has no bridge now. */
+    long bridgedUntilMs(InstanceKey key) {
+        long untilMs =
+                plan.getBridgesCount() == 0 ? 0 : plan.getBridgesOrDefault(Text.address(key.ip(), key.port()), 0);
+        return untilMs != 0 && untilMs > own.members().wallClockMs() ? untilMs : 0;
+    }
+
+    boolean isReserve() {
+        return plan.getOptions().getReserve();
+    }
+
+    boolean prefersOurs() {
+        return plan.getOptions().getConflicts() == StartMoveRequest.Conflicts.CONFLICTS_OURS;
+    }
+
+    long refreshMs() {
+        return Math.max(LEAST_REFRESH_MS, 1_000L * (services.size() + configs.size()) / REFRESHED_PER_SECOND);
+    }
+
+    /** For lists, which must not wait for configurations. */
+    Executor urgentThreads() {
+        return urgent;
+    }
+
+    Executor otherThreads() {
+        return other;
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    long nowMs() {
+        return own.registry().nowMs();
+    }
+}

@@ -1,0 +1,331 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.migration.mirror;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
+import io.roster.proto.v1.MoveFinding;
+import io.roster.proto.v1.MoveFinding.Kind;
+import io.roster.proto.v1.SourceCheck;
+import io.roster.proto.v1.SourceNamespace;
+import io.roster.server.config.ConfigCommand;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.core.model.ClusterSettings;
+import io.roster.server.core.model.Copies;
+import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.Namespace;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.ServiceSettings;
+import io.roster.server.durable.Namespaces;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.Account;
+import io.roster.server.text.Text;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds out what a source has, and what would be different here. It changes nothing. Used once, by one thread. */
+final class Survey {
+    private static final int MAX_FINDINGS = 1_000;
+    private static final int MAX_VERSIONS = 100;
+
+    /** A service and a configuration that do not exist: removing them shows whether the account may write. */
+    private static final String PROBE = "roster-move-check";
+
+    private final OwnSide own;
+    private final Source source;
+    private final SourceCheck.Builder result = SourceCheck.newBuilder();
+    private final Map<Kind, List<MoveFinding>> findings = new EnumMap<>(Kind.class);
+
+    private Survey(OwnSide own, Source source) {
+        this.own = own;
+        this.source = source;
+    }
+
+    /** @param only the namespaces, or empty for all */
+    static SourceCheck of(OwnSide own, SourceAddress address, Source.Opener opener, List<String> only) {
+        try (Source source = opener.open(address, new SourceLoad(), new Source.Listener() {})) {
+            return new Survey(own, source).run(only);
+        } catch (IOException | RegistryException failure) {
+            return SourceCheck.newBuilder()
+                    .addFindings(MoveReport.finding(
+                            Kind.KIND_PROBLEM, "source " + address, String.valueOf(failure.getMessage())))
+                    .build();
+        }
+    }
+
+    private SourceCheck run(List<String> only) throws IOException {
+        result.setProduct(Text.shown(source.product()));
+
+        Map<String, Namespace> theirs = NamespaceMirror.byId(source.namespaces());
+        Map<String, Namespace> ours = NamespaceMirror.byId(own.namespaces().all());
+        Set<String> all = new TreeSet<>(Sets.union(theirs.keySet(), own.namespaceIds()));
+        only.stream()
+                .filter(id -> !all.contains(id))
+                .forEach(id -> add(Kind.KIND_PROBLEM, "namespace " + id, "neither side has it"));
+        all.removeIf(id -> !only.isEmpty() && !only.contains(id));
+        if (own.namespaces().equals(Namespaces.NONE)) {
+            add(Kind.KIND_PROBLEM, "this server", "it keeps no durable data (expected: durable=true)");
+        }
+        for (String id : Iterables.limit(all, OwnSide.MAX_NAMESPACES)) {
+            String subject = "namespace " + id;
+            SourceNamespace.Builder counts = SourceNamespace.newBuilder().setId(Text.shown(id));
+            compare(
+                    subject,
+                    "name or description",
+                    NamespaceMirror.digest(ours.get(id)),
+                    NamespaceMirror.digest(theirs.get(id)));
+            Stream.ofNullable(theirs.get(id))
+                    .forEach(there -> check(
+                            subject, () -> own.registry().limits().namespace(id, there.name(), there.description())));
+            try {
+                surveyServices(id, counts);
+                surveyConfigs(id, counts);
+            } catch (RegistryException refusal) {
+                add(
+                        Kind.KIND_PROBLEM,
+                        subject,
+                        refusal.text()
+                                + " (expected: an account that may read and write it, or a move of other namespaces)");
+            }
+            result.addNamespaces(counts);
+        }
+        surveyClients(source.clients());
+        surveyUsers(source.clients());
+        source.clients().notes().forEach(note -> add(Kind.KIND_NOTE, result.getProduct(), note));
+        findings.values().stream().flatMap(List::stream).limit(MAX_FINDINGS).forEach(result::addFindings);
+        return result.build();
+    }
+
+    private void add(Kind kind, String subject, String text) {
+        List<MoveFinding> ofKind = findings.computeIfAbsent(kind, same -> new ArrayList<>());
+        if (ofKind.size() < MAX_FINDINGS) {
+            ofKind.add(MoveReport.finding(kind, subject, text));
+        }
+    }
+
+    /** Returns whether this server accepts something. */
+    private boolean check(String subject, Runnable check) {
+        try {
+            check.run();
+            return true;
+        } catch (RegistryException refusal) {
+            add(Kind.KIND_DIFFERENCE, subject, "it is not copied, because Roster refuses it: " + refusal.text());
+            return false;
+        }
+    }
+
+    private void compare(String subject, String what, long here, long there) {
+        if (here != there && here != Agreed.ABSENT && there != Agreed.ABSENT) {
+            add(Kind.KIND_CONFLICT, subject, "both sides have it, with other " + what);
+        }
+    }
+
+    private void surveyServices(String namespace, SourceNamespace.Builder counts) throws IOException {
+        Set<ServiceName> theirs = source.services(namespace);
+        source.deregister(new ServiceName(namespace, ServiceName.DEFAULT_GROUP, PROBE), Instance.of("127.0.0.1", 1));
+        counts.setServices(theirs.size());
+        for (ServiceName service :
+                new TreeSet<>(Sets.union(theirs, own.services(namespace).collect(Collectors.toSet())))) {
+            String subject = "service " + service;
+            if (!check(subject, () -> own.check(service))) {
+                continue;
+            }
+            Map<InstanceKey, Instance> ours = OwnSide.originals(own.claims(service));
+            ours.values().stream()
+                    .map(each -> source.objection(service, each))
+                    .filter(Objects::nonNull)
+                    .distinct()
+                    .forEach(objection -> add(Kind.KIND_DIFFERENCE, subject, "it is not copied there: " + objection));
+            Source.Details there = theirs.contains(service) ? source.details(service) : null;
+            if (there != null) {
+                surveySettings(service, there.settings());
+                surveyInstances(
+                        service,
+                        ours,
+                        there.instances().stream()
+                                .filter(each -> !Copies.isCopy(each))
+                                .toList(),
+                        counts);
+            }
+        }
+    }
+
+    private void surveySettings(ServiceName service, ServiceSettings there) {
+        String subject = "service " + service;
+        ServiceSettings here = own.registry().settings(service);
+        check(subject + ", settings", () -> ServiceMirror.command(own, service, here, there));
+        compare(subject, "settings", ServiceMirror.digest(here), ServiceMirror.digest(there));
+        if (!there.selector().isEmpty()) {
+            add(Kind.KIND_DIFFERENCE, subject, "Roster stores its selector, but gives each client all instances");
+        }
+        there.clusters().forEach((name, cluster) -> {
+            check(subject + ", settings of cluster " + name, () -> ServiceMirror.command(own, service, name, cluster));
+            compare(
+                    subject,
+                    "settings of cluster " + name,
+                    ServiceMirror.digest(here.clusters().getOrDefault(name, ClusterSettings.DEFAULT)),
+                    ServiceMirror.digest(cluster));
+        });
+    }
+
+    private void surveyInstances(
+            ServiceName service,
+            Map<InstanceKey, Instance> ours,
+            List<Instance> theirs,
+            SourceNamespace.Builder counts) {
+        for (Instance there : theirs) {
+            String subject = "service " + service + ", instance "
+                    + Text.address(there.key().ip(), there.key().port());
+            check(subject, () -> own.check(there));
+            Instance here = ours.get(there.key());
+            if (there.isPersistent()) {
+                counts.setPersistentInstances(counts.getPersistentInstances() + 1);
+                compare(subject, "values", ServiceMirror.digest(here), ServiceMirror.digest(there));
+                if (!own.registry().limits().checked().allows(there.key().ip())) {
+                    add(
+                            Kind.KIND_DIFFERENCE,
+                            subject,
+                            "Roster does not check its health, because checked-networks lacks its address");
+                }
+            } else {
+                counts.setEphemeralInstances(counts.getEphemeralInstances() + 1);
+                if (!there.isEnabled()) {
+                    add(
+                            Kind.KIND_NOTE,
+                            subject,
+                            "it is disabled; it stays so if the mirror sends its client, but not if that comes by itself");
+                }
+            }
+        }
+        if (!theirs.isEmpty()
+                && ours.values().stream()
+                        .anyMatch(here -> here.isPersistent() != theirs.get(0).isPersistent())) {
+            add(
+                    Kind.KIND_DIFFERENCE,
+                    "service " + service,
+                    "one side has persistent instances and the other one ephemeral ones; Nacos allows only one kind");
+        }
+    }
+
+    private void surveyConfigs(String namespace, SourceNamespace.Builder counts) throws IOException {
+        ConfigSource configs = source.configs();
+        if (configs == null) {
+            return;
+        }
+        Set<ConfigKey> keys = configs.keys(namespace);
+        ConfigKey probe = new ConfigKey(namespace, ServiceName.DEFAULT_GROUP, PROBE);
+        if (!keys.contains(probe)) {
+            configs.write(probe, "", null, null);
+        }
+        counts.setConfigs(keys.size());
+        for (ConfigKey key :
+                new TreeSet<>(Sets.union(keys, own.configKeys(namespace).collect(Collectors.toSet())))) {
+            String subject = "configuration " + key;
+            Map<String, ConfigSource.Version> ours =
+                    own.versions(own.configs().configs().find(key));
+            ours.forEach((gray, here) -> {
+                if (here.rule() != null && !configs.knows(gray, here.rule())) {
+                    add(Kind.KIND_DIFFERENCE, subject, "the source cannot have gray version " + gray);
+                }
+            });
+            if (keys.contains(key) && check(subject, () -> ConfigMirror.check(own, key))) {
+                surveyConfig(configs, key, ours, counts);
+            }
+        }
+    }
+
+    private void surveyConfig(
+            ConfigSource configs, ConfigKey key, Map<String, ConfigSource.Version> ours, SourceNamespace.Builder counts)
+            throws IOException {
+        String subject = "configuration " + key;
+        try {
+            configs.read(key).forEach((gray, there) -> {
+                String version = subject + (gray.isEmpty() ? "" : ", gray version " + gray);
+                counts.setGrayVersions(counts.getGrayVersions() + (gray.isEmpty() ? 0 : 1));
+                check(version, () -> ConfigMirror.publication(key, gray, there, ConfigCommand.Condition.NONE));
+                compare(
+                        version,
+                        "content or attributes",
+                        ConfigMirror.digest(ours.get(gray)),
+                        ConfigMirror.digest(there));
+            });
+            counts.setVersions(counts.getVersions() + configs.countVersions(key));
+        } catch (RegistryException refusal) {
+            add(
+                    refusal.code() == RegistryException.Code.PERMISSION_DENIED
+                            ? Kind.KIND_PROBLEM
+                            : Kind.KIND_DIFFERENCE,
+                    subject,
+                    "it is not copied: " + refusal.text());
+        }
+    }
+
+    private void surveyClients(ClientSource clients) {
+        result.setServers(1);
+        try {
+            result.setServers(clients.servers().size());
+            List<ClientSource.Remote> all = Objects.requireNonNullElse(clients.all(), List.of());
+            for (ClientSource.Remote client : all) {
+                String version = result.getClientsCount() < MAX_VERSIONS ? Text.shown(client.version()) : "others";
+                result.putClients(version, result.getClientsOrDefault(version, 0) + 1);
+            }
+            long unable = all.stream().filter(client -> !client.canBeSent()).count();
+            if (unable > 0) {
+                add(
+                        Kind.KIND_NOTE,
+                        "clients",
+                        unable + " of them cannot be sent; they follow a DNS name or an address server");
+            }
+        } catch (IOException | RegistryException failure) {
+            add(Kind.KIND_DIFFERENCE, "clients", "they cannot be counted or sent: " + failure.getMessage());
+        }
+    }
+
+    private void surveyUsers(ClientSource clients) throws IOException {
+        result.setLogin(clients.needsLogin());
+        if (result.getLogin() != own.access().isOn()) {
+            add(
+                    Kind.KIND_DIFFERENCE,
+                    "users",
+                    result.getLogin()
+                            ? "Roster needs no login, so no user is copied (expected: the setting users)"
+                            : "Roster needs a login, which the clients of the source may lack");
+        }
+        if (!result.getLogin() || !own.access().isOn()) {
+            return;
+        }
+        if (!clients.token().isEmpty() && !own.access().acceptsSignatureOf(clients.token())) {
+            add(
+                    Kind.KIND_DIFFERENCE,
+                    "login tokens",
+                    "Roster refuses those of the source until a client logs in again (expected: the same token-key, and nacos-tokens=true)");
+        }
+        try {
+            ClientSource.Users users = clients.users();
+            users.leftOut()
+                    .forEach((role, permission) ->
+                            add(Kind.KIND_DIFFERENCE, "role " + role, "it lacks this permission here: " + permission));
+            for (Account user : users.accounts()) {
+                String objection = own.access().editor().accounts().find(user.name()) != null
+                        ? user.name() + " exists already"
+                        : NamespaceMirror.objection(own.access().editor(), user);
+                if (objection == null) {
+                    result.setUsers(result.getUsers() + 1);
+                } else {
+                    add(Kind.KIND_DIFFERENCE, "user " + user.name(), "it is not copied: " + objection);
+                }
+            }
+        } catch (RegistryException refusal) {
+            add(Kind.KIND_DIFFERENCE, "users", "they are not copied: " + refusal.text());
+        }
+    }
+}

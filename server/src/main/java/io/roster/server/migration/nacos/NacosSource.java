@@ -1,0 +1,244 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.migration.nacos;
+
+import static io.roster.server.migration.nacos.NacosHttp.text;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Splitter;
+import com.google.common.collect.Sets;
+import com.google.common.collect.Streams;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.migration.mirror.ClientSource;
+import io.roster.server.migration.mirror.ConfigSource;
+import io.roster.server.migration.mirror.Source;
+import io.roster.server.migration.mirror.SourceAddress;
+import io.roster.server.migration.mirror.SourceLoad;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.nacos.model.GroupedName;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Follows a Nacos. Versions 2 and 3 push their changes; version 1 is asked for all lists of a namespace at once. */
+public final class NacosSource extends NacosRequests {
+    private static final Logger log = LoggerFactory.getLogger(NacosSource.class);
+
+    /** The pause between two questions to version 1, unless its answers take long. */
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** The namespaces whose new names version 3 pushes. All its clients together may watch 20 patterns. */
+    private static final int WATCHED_NAMESPACES = 5;
+
+    private final SourceAddress address;
+    private final SourceLoad load;
+    private final Listener listener;
+    private final String version;
+    private final NacosConfigs configs;
+    private final Map<String, NacosLink> links = new ConcurrentHashMap<>();
+    private final Map<ServiceName, Listing> lists = new ConcurrentHashMap<>();
+
+    /** Those whose lists are kept up to date. In version 1, a change removes a service until it is read again. */
+    private final Set<ServiceName> followed = ConcurrentHashMap.newKeySet();
+
+    private final Set<String> namespaces = ConcurrentHashMap.newKeySet();
+    private volatile boolean isClosed;
+
+    // Confined to the thread that polls.
+    private final Set<String> watched = new HashSet<>();
+    private Map<ServiceName, JsonNode> polled = Map.of();
+    private long nextPollNanos = System.nanoTime();
+
+    private NacosSource(SourceAddress address, NacosHttp http, SourceLoad load, Listener listener) throws IOException {
+        super(http);
+        this.address = address;
+        this.load = load;
+        this.listener = listener;
+        this.version = text(http.open(), "version");
+        this.configs = new NacosConfigs(http, listener);
+    }
+
+    public static Source open(SourceAddress address, SourceLoad load, Listener listener) throws IOException {
+        return Source.first(address.servers(), server -> {
+            NacosSource source = new NacosSource(address, new NacosHttp(address, server, load), load, listener);
+            if (source.http.api() > 1) {
+                source.link(ServiceName.DEFAULT_NAMESPACE);
+            }
+            return source;
+        });
+    }
+
+    @Override
+    public String product() {
+        // Roster has the same routes.
+        return (version.matches("[123]\\..*") ? "Nacos " : "Nacos API " + http.api() + " of ") + version;
+    }
+
+    private synchronized NacosLink link(String namespace) throws IOException {
+        NacosLink link = links.get(namespace);
+        if (link == null) {
+            link = new NacosLink(address, http, load, (type, body) -> onPush(namespace, type, body));
+            try {
+                link.open();
+                links.put(namespace, link);
+            } finally {
+                if (isClosed || !links.containsKey(namespace)) {
+                    link.close();
+                }
+            }
+        }
+        return link;
+    }
+
+    private void onPush(String namespace, String type, JsonNode body) {
+        List<String> watchedName = Splitter.on("@@").limit(3).splitToList(text(body, "serviceKey"));
+        if (type.equals("NotifySubscriberRequest")) {
+            JsonNode list = body.path("serviceInfo");
+            GroupedName name = GroupedName.parse(text(list, "name"), text(list, "groupName"));
+            ServiceName service = new ServiceName(namespace, name.group(), name.name());
+            if (followed.contains(service) && list.path("hosts").isArray()) {
+                lists.put(service, listing(list));
+                listener.onService(service);
+            }
+        } else if (watchedName.size() == 3) {
+            listener.onService(new ServiceName(namespace, watchedName.get(1), watchedName.get(2)));
+        } else {
+            configs.onPush(namespace, type, body);
+        }
+    }
+
+    @Override
+    public void poll() throws IOException {
+        if (http.api() == 1) {
+            pollLists();
+            return;
+        }
+        for (NacosLink link : links.values()) {
+            link.check();
+        }
+        for (String namespace : namespaces) {
+            if (http.api() == 3 && watched.size() < WATCHED_NAMESPACES && watched.add(namespace)) {
+                watchNames(namespace, "NamingFuzzyWatchRequest");
+                watchNames(namespace, "ConfigFuzzyWatchRequest");
+            }
+        }
+        for (String namespace : configs.namespacesToListen()) {
+            configs.listen(namespace, link(namespace));
+        }
+    }
+
+    private void watchNames(String namespace, String type) throws IOException {
+        ObjectNode request = NacosLink.body()
+                .put("namespace", namespace)
+                .put("groupKeyPattern", namespace + ">>*>>*")
+                .put("watchType", "WATCH")
+                .put("initializing", true);
+        request.putArray("receivedGroupKeys");
+        try {
+            link(namespace).call(type, request);
+        } catch (RegistryException tooMany) {
+            log.debug("new names of {} must be asked for: {}", namespace, tooMany.text());
+        }
+    }
+
+    private void pollLists() throws IOException {
+        long startNanos = System.nanoTime();
+        if (startNanos - nextPollNanos < 0) {
+            return;
+        }
+        Map<ServiceName, JsonNode> now = new HashMap<>();
+        for (String namespace : namespaces) {
+            http.pages("/v1/ns/catalog/services", "", "namespaceId", namespace, "withInstances", true)
+                    .forEach(each -> now.put(name(namespace, each), each));
+        }
+        Map<ServiceName, JsonNode> before = polled;
+        polled = now;
+        for (ServiceName service : Sets.union(before.keySet(), now.keySet())) {
+            if (!Objects.equals(before.get(service), now.get(service))) {
+                followed.remove(service);
+                listener.onService(service);
+            }
+        }
+        configs.poll();
+        long endNanos = System.nanoTime();
+        nextPollNanos = endNanos + Math.max(POLL_NANOS, 2 * (endNanos - startNanos));
+    }
+
+    @Override
+    public Set<ServiceName> services(String namespace) throws IOException {
+        Set<ServiceName> all = super.services(namespace);
+        namespaces.add(namespace);
+        return all;
+    }
+
+    @Override
+    public Listing follow(ServiceName service) throws IOException {
+        if (followed.add(service)) {
+            lists.remove(service);
+        }
+        Listing known = lists.get(service);
+        if (known != null) {
+            return known;
+        }
+        Listing answered = listing(
+                http.api() == 1
+                        ? http.change("GET", "/v1/ns/instance/list", parameters(http, service))
+                        : subscribe(service, true).path("serviceInfo"));
+        // A push may have overtaken the answer.
+        return Objects.requireNonNullElse(lists.putIfAbsent(service, answered), answered);
+    }
+
+    private JsonNode subscribe(ServiceName service, boolean isWanted) throws IOException {
+        return link(service.namespace())
+                .call(
+                        "SubscribeServiceRequest",
+                        NacosLink.body()
+                                .put("namespace", service.namespace())
+                                .put("groupName", service.group())
+                                .put("serviceName", service.name())
+                                .put("clusters", "")
+                                .put("subscribe", isWanted));
+    }
+
+    @Override
+    public void unfollow(ServiceName service) throws IOException {
+        followed.remove(service);
+        lists.remove(service);
+        if (http.api() > 1) {
+            subscribe(service, false);
+        }
+    }
+
+    private static Listing listing(JsonNode list) {
+        return new Listing(
+                Streams.stream(NacosHttp.list(list.path("hosts"), "a subscription"))
+                        .map(NacosRequests::instance)
+                        .toList(),
+                list.path("reachProtectionThreshold").asBoolean());
+    }
+
+    @Override
+    public ClientSource clients() {
+        return new NacosClients(http, configs);
+    }
+
+    @Override
+    public ConfigSource configs() {
+        return configs;
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        links.values().forEach(NacosLink::close);
+    }
+}

@@ -1,0 +1,204 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.migration.roster;
+
+import io.roster.proto.v1.ConfigGrpc;
+import io.roster.proto.v1.ConfigHistoryRequest;
+import io.roster.proto.v1.ConfigHistoryResponse;
+import io.roster.proto.v1.ConfigSelector;
+import io.roster.proto.v1.Configuration;
+import io.roster.proto.v1.DeleteConfigRequest;
+import io.roster.proto.v1.GetConfigRequest;
+import io.roster.proto.v1.ListConfigsRequest;
+import io.roster.proto.v1.ListConfigsResponse;
+import io.roster.proto.v1.PublishConfigRequest;
+import io.roster.proto.v1.WatchConfigsRequest;
+import io.roster.server.config.ConfigAttributes;
+import io.roster.server.config.ConfigChange;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.GrayRule;
+import io.roster.server.migration.mirror.ConfigSource;
+import io.roster.server.migration.mirror.ConfigSource.Version;
+import io.roster.server.migration.mirror.Source;
+import io.roster.server.migration.mirror.SourceLoad;
+import io.roster.server.protocol.roster.config.ConfigCalls;
+import io.roster.server.protocol.roster.config.ConfigEncoder;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The configurations of another Roster. Each group has a stream that reports its changes. */
+final class RosterConfigs implements ConfigSource {
+    private static final int PAGE = 1_000;
+
+    private final RosterLink link;
+    private final SourceLoad load;
+    private final Source.Listener listener;
+    private final Set<ConfigKey> watchedGroups = ConcurrentHashMap.newKeySet();
+
+    /** The revisions that were read, by configuration and gray version. */
+    private final Map<ConfigKey, Map<String, Long>> revisions = new ConcurrentHashMap<>();
+
+    RosterConfigs(RosterLink link, SourceLoad load, Source.Listener listener) {
+        this.link = link;
+        this.load = load;
+        this.listener = listener;
+    }
+
+    private static ConfigKey key(Configuration config) {
+        return new ConfigKey(
+                config.getKey().getNamespace(),
+                config.getKey().getGroup(),
+                config.getKey().getDataId());
+    }
+
+    @Override
+    public Set<ConfigKey> keys(String namespace) throws IOException {
+        Set<ConfigKey> all = new HashSet<>();
+        ListConfigsRequest.Builder request =
+                ListConfigsRequest.newBuilder().setNamespace(namespace).setPageSize(PAGE);
+        int pages = 0;
+        do {
+            ListConfigsResponse page = link.call(ConfigGrpc.getListMethod(), request.build());
+            page.getConfigsList().forEach(each -> all.add(key(each)));
+            request.setPageToken(page.getNextPageToken());
+        } while (!request.getPageToken().isEmpty() && ++pages < PAGE);
+        return all;
+    }
+
+    private ConfigHistoryResponse versions(ConfigKey key) throws IOException {
+        return link.call(
+                ConfigGrpc.getHistoryMethod(),
+                ConfigHistoryRequest.newBuilder().setKey(ConfigEncoder.key(key)).build());
+    }
+
+    @Override
+    public Map<String, Version> read(ConfigKey key) throws IOException {
+        if (watchedGroups.add(new ConfigKey(key.namespace(), key.group(), ""))) {
+            ConfigSelector.Builder group = ConfigSelector.newBuilder()
+                    .setNamespace(key.namespace())
+                    .setGroup(key.group())
+                    .setPrefix(true);
+            ConfigGrpc.newStub(link.authenticated())
+                    .watch(WatchConfigsRequest.newBuilder().addSelectors(group).build(), link.observer(event -> {
+                        if (event.hasConfig()) {
+                            load.onPush();
+                            listener.onConfig(key(event.getConfig()));
+                        }
+                    }));
+        }
+        ConfigHistoryResponse all = versions(key);
+        List<Configuration> inForce = Stream.concat(
+                        all.getGraysList().stream(), ofAllClients(all).limit(1).filter(each -> !each.getRemoved()))
+                .toList();
+        Map<String, Version> versions = new HashMap<>();
+        for (Configuration each : inForce) {
+            versions.put(each.getGray(), version(key, each));
+        }
+        revisions.compute(
+                key,
+                (same, before) -> inForce.isEmpty()
+                        ? null
+                        : inForce.stream()
+                                .collect(Collectors.toMap(
+                                        Configuration::getGray, Configuration::getRevision, Math::max)));
+        return versions;
+    }
+
+    private static Stream<Configuration> ofAllClients(ConfigHistoryResponse all) {
+        return all.getVersionsList().stream().filter(each -> each.getGray().isEmpty());
+    }
+
+    private Version version(ConfigKey key, Configuration known) throws IOException {
+        String content = link.call(
+                        ConfigGrpc.getGetMethod(),
+                        GetConfigRequest.newBuilder()
+                                .setKey(ConfigEncoder.key(key))
+                                .setRevision(known.getRevision())
+                                .build())
+                .getContent();
+        return new Version(
+                content,
+                new ConfigAttributes(
+                        known.getType(),
+                        known.getApp(),
+                        known.getTags(),
+                        known.getDescription(),
+                        "",
+                        "",
+                        "",
+                        known.getEncryptedDataKey()),
+                known.hasRule() ? ConfigCalls.rule(known.getGray(), known.getRule()) : null,
+                new ConfigChange(known.getAuthor(), known.getAddress(), "", known.getChangedAtMs()));
+    }
+
+    @Override
+    public boolean knows(String gray, GrayRule rule) {
+        return true;
+    }
+
+    @Override
+    public void write(ConfigKey key, String gray, @Nullable Version version, @Nullable Version replaced)
+            throws IOException {
+        long expected = revisions.getOrDefault(key, Map.of()).getOrDefault(gray, 0L);
+        String message = "copied by a mirror";
+        if (version == null) {
+            link.call(
+                    ConfigGrpc.getDeleteMethod(),
+                    DeleteConfigRequest.newBuilder()
+                            .setKey(ConfigEncoder.key(key))
+                            .setGray(gray)
+                            .setMessage(message)
+                            .setExpectedRevision(expected)
+                            .build());
+            return;
+        }
+        ConfigAttributes attributes = version.attributes();
+        PublishConfigRequest.Builder request = PublishConfigRequest.newBuilder()
+                .setKey(ConfigEncoder.key(key))
+                .setGray(gray)
+                .setContent(version.content())
+                .setType(attributes.type())
+                .setApp(attributes.app())
+                .setTags(attributes.tags())
+                .setDescription(attributes.description())
+                .setEncryptedDataKey(attributes.encryptedDataKey())
+                .setMessage(message)
+                .setExpectedRevision(expected)
+                .setForce(true);
+        GrayRule rule = version.rule();
+        link.call(
+                ConfigGrpc.getPublishMethod(),
+                (rule == null ? request : request.setRule(ConfigEncoder.rule(rule))).build());
+    }
+
+    @Override
+    public int countVersions(ConfigKey key) throws IOException {
+        return versions(key).getVersionsCount();
+    }
+
+    @Override
+    public List<Version> history(ConfigKey key, int maxLength) throws IOException {
+        List<Version> history = new ArrayList<>();
+        long length = 0;
+        for (Configuration each : ofAllClients(versions(key))
+                .filter(version -> !version.getRemoved())
+                .limit(100)
+                .toList()) {
+            length += each.getLength();
+            if (length > maxLength) {
+                break;
+            }
+            history.add(version(key, each));
+        }
+        return history;
+    }
+}

@@ -1,7 +1,0 @@
-// SPDX-FileCopyrightText: The Roster authors
-// SPDX-License-Identifier: Apache-2.0
-/** Publishes a configuration in steps, and withdraws it if the programs that have it fail. */
-@NullMarked
-package io.roster.server.rollout;
-
-import org.jspecify.annotations.NullMarked;
