@@ -70,7 +70,7 @@ final class Protocols implements AutoCloseable {
                 config.contextPath(),
                 new InetSocketAddress(config.bind(), 0),
                 config.count(Setting.MAX_UDP_SUBSCRIBERS));
-        console = new Console(context);
+        console = new Console(context.admin());
     }
 
     /**

@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server;
 
-import io.roster.server.admin.OperatorService;
+import io.roster.server.admin.Admin;
+import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.ServerInfo;
 import io.roster.server.admin.metrics.QueryCounts;
 import io.roster.server.client.Client;
@@ -202,14 +203,10 @@ public final class RegistryNode implements AutoCloseable {
                 clients,
                 fanouts,
                 startupGrace,
-                new OperatorService(
-                        commands,
-                        clients,
-                        fanouts,
+                Admin.of(
+                        AdminContext.of(commands, clients, fanouts, startupGrace, server),
                         propagation,
-                        startupGrace,
                         activeChecks,
-                        server,
                         namespaces,
                         configs,
                         configClients),

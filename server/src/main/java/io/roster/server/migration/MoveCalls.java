@@ -7,13 +7,12 @@ import io.grpc.ServerServiceDefinition;
 import io.roster.proto.v1.CheckSourceRequest;
 import io.roster.proto.v1.MoveGrpc;
 import io.roster.proto.v1.MoveStatus;
-import io.roster.server.admin.api.NativeDecoder;
+import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.NativeEncoder;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.migration.mirror.Moves;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.protocol.ProtocolContext;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -23,18 +22,18 @@ public final class MoveCalls {
     private static final int MAX_SOURCE = 1_024;
 
     private final UnaryMethods methods;
-    private final ProtocolContext shared;
+    private final AdminContext context;
     private final Moves moves;
 
-    private MoveCalls(ProtocolContext shared, Moves moves) {
-        this.methods = new UnaryMethods(shared, MoveGrpc.getServiceDescriptor());
-        this.shared = shared;
+    private MoveCalls(AdminContext context, Moves moves) {
+        this.methods = new UnaryMethods(context, MoveGrpc.getServiceDescriptor());
+        this.context = context;
         this.moves = moves;
     }
 
     /** The service with all its calls. */
-    public static ServerServiceDefinition definition(ProtocolContext shared, NativeDecoder decoder, Moves moves) {
-        MoveCalls calls = new MoveCalls(shared, moves);
+    public static ServerServiceDefinition definition(AdminContext context, Moves moves) {
+        MoveCalls calls = new MoveCalls(context, moves);
         calls.add(MoveGrpc.getCheckSourceMethod(), request -> moves.check(checked(request)));
         calls.add(MoveGrpc.getStartMoveMethod(), moves::start);
         calls.add(MoveGrpc.getGetMoveMethod(), request -> moves.status());
@@ -44,7 +43,8 @@ public final class MoveCalls {
                         .send(
                                 request.hasService()
                                         ? request.toBuilder()
-                                                .setService(NativeEncoder.ref(decoder.service(request.getService())))
+                                                .setService(NativeEncoder.ref(
+                                                        context.decoder().service(request.getService())))
                                                 .build()
                                         : request));
         calls.add(MoveGrpc.getStopSendingMethod(), request -> moves.clients().stopSending());
@@ -65,11 +65,11 @@ public final class MoveCalls {
     private <Q> void add(MethodDescriptor<Q, MoveStatus> method, Function<Q, MoveStatus> body) {
         String action = String.valueOf(method.getBareMethodName());
         methods.later(method, (request, caller) -> {
-            shared.operator().authorize(caller, action);
+            context.authorize(caller, action);
             return CompletableFuture.supplyAsync(() -> body.apply(request), moves.threads())
                     .whenComplete((status, failure) -> {
                         if (!method.isSafe()) {
-                            shared.access()
+                            context.access()
                                     .auditOperation(
                                             caller,
                                             action,

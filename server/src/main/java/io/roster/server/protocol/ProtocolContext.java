@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol;
 
-import io.roster.server.admin.OperatorService;
+import io.roster.server.admin.Admin;
+import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.metrics.QueryCounts;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.client.ClientManager;
@@ -35,7 +36,7 @@ public record ProtocolContext(
         ClientManager clients,
         Fanouts fanouts,
         StartupGrace startupGrace,
-        OperatorService operator,
+        Admin operator,
         PauseDetector pauses,
         QueryCounts queries) {
 
@@ -49,6 +50,11 @@ public record ProtocolContext(
      */
     public Budget.Reservation listening(Caller caller) {
         return operator.server().listening().reservation(caller.authenticatedName());
+    }
+
+    /** What the features for operators work on. */
+    public AdminContext admin() {
+        return operator.context();
     }
 
     public AccessControl access() {

@@ -3,7 +3,6 @@
 package io.roster.server.admin.api;
 
 import io.grpc.MethodDescriptor;
-import io.roster.server.admin.OperatorService;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.cluster.member.Members;
 import java.util.List;
@@ -28,10 +27,10 @@ public final class Question<Q, R> {
     public record Answers<R>(Map<String, R> byServer, String problem) {}
 
     /** @param own the answer of this server; its caller is authorized already */
-    public Question(OperatorService operator, MethodDescriptor<Q, R> method, Function<Q, CompletableFuture<R>> own) {
-        this.members = operator.server().members();
+    public Question(AdminContext context, MethodDescriptor<Q, R> method, Function<Q, CompletableFuture<R>> own) {
+        this.members = context.members();
         this.own = own;
-        this.shared = SharedCall.of(operator, method, own);
+        this.shared = SharedCall.of(context, method, own);
     }
 
     public CompletableFuture<R> askHere(Q request) {

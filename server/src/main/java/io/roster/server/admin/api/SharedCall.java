@@ -5,7 +5,6 @@ package io.roster.server.admin.api;
 import com.google.common.collect.Maps;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
-import io.roster.server.admin.OperatorService;
 import io.roster.server.cluster.member.OtherServers;
 import java.io.ByteArrayInputStream;
 import java.util.Map;
@@ -17,8 +16,8 @@ public record SharedCall<Q, R>(OtherServers others, MethodDescriptor<Q, R> metho
 
     /** Lets this server answer the call with {@code own}, whose caller is authorized already. */
     public static <Q, R> SharedCall<Q, R> of(
-            OperatorService operator, MethodDescriptor<Q, R> method, Function<Q, CompletableFuture<R>> own) {
-        OtherServers others = operator.server().members().others();
+            AdminContext context, MethodDescriptor<Q, R> method, Function<Q, CompletableFuture<R>> own) {
+        OtherServers others = context.members().others();
         others.answer(
                 method.getFullMethodName(),
                 request -> own.apply(method.parseRequest(new ByteArrayInputStream(request)))

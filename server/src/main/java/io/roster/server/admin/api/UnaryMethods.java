@@ -8,7 +8,6 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.security.Caller;
 import io.roster.server.transport.grpc.CallerAttributes;
 import io.roster.server.transport.grpc.GrpcErrors;
@@ -29,11 +28,11 @@ public final class UnaryMethods {
 
     private static final Logger log = LoggerFactory.getLogger(UnaryMethods.class);
 
-    private final ProtocolContext shared;
+    private final AdminContext context;
     private final GrpcServiceBuilder service;
 
-    public UnaryMethods(ProtocolContext shared, ServiceDescriptor generated) {
-        this.shared = shared;
+    public UnaryMethods(AdminContext context, ServiceDescriptor generated) {
+        this.context = context;
         this.service = new GrpcServiceBuilder(generated);
     }
 
@@ -70,10 +69,10 @@ public final class UnaryMethods {
     /** Adds a call whose response comes later. */
     public <Q, R> void later(MethodDescriptor<Q, R> method, BiFunction<Q, Caller, CompletableFuture<R>> body) {
         service.add(method, (call, headers) -> {
-            Caller caller = CallerAttributes.of(shared.access(), call.getAttributes());
+            Caller caller = CallerAttributes.of(context.access(), call.getAttributes());
             return ServerCalls.<Q, R>asyncUnaryCall((request, response) -> {
                         try {
-                            shared.clients().usages().countRequest(caller.authenticatedName());
+                            context.clients().usages().countRequest(caller.authenticatedName());
                             var unused = body.apply(request, caller)
                                     .whenComplete((message, failure) -> answer(response, message, failure));
                         } catch (RuntimeException | Error failure) {

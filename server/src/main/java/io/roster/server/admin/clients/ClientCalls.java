@@ -11,15 +11,14 @@ import io.roster.proto.v1.ListClientsRequest;
 import io.roster.proto.v1.ListClientsResponse;
 import io.roster.proto.v1.ListDiscoveryClientsResponse;
 import io.roster.proto.v1.OperatorGrpc;
-import io.roster.server.admin.OperatorService;
+import io.roster.server.admin.api.AdminContext;
+import io.roster.server.admin.api.ClientEncoder;
 import io.roster.server.admin.api.PageSize;
 import io.roster.server.admin.api.SharedCall;
 import io.roster.server.admin.api.UnaryMethods;
-import io.roster.server.admin.server.OperatorEncoder;
 import io.roster.server.client.Client;
 import io.roster.server.client.RemoteClient;
 import io.roster.server.core.state.Registry;
-import io.roster.server.protocol.ProtocolContext;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -35,35 +34,35 @@ public final class ClientCalls {
 
     private ClientCalls() {}
 
-    public static void addTo(UnaryMethods methods, ProtocolContext shared) {
-        OperatorService operator = shared.operator();
-        Registry registry = shared.registry();
-        Function<Client, CompletableFuture<ClientDetail>> detail = client -> shared.fanouts()
+    public static void addTo(
+            UnaryMethods methods, AdminContext context, ClientOperations clients, DiscoveryClients discoveryClients) {
+        Registry registry = context.registry();
+        Function<Client, CompletableFuture<ClientDetail>> detail = client -> context.fanouts()
                 .subscriptionsOf(client)
-                .thenApply(all -> OperatorEncoder.detail(client, all, registry.nowMs()));
+                .thenApply(all -> ClientEncoder.detail(client, all, registry.nowMs()));
         var pages = SharedCall.of(
-                operator,
+                context,
                 OperatorGrpc.getListClientsMethod(),
                 request -> CompletableFuture.completedFuture(
-                        page(request, shared.clients().after(request.getPageToken()), registry.nowMs())));
-        var details = SharedCall.of(operator, OperatorGrpc.getGetClientMethod(), request -> {
-            Client client = shared.clients().find(request.getClientId());
+                        page(request, context.clients().after(request.getPageToken()), registry.nowMs())));
+        var details = SharedCall.of(context, OperatorGrpc.getGetClientMethod(), request -> {
+            Client client = context.clients().find(request.getClientId());
             return isOwn(client)
                     ? detail.apply(Objects.requireNonNull(client))
                     : CompletableFuture.completedFuture(ClientDetail.getDefaultInstance());
         });
         methods.later(OperatorGrpc.getListClientsMethod(), (request, caller) -> {
             ListClientsResponse own =
-                    page(request, operator.clientsAfter(caller, request.getPageToken()), registry.nowMs());
+                    page(request, clients.clientsAfter(caller, request.getPageToken()), registry.nowMs());
             return pages.ask(request, request.getAllServers())
                     .thenApply(
                             others -> others.isEmpty() ? own : merged(own, others, PageSize.of(request.getPageSize())));
         });
         methods.later(OperatorGrpc.getGetClientMethod(), (request, caller) -> {
-            operator.authorize(caller, "GetClient");
+            context.authorize(caller, "GetClient");
             return details.ask(
                             request,
-                            request.getAllServers() && !isOwn(shared.clients().find(request.getClientId())))
+                            request.getAllServers() && !isOwn(context.clients().find(request.getClientId())))
                     .thenCompose(others -> {
                         for (var other : others.entrySet()) {
                             if (other.getValue().hasClient()) {
@@ -72,12 +71,12 @@ public final class ClientCalls {
                                 return CompletableFuture.completedFuture(found.build());
                             }
                         }
-                        return detail.apply(operator.client(caller, request.getClientId()));
+                        return detail.apply(clients.client(caller, request.getClientId()));
                     });
         });
         methods.later(
                 OperatorGrpc.getListDiscoveryClientsMethod(),
-                (request, caller) -> operator.discoveryClients()
+                (request, caller) -> discoveryClients
                         .list(caller)
                         .thenApply(all -> ListDiscoveryClientsResponse.newBuilder()
                                 .addAllClients(Lists.transform(all, ClientCalls::encoded))
@@ -93,8 +92,8 @@ public final class ClientCalls {
                 break;
             }
             if (request.getKind() == ClientKind.CLIENT_KIND_UNSPECIFIED
-                    || request.getKind() == OperatorEncoder.kind(client)) {
-                page.addClients(OperatorEncoder.client(client, nowMs));
+                    || request.getKind() == ClientEncoder.kind(client)) {
+                page.addClients(ClientEncoder.client(client, nowMs));
             }
         }
         return page.build();

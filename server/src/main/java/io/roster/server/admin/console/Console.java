@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.console;
 
+import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.ServerInfo;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.security.Grant;
 import io.roster.server.security.LoginService;
 import io.roster.server.security.Permission;
@@ -25,15 +25,15 @@ public final class Console implements AutoCloseable {
     private static final String HOME = "/ui/";
     private static final String FILE = "file";
 
-    private final ProtocolContext shared;
+    private final AdminContext context;
     private final StaticFiles files = new StaticFiles();
     private final LiveEvents events;
 
-    public Console(ProtocolContext shared) {
-        this.shared = shared;
-        this.events =
-                new LiveEvents(shared.registry(), shared.fanouts().all().get(0).loop());
-        shared.access().onChange(events::endAll);
+    public Console(AdminContext context) {
+        this.context = context;
+        this.events = new LiveEvents(
+                context.registry(), context.fanouts().all().get(0).loop());
+        context.access().onChange(events::endAll);
     }
 
     /**
@@ -71,13 +71,13 @@ public final class Console implements AutoCloseable {
         String name = parameters.find("service");
         ServiceName service = name == null ? null : service(parameters, name);
         if (service != null) {
-            shared.access().authorize(exchange.caller(), Role.READ, service, "events");
+            context.access().authorize(exchange.caller(), Role.READ, service, "events");
         }
         events.open(exchange, service);
     }
 
     private @Nullable ServiceName service(Parameters parameters, String name) {
-        return shared.registry()
+        return context.registry()
                 .limits()
                 .service(
                         parameters.text("namespace", ServiceName.DEFAULT_NAMESPACE),
@@ -101,10 +101,10 @@ public final class Console implements AutoCloseable {
     }
 
     private void session(Exchange exchange) {
-        ServerInfo server = shared.operator().server();
+        ServerInfo server = context.server();
         exchange.setHeader("Cache-Control", "no-store");
         String token = SessionCookie.read(exchange);
-        LoginService logins = shared.access().logins();
+        LoginService logins = context.access().logins();
         if (token != null && logins != null) {
             // An open page sends this request regularly, so its user stays logged in.
             String renewed = logins.renew(token);
@@ -116,7 +116,7 @@ public final class Console implements AutoCloseable {
                 200,
                 new Session(
                         exchange.caller().authenticatedName(),
-                        shared.access().grants(exchange.caller()).stream()
+                        context.access().grants(exchange.caller()).stream()
                                 .filter(grant -> grant.scope() != Grant.Scope.CONFIGS)
                                 .map(GrantView::of)
                                 .toList(),
@@ -126,7 +126,7 @@ public final class Console implements AutoCloseable {
     }
 
     private void logIn(Exchange exchange) {
-        LoginService logins = shared.access().logins();
+        LoginService logins = context.access().logins();
         if (logins == null) {
             exchange.json(200, List.of());
             return;
@@ -143,7 +143,7 @@ public final class Console implements AutoCloseable {
 
     private void logOut(Exchange exchange) {
         String token = SessionCookie.read(exchange);
-        LoginService logins = shared.access().logins();
+        LoginService logins = context.access().logins();
         if (token != null && logins != null) {
             logins.end(token);
         }

@@ -6,6 +6,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.roster.proto.v1.WhyResponse;
 import io.roster.proto.v1.WhyResponse.Verdict;
+import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.NativeEncoder;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.core.model.Instance;
@@ -18,7 +19,6 @@ import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.ListChange;
 import io.roster.server.core.state.ServiceHistory;
 import io.roster.server.health.probe.AddressProblem;
-import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.push.Deliveries;
 import io.roster.server.push.SubscriptionView;
 import io.roster.server.text.Text;
@@ -42,7 +42,8 @@ final class CallStory {
     /** The audit log has an operator's change within this time. */
     private static final long AUDIT_MS = 2_000;
 
-    private final ProtocolContext shared;
+    private final AdminContext context;
+    private final HealthOperations health;
     private final InstanceKey address;
     private final String caller;
     private final long atMs;
@@ -51,9 +52,10 @@ final class CallStory {
     /** How the change has reached one program. The times are 0 for what has not happened. */
     private record Way(String address, long sentMs, long confirmedMs, boolean isAwaited) {}
 
-    CallStory(ProtocolContext shared, InstanceKey address, String caller, long atMs) {
+    CallStory(AdminContext context, HealthOperations health, InstanceKey address, String caller, long atMs) {
         InetAddress ip = IpNetwork.literal(caller);
-        this.shared = shared;
+        this.context = context;
+        this.health = health;
         this.address = address;
         this.caller = ip == null ? caller : ip.getHostAddress();
         this.atMs = atMs;
@@ -134,7 +136,7 @@ final class CallStory {
 
     private String whileListed(@Nullable ListChange next, List<ClaimView> claims) {
         for (ClaimView claim : claims) {
-            AddressProblem problem = shared.operator().health().doctor().of(claim.registration());
+            AddressProblem problem = health.doctor().of(claim.registration());
             if (problem != null && problem.isUnreachable()) {
                 return "The connection was probably refused: " + problem.text() + '.';
             }
@@ -260,7 +262,7 @@ final class CallStory {
     }
 
     private String operator(ServiceName service, long changedMs) {
-        return shared.access().recentEvents().stream()
+        return context.access().recentEvents().stream()
                 .filter(event -> !event.isRefused()
                         && event.on().equals(service.toString())
                         && Math.abs(event.atMs() - changedMs) < AUDIT_MS)

@@ -12,16 +12,16 @@ import io.roster.proto.v1.ListUnusedRequest;
 import io.roster.proto.v1.ListUnusedResponse;
 import io.roster.proto.v1.ServiceCaller;
 import io.roster.proto.v1.ServiceRef;
-import io.roster.server.admin.OperatorService;
+import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.NativeEncoder;
 import io.roster.server.admin.api.Question;
+import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Applications;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.ScannedService;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.protocol.roster.call.RosterContext;
 import io.roster.server.push.SubscriptionView;
 import io.roster.server.text.Suggestion;
 import io.roster.server.text.Text;
@@ -49,23 +49,24 @@ public final class Callers {
 
     private static final long DEFAULT_UNUSED_MS = TimeUnit.DAYS.toMillis(30);
 
-    private final RosterContext context;
+    private final AdminContext context;
+    private final ConfigOperations configs;
     private final Registry registry;
     private final Question<ListCallersRequest, ListCallersResponse> callers;
     private final Question<ListUnusedRequest, ListUnusedResponse> unused;
 
-    public Callers(RosterContext context) {
+    public Callers(AdminContext context, ConfigOperations configs) {
         this.context = context;
-        this.registry = context.shared().registry();
-        OperatorService operator = context.shared().operator();
+        this.registry = context.registry();
+        this.configs = configs;
         this.callers = new Question<>(
-                operator,
+                context,
                 DiagnosisGrpc.getListCallersMethod(),
                 request -> ownCallers(context.decoder().service(request.getService()))
                         .thenApply(all -> ListCallersResponse.newBuilder()
                                 .addAllCallers(all)
                                 .build()));
-        this.unused = new Question<>(operator, DiagnosisGrpc.getListUnusedMethod(), this::ownUnused);
+        this.unused = new Question<>(context, DiagnosisGrpc.getListUnusedMethod(), this::ownUnused);
     }
 
     /** The subscribers of all servers. */
@@ -90,7 +91,7 @@ public final class Callers {
     private CompletableFuture<List<ServiceCaller>> ownCallers(ServiceName service) {
         record Group(String app, String host, String namespace) {}
         return EventLoop.concatenate(Stream.concat(Stream.of(service), registry.inheritance().heirs(service).stream())
-                        .map(context.shared().fanouts()::subscriptionsTo)
+                        .map(context.fanouts()::subscriptionsTo)
                         .toList())
                 .thenApply(all -> all.stream()
                         .collect(Collectors.groupingBy(
@@ -166,9 +167,7 @@ public final class Callers {
 
     private CompletableFuture<ListUnusedResponse> ownUnused(ListUnusedRequest request) {
         record Found(ServiceName service, boolean isMissing) {}
-        long ms = Math.min(
-                request.getUnusedMs() == 0 ? DEFAULT_UNUSED_MS : request.getUnusedMs(),
-                context.shared().operator().stats().uptimeMs());
+        long ms = Math.min(request.getUnusedMs() == 0 ? DEFAULT_UNUSED_MS : request.getUnusedMs(), context.uptimeMs());
         Set<ServiceName> among =
                 request.getAmongList().stream().map(context.decoder()::service).collect(Collectors.toSet());
         return ScannedService.<Found>scan(registry, (service, found) -> {
@@ -195,7 +194,7 @@ public final class Callers {
                             }
                             return answer.build();
                         },
-                        context.shared().operator().configs().searches());
+                        configs.searches());
     }
 
     private void addMissing(ListUnusedResponse.Builder answer, ServiceName service) {

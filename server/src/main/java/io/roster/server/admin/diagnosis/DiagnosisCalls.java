@@ -5,14 +5,12 @@ package io.roster.server.admin.diagnosis;
 import io.grpc.ServerServiceDefinition;
 import io.roster.proto.v1.CheckAddressesResponse;
 import io.roster.proto.v1.DiagnosisGrpc;
-import io.roster.server.admin.OperatorService;
+import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.NativeEncoder;
 import io.roster.server.admin.api.Question;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.health.probe.AddressProblem;
-import io.roster.server.protocol.ProtocolContext;
-import io.roster.server.protocol.roster.call.RosterContext;
 import io.roster.server.security.Role;
 import java.util.Comparator;
 import java.util.List;
@@ -26,31 +24,28 @@ public final class DiagnosisCalls {
     private DiagnosisCalls() {}
 
     /** The service with all its calls. */
-    public static ServerServiceDefinition definition(RosterContext context) {
-        ProtocolContext shared = context.shared();
-        OperatorService operator = shared.operator();
-        UnaryMethods methods = new UnaryMethods(shared, DiagnosisGrpc.getServiceDescriptor());
-        FailedCalls failed = new FailedCalls(context);
+    public static ServerServiceDefinition definition(AdminContext context, HealthOperations health, Callers callers) {
+        UnaryMethods methods = new UnaryMethods(context, DiagnosisGrpc.getServiceDescriptor());
+        FailedCalls failed = new FailedCalls(context, health);
         methods.waiting(DiagnosisGrpc.getWhyMethod(), context.waiting(), (request, caller) -> {
-            operator.authorize(caller, "Why");
+            context.authorize(caller, "Why");
             return failed.explain(request);
         });
-        Callers callers = new Callers(context);
         methods.later(DiagnosisGrpc.getListCallersMethod(), (request, caller) -> {
             ServiceName service = context.decoder().service(request.getService());
-            shared.access().authorize(caller, Role.OPERATE, service, "ListCallers");
+            context.access().authorize(caller, Role.OPERATE, service, "ListCallers");
             return callers.of(service);
         });
         methods.waiting(DiagnosisGrpc.getListUnusedMethod(), context.waiting(), (request, caller) -> {
-            operator.authorize(caller, "ListUnused");
+            context.authorize(caller, "ListUnused");
             return callers.unused(request);
         });
         var addresses = new Question<>(
-                operator,
+                context,
                 DiagnosisGrpc.getCheckAddressesMethod(),
-                request -> operator.health().doctor().checkAgain().thenApply(DiagnosisCalls::message));
+                request -> health.doctor().checkAgain().thenApply(DiagnosisCalls::message));
         methods.later(DiagnosisGrpc.getCheckAddressesMethod(), (request, caller) -> {
-            operator.authorize(caller, "CheckAddresses");
+            context.authorize(caller, "CheckAddresses");
             return addresses
                     .askAll(request)
                     .thenApply(answers -> CheckAddressesResponse.newBuilder()
@@ -62,12 +57,12 @@ public final class DiagnosisCalls {
                             .build());
         });
         var versions = new Question<>(
-                operator,
+                context,
                 DiagnosisGrpc.getListClientVersionsMethod(),
                 request -> CompletableFuture.supplyAsync(
-                        () -> ClientVersions.of(shared.clients().after("")), context.waiting()));
+                        () -> ClientVersions.of(context.clients().after("")), context.waiting()));
         methods.later(DiagnosisGrpc.getListClientVersionsMethod(), (request, caller) -> {
-            operator.authorize(caller, "ListClientVersions");
+            context.authorize(caller, "ListClientVersions");
             return versions.askAll(request).thenApply(ClientVersions::sum);
         });
         return methods.service().build();

@@ -5,6 +5,7 @@ package io.roster.server.admin.diagnosis;
 import io.roster.proto.v1.DiagnosisGrpc;
 import io.roster.proto.v1.WhyRequest;
 import io.roster.proto.v1.WhyResponse;
+import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.NativeEncoder;
 import io.roster.server.admin.api.Question;
@@ -15,7 +16,6 @@ import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.ScannedService;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.protocol.roster.call.RosterContext;
 import io.roster.server.push.Fanouts;
 import io.roster.server.text.Text;
 import java.util.Collection;
@@ -36,14 +36,16 @@ final class FailedCalls {
     /** An address with more services is asked about with one of them. */
     private static final int MAX_SERVICES = 20;
 
-    private final RosterContext context;
+    private final AdminContext context;
+    private final HealthOperations health;
     private final Registry registry;
     private final Question<WhyRequest, WhyResponse> stories;
 
-    FailedCalls(RosterContext context) {
+    FailedCalls(AdminContext context, HealthOperations health) {
+        this.health = health;
         this.context = context;
-        this.registry = context.shared().registry();
-        this.stories = new Question<>(context.shared().operator(), DiagnosisGrpc.getWhyMethod(), this::story);
+        this.registry = context.registry();
+        this.stories = new Question<>(context, DiagnosisGrpc.getWhyMethod(), this::story);
     }
 
     /** Waits for the other servers. */
@@ -112,7 +114,7 @@ final class FailedCalls {
     private CompletableFuture<WhyResponse> story(WhyRequest request) {
         ServiceName service = context.decoder().service(request.getService());
         InstanceKey instance = context.decoder().instanceKey(request.getInstance());
-        Fanouts fanouts = context.shared().fanouts();
+        Fanouts fanouts = context.fanouts();
         List<ServiceName> all = Stream.concat(Stream.of(service), registry.inheritance().heirs(service).stream())
                 .toList();
         var history = registry.histories().of(service);
@@ -122,7 +124,7 @@ final class FailedCalls {
         var subscriptions =
                 EventLoop.concatenate(all.stream().map(fanouts::subscriptionsTo).toList());
         return CompletableFuture.allOf(history, claims, deliveries, subscriptions)
-                .thenApply(done -> new CallStory(context.shared(), instance, request.getCaller(), request.getAtMs())
+                .thenApply(done -> new CallStory(context, health, instance, request.getCaller(), request.getAtMs())
                         .write(history.join(), claims.join(), deliveries.join(), subscriptions.join()));
     }
 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.diagnosis;
 
+import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.ServerInfo;
 import io.roster.server.cluster.member.OtherServers;
 import io.roster.server.core.command.DurableCommand.SetHealth;
@@ -51,14 +52,13 @@ public final class HealthOperations {
     /**
      * @param dns see {@link ServerInfo#dns}
      */
-    public HealthOperations(
-            AuthorizedRegistry commands, ActiveChecks checks, Function<ServiceName, String> dns, OtherServers others) {
-        this.commands = commands;
-        this.registry = commands.registry();
-        this.access = commands.access();
+    public HealthOperations(AdminContext context, ActiveChecks checks) {
+        this.commands = context.commands();
+        this.registry = context.registry();
+        this.access = context.access();
         this.checks = checks;
-        this.dns = dns;
-        this.others = others;
+        this.dns = context.server().dns();
+        this.others = context.members().others();
         others.answer(ADDRESS_PROBLEM, request -> {
             String[] parts = new String(request, StandardCharsets.UTF_8).split("\n", 6);
             InstanceKey key = new InstanceKey(parts[3], Integer.parseInt(parts[4]), parts[5]);

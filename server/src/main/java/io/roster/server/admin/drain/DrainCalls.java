@@ -16,7 +16,7 @@ import io.roster.proto.v1.ListDrainsResponse;
 import io.roster.proto.v1.ServiceEffect;
 import io.roster.proto.v1.ServiceEffect.Loss;
 import io.roster.proto.v1.UndrainRequest;
-import io.roster.server.admin.OperatorService;
+import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.NativeEncoder;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.admin.diagnosis.Callers;
@@ -33,7 +33,6 @@ import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.ScannedService;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.protocol.roster.call.RosterContext;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.Caller;
 import java.util.ArrayList;
@@ -64,7 +63,8 @@ public final class DrainCalls {
     /** When the time is over, subscribers of the remaining services still get this long to confirm their lists. */
     private static final long LEAST_WAIT_MS = 100;
 
-    private final OperatorService operator;
+    private final AdminContext context;
+    private final PropagationOperations propagation;
     private final AccessControl access;
     private final Registry registry;
     private final Callers callers;
@@ -95,17 +95,19 @@ public final class DrainCalls {
         }
     }
 
-    private DrainCalls(RosterContext context) {
-        this.operator = context.shared().operator();
-        this.access = context.shared().access();
-        this.registry = context.shared().registry();
-        this.callers = new Callers(context);
+    private DrainCalls(AdminContext context, PropagationOperations propagation, Callers callers) {
+        this.context = context;
+        this.propagation = propagation;
+        this.access = context.access();
+        this.registry = context.registry();
+        this.callers = callers;
     }
 
     /** The service with all its calls. */
-    public static ServerServiceDefinition definition(RosterContext context) {
-        DrainCalls calls = new DrainCalls(context);
-        UnaryMethods methods = new UnaryMethods(context.shared(), DrainsGrpc.getServiceDescriptor());
+    public static ServerServiceDefinition definition(
+            AdminContext context, PropagationOperations propagation, Callers callers) {
+        DrainCalls calls = new DrainCalls(context, propagation, callers);
+        UnaryMethods methods = new UnaryMethods(context, DrainsGrpc.getServiceDescriptor());
         methods.waiting(DrainsGrpc.getRehearseMethod(), context.waiting(), (request, caller) -> {
             Selection selection = calls.selection(caller, request.getSelector(), "Rehearse");
             return calls.effect(
@@ -181,7 +183,7 @@ public final class DrainCalls {
         });
         List<ServiceEffect.Builder> effects = forEach(
                 all,
-                each -> operator.propagation()
+                each -> propagation
                         .await(caller, each.service(), 0, Math.max(LEAST_WAIT_MS, deadlineMs - registry.nowMs()))
                         .thenApply(report -> each.effect()
                                 .setBehind(report.subscribers().behind())
@@ -282,7 +284,7 @@ public final class DrainCalls {
             Set<InstanceKey> removed = new HashSet<>();
             part.forEach(each -> each.getValue()
                     .ifPresentOrElse(value -> set.put(each.getKey(), value), () -> removed.add(each.getKey())));
-            done = done.thenCompose(before -> operator.execute(caller, new ReplaceOverrides(service, set, removed)));
+            done = done.thenCompose(before -> context.execute(caller, new ReplaceOverrides(service, set, removed)));
         }
         return done;
     }

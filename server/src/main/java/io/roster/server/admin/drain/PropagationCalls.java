@@ -8,8 +8,8 @@ import io.roster.proto.v1.Propagation;
 import io.roster.proto.v1.SubscriberProgress;
 import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.NativeEncoder;
+import io.roster.server.admin.api.ServiceEncoder;
 import io.roster.server.admin.api.UnaryMethods;
-import io.roster.server.admin.server.OperatorEncoder;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
@@ -59,7 +59,7 @@ public final class PropagationCalls {
                             request.getKeepListed(),
                             PropagationOperations.timeoutMs(request.getTimeoutMs()))
                     .thenApply(drained -> DrainResponse.newBuilder()
-                            .setOverride(OperatorEncoder.override(new OverrideView(service, key, drained.override())))
+                            .setOverride(ServiceEncoder.override(new OverrideView(service, key, drained.override())))
                             .setPropagation(message(drained.report()))
                             .build());
         });

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.drain;
 
+import io.roster.server.admin.api.AdminContext;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.core.command.DurableCommand.SetOverride;
 import io.roster.server.core.model.InstanceKey;
@@ -37,11 +38,11 @@ public final class PropagationOperations {
     private final Propagation propagation;
     private final Members members;
 
-    public PropagationOperations(AuthorizedRegistry commands, Propagation propagation, Members members) {
-        this.commands = commands;
-        this.registry = commands.registry();
+    public PropagationOperations(AdminContext context, Propagation propagation) {
+        this.commands = context.commands();
+        this.registry = context.registry();
         this.propagation = propagation;
-        this.members = members;
+        this.members = context.members();
     }
 
     /** Checks the time that a request asks to wait; 0 stands for the default. */

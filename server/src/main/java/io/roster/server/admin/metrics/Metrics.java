@@ -8,7 +8,7 @@ import io.prometheus.metrics.expositionformats.ExpositionFormats;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
-import io.roster.server.admin.OperatorService;
+import io.roster.server.admin.Admin;
 import io.roster.server.admin.configs.ConfigStats;
 import io.roster.server.admin.server.ServerStats;
 import io.roster.server.client.PauseDetector;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Metrics {
 
-    private final OperatorService operator;
+    private final Admin operator;
     private final Fanouts fanouts;
     private final ExpositionFormats formats = ExpositionFormats.init();
     private final PrometheusRegistry jvm = new PrometheusRegistry();
@@ -45,12 +45,7 @@ public final class Metrics {
     private final PauseDetector pauses;
     private final QueryCounts queries;
 
-    public Metrics(
-            OperatorService operator,
-            Fanouts fanouts,
-            AccessControl access,
-            PauseDetector pauses,
-            QueryCounts queries) {
+    public Metrics(Admin operator, Fanouts fanouts, AccessControl access, PauseDetector pauses, QueryCounts queries) {
         this.operator = operator;
         this.fanouts = fanouts;
         this.access = access;
@@ -73,7 +68,7 @@ public final class Metrics {
      */
     public Page all(@Nullable String accept) {
         Series all = new Series();
-        ServerStats stats = operator.stats();
+        ServerStats stats = operator.control().stats();
         changes(all, stats.registry());
         server(all, stats);
         configs(all);
@@ -83,7 +78,7 @@ public final class Metrics {
 
     /** The metrics under the names of Nacos, so that its dashboards work. */
     public Page ofNacos(@Nullable String accept) {
-        ServerStats stats = operator.stats();
+        ServerStats stats = operator.control().stats();
         Series all = new Series();
         var monitor = all.gauge("nacos_monitor", "The registry, as Nacos names it");
         monitor.add(stats.registry().services(), "module", "naming", "name", "serviceCount");

@@ -5,10 +5,9 @@ package io.roster.server.admin.namespaces;
 import com.google.common.collect.Lists;
 import io.roster.proto.v1.ListNamespacesResponse;
 import io.roster.proto.v1.OperatorGrpc;
-import io.roster.server.admin.OperatorService;
+import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.UnaryMethods;
-import io.roster.server.admin.server.OperatorEncoder;
 import io.roster.server.core.command.DurableCommand.DeclareService;
 import io.roster.server.core.command.NamespaceCommand;
 import io.roster.server.core.model.Namespace;
@@ -22,42 +21,50 @@ public final class NamespaceCalls {
 
     private NamespaceCalls() {}
 
-    public static void addTo(UnaryMethods methods, OperatorService operator, NativeDecoder decoder) {
+    public static void addTo(UnaryMethods methods, AdminContext context, NamespaceOperations namespaces) {
+        NativeDecoder decoder = context.decoder();
         methods.now(OperatorGrpc.getListNamespacesMethod(), (request, caller) -> {
-            operator.authorize(caller, "ListNamespaces");
+            context.authorize(caller, "ListNamespaces");
             return ListNamespacesResponse.newBuilder()
-                    .addAllNamespaces(Lists.transform(operator.namespaces().list(caller), OperatorEncoder::namespace))
+                    .addAllNamespaces(Lists.transform(namespaces.list(caller), NamespaceCalls::encoded))
                     .build();
         });
         methods.later(OperatorGrpc.getSetNamespaceMethod(), (request, caller) -> {
-            operator.authorize(caller, "SetNamespace");
+            context.authorize(caller, "SetNamespace");
             Namespace namespace = NativeDecoder.within("namespace", () -> decoder.namespace(request.getNamespace()));
             // Older servers know the command without the flag.
             boolean removesParent = request.getNamespace().hasParent()
                     && namespace.parent().isEmpty()
-                    && !parentOf(operator, caller, namespace).isEmpty();
+                    && !parentOf(namespaces, caller, namespace).isEmpty();
             NamespaceCommand put = new NamespaceCommand.Put(namespace, DeclareService.Condition.ALWAYS, removesParent);
-            return Futures.<@Nullable Void>applied(ack -> operator.namespaces().execute(caller, put, ack))
-                    .thenApply(done ->
-                            OperatorEncoder.namespace(namespace.withParent(parentOf(operator, caller, namespace))));
+            return Futures.<@Nullable Void>applied(ack -> namespaces.execute(caller, put, ack))
+                    .thenApply(done -> encoded(namespace.withParent(parentOf(namespaces, caller, namespace))));
         });
         methods.empty(OperatorGrpc.getDeleteNamespaceMethod(), (request, caller) -> {
-            operator.authorize(caller, "DeleteNamespace");
+            context.authorize(caller, "DeleteNamespace");
             if (request.getId().isEmpty()) {
                 throw RegistryException.invalid("id", "", "the id of a namespace");
             }
             NamespaceCommand remove =
                     new NamespaceCommand.Remove(decoder.limits().namespace(request.getId()));
-            return Futures.<@Nullable Void>applied(ack -> operator.namespaces().execute(caller, remove, ack));
+            return Futures.<@Nullable Void>applied(ack -> namespaces.execute(caller, remove, ack));
         });
     }
 
     /** The parent that a namespace has now, or empty. */
-    private static String parentOf(OperatorService operator, Caller caller, Namespace namespace) {
-        return operator.namespaces().list(caller).stream()
+    private static String parentOf(NamespaceOperations namespaces, Caller caller, Namespace namespace) {
+        return namespaces.list(caller).stream()
                 .filter(each -> each.id().equals(namespace.id()))
                 .map(Namespace::parent)
                 .findAny()
                 .orElse("");
+    }
+
+    private static io.roster.proto.v1.Namespace encoded(Namespace namespace) {
+        var message = io.roster.proto.v1.Namespace.newBuilder()
+                .setId(namespace.id())
+                .setName(namespace.name())
+                .setDescription(namespace.description());
+        return (namespace.parent().isEmpty() ? message : message.setParent(namespace.parent())).build();
     }
 }

@@ -19,7 +19,7 @@ final class AuthCalls {
     private AuthCalls() {}
 
     static ServerServiceDefinition definition(ProtocolContext shared) {
-        UnaryMethods methods = new UnaryMethods(shared, AuthGrpc.getServiceDescriptor());
+        UnaryMethods methods = new UnaryMethods(shared.admin(), AuthGrpc.getServiceDescriptor());
         methods.later(AuthGrpc.getLoginMethod(), (request, caller) -> {
             LoginService logins = shared.access().logins();
             if (logins == null) {

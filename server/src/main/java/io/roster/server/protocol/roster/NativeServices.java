@@ -3,16 +3,10 @@
 package io.roster.server.protocol.roster;
 
 import io.roster.proto.v1.GoAway;
-import io.roster.server.admin.OperatorCalls;
-import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.ServerState;
-import io.roster.server.admin.diagnosis.DiagnosisCalls;
-import io.roster.server.admin.drain.DrainCalls;
 import io.roster.server.admin.rollout.Rollouts;
-import io.roster.server.loop.Threads;
 import io.roster.server.migration.MoveCalls;
 import io.roster.server.migration.mirror.Moves;
-import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.protocol.roster.call.OpenStreams;
 import io.roster.server.protocol.roster.call.RosterContext;
@@ -43,11 +37,6 @@ public final class NativeServices {
 
     private static final long STEP_MS = 50;
 
-    /** Calls of operators that wait at the same time, and those that wait for their turn. */
-    private static final int WAITING_THREADS = 8;
-
-    private static final int MAX_QUEUED = 100;
-
     /** The addresses that were sent to the clients; confined to the loop of {@link #announceServers}. */
     private final Set<String> announced = new HashSet<>();
 
@@ -61,11 +50,9 @@ public final class NativeServices {
                 shared,
                 new OpenStreams(),
                 limits,
-                new NativeDecoder(shared.registry().limits()),
+                shared.admin().decoder(),
                 maxGracePeriodMs,
-                Threads.pool("roster-operator", WAITING_THREADS, MAX_QUEUED, (task, full) -> {
-                    throw RegistryException.exhausted("calls of operators that wait", MAX_QUEUED, "try again later");
-                }));
+                shared.admin().waiting());
         this.rollouts = new Rollouts(
                 shared.registry(),
                 shared.operator().configs(),
@@ -76,21 +63,18 @@ public final class NativeServices {
 
     /** The services to add to a server. */
     public List<ProtectedService> definitions() {
-        return List.of(
+        List<ProtectedService> all = new ArrayList<>(context.shared().operator().definitions());
+        all.addAll(List.of(
                 new ProtectedService(RegistryCalls.definition(context, maxMessageBytes), Permission.READ_ANY),
-                new ProtectedService(
-                        OperatorCalls.definition(context.shared(), context.decoder()), Permission.OPERATE_ANY),
-                new ProtectedService(DrainCalls.definition(context), Permission.OPERATE_ANY),
-                new ProtectedService(DiagnosisCalls.definition(context), Permission.OPERATE_ANY),
                 new ProtectedService(ConfigCalls.definition(context, rollouts), Permission.READ_ANY),
-                new ProtectedService(AuthCalls.definition(context.shared()), Permission.NONE));
+                new ProtectedService(AuthCalls.definition(context.shared()), Permission.NONE)));
+        return all;
     }
 
     /** The same with the service about a move. */
     public List<ProtectedService> definitions(Moves moves) {
         List<ProtectedService> all = new ArrayList<>(definitions());
-        all.add(new ProtectedService(
-                MoveCalls.definition(context.shared(), context.decoder(), moves), Permission.OPERATE_ANY));
+        all.add(new ProtectedService(MoveCalls.definition(context.shared().admin(), moves), Permission.OPERATE_ANY));
         return all;
     }
 

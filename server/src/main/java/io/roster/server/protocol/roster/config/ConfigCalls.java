@@ -62,7 +62,7 @@ public final class ConfigCalls {
     public static ServerServiceDefinition definition(RosterContext context, Rollouts rollouts) {
         ConfigOperations configs = context.shared().operator().configs();
         ConfigCalls calls = new ConfigCalls(configs, context.decoder());
-        UnaryMethods methods = new UnaryMethods(context.shared(), ConfigGrpc.getServiceDescriptor());
+        UnaryMethods methods = new UnaryMethods(context.shared().admin(), ConfigGrpc.getServiceDescriptor());
         methods.later(ConfigGrpc.getGetMethod(), calls::get);
         methods.later(ConfigGrpc.getPublishMethod(), calls::publish);
         methods.later(ConfigGrpc.getDeleteMethod(), calls::delete);

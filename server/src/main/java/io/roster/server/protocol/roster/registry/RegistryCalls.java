@@ -75,7 +75,7 @@ public final class RegistryCalls {
      */
     public static ServerServiceDefinition definition(RosterContext context, int maxMessageBytes) {
         RegistryCalls calls = new RegistryCalls(context);
-        UnaryMethods methods = new UnaryMethods(context.shared(), RegistryGrpc.getServiceDescriptor());
+        UnaryMethods methods = new UnaryMethods(context.shared().admin(), RegistryGrpc.getServiceDescriptor());
         methods.later(RegistryGrpc.getRegisterInstanceMethod(), calls::registerInstance);
         methods.later(RegistryGrpc.getDeregisterInstanceMethod(), calls::deregisterInstance);
         methods.later(RegistryGrpc.getHeartbeatMethod(), calls::heartbeat);

@@ -4,7 +4,7 @@ package io.roster.server.protocol.nacos.http.call;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.roster.server.admin.OperatorService;
+import io.roster.server.admin.Admin;
 import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.state.Registry;
@@ -22,7 +22,7 @@ public abstract class NacosCalls {
 
     protected final ProtocolContext shared;
     protected final Registry registry;
-    protected final OperatorService operator;
+    protected final Admin operator;
     protected final ConfigOperations configs;
     protected final AccessControl access;
     protected final FormReader reader;

@@ -71,7 +71,8 @@ final class ConfigServerCalls extends NacosCalls {
 
     void changeLogLevel(Exchange exchange) {
         Parameters parameters = exchange.parameters();
-        operator.setLogLevel(exchange.caller(), parameters.required("logName"), parameters.required("logLevel"));
+        operator.control()
+                .setLogLevel(exchange.caller(), parameters.required("logName"), parameters.required("logLevel"));
         exchange.data(true);
     }
 }

@@ -27,7 +27,7 @@ final class ClientCalls extends NacosCalls {
     }
 
     void list(Exchange exchange) {
-        exchange.data(operator.clientsAfter(exchange.caller(), "").stream()
+        exchange.data(operator.clients().clientsAfter(exchange.caller(), "").stream()
                 .limit(Page.MAX_SIZE)
                 .map(Client::id)
                 .toList());
@@ -60,7 +60,7 @@ final class ClientCalls extends NacosCalls {
 
     void subscriptions(Exchange exchange) {
         exchange.answerWhen(
-                operator.subscriptionsOf(exchange.caller(), client(exchange)),
+                operator.clients().subscriptionsOf(exchange.caller(), client(exchange)),
                 subscriptions -> exchange.data(
                         subscriptions.stream().map(format::subscription).toList()));
     }
@@ -68,7 +68,7 @@ final class ClientCalls extends NacosCalls {
     void publishers(Exchange exchange, ServiceName service) {
         AddressFilter filter = AddressFilter.of(exchange.parameters());
         exchange.answerWhen(
-                operator.claims(exchange.caller(), service),
+                operator.services().claims(exchange.caller(), service),
                 claims -> exchange.data(claims.stream()
                         .map(ClaimView::registration)
                         .filter(claim -> filter.accepts(claim.instance().key()))
@@ -79,7 +79,7 @@ final class ClientCalls extends NacosCalls {
     void subscribers(Exchange exchange, ServiceName service) {
         AddressFilter filter = AddressFilter.of(exchange.parameters());
         exchange.answerWhen(
-                operator.subscriptionsTo(exchange.caller(), service),
+                operator.services().subscriptionsTo(exchange.caller(), service),
                 subscriptions -> exchange.data(subscriptions.stream()
                         .map(SubscriptionView::client)
                         .distinct()
@@ -91,7 +91,7 @@ final class ClientCalls extends NacosCalls {
     private Client client(Exchange exchange) {
         String id = exchange.parameters().required("clientId");
         try {
-            return operator.client(exchange.caller(), id);
+            return operator.clients().client(exchange.caller(), id);
         } catch (RegistryException refusal) {
             if (refusal.code() == RegistryException.Code.NOT_FOUND) {
                 throw NacosError.notFound("clientId [ " + Text.shown(id) + " ] not exist");

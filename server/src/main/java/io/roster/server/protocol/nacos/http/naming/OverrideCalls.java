@@ -40,7 +40,7 @@ final class OverrideCalls extends NacosCalls {
 
     void list(Exchange exchange, ServiceName service) {
         exchange.answerWhen(
-                operator.overrides(exchange.caller(), service),
+                operator.services().overrides(exchange.caller(), service),
                 overrides -> exchange.data(
                         overrides.stream().map(OverrideCalls::detail).toList()));
     }
@@ -49,7 +49,7 @@ final class OverrideCalls extends NacosCalls {
     void remove(Exchange exchange, ServiceName service) {
         InstanceKey key = reader.key(exchange.parameters());
         boolean hasCluster = reader.hasCluster(exchange.parameters());
-        exchange.answerWhen(operator.overrides(exchange.caller(), service), overrides -> {
+        exchange.answerWhen(operator.services().overrides(exchange.caller(), service), overrides -> {
             List<InstanceKey> found = overrides.stream()
                     .map(OverrideView::key)
                     .filter(each -> hasCluster ? each.equals(key) : InstanceSearch.isAt(key, each))

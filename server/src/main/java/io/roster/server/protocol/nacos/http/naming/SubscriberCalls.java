@@ -48,7 +48,7 @@ final class SubscriberCalls extends NacosCalls {
     private <T> void answer(
             Exchange exchange, ServiceName service, Function<SubscriptionView, T> format, Consumer<List<T>> answer) {
         exchange.answerWhen(
-                operator.subscriptionsTo(exchange.caller(), service),
+                operator.services().subscriptionsTo(exchange.caller(), service),
                 subscriptions -> answer.accept(
                         subscriptions.stream().map(format).distinct().toList()));
     }

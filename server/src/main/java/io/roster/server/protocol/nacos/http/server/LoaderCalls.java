@@ -58,7 +58,7 @@ final class LoaderCalls extends NacosCalls {
     }
 
     private List<Client> connected(Exchange exchange) {
-        return operator.clientsAfter(exchange.caller(), "").stream()
+        return operator.clients().clientsAfter(exchange.caller(), "").stream()
                 .filter(client -> client instanceof ConnectionBasedClient stream
                         && stream.disconnectedAtMs() == null
                         && client.info().protocol().equals("nacos"))

@@ -63,8 +63,8 @@ public final class ServerCalls extends NacosCalls {
     }
 
     private ObjectNode numbers(Exchange exchange) {
-        ServerStats stats = operator.stats(exchange.caller());
-        Collection<Client> clients = operator.clientsAfter(exchange.caller(), "");
+        ServerStats stats = operator.control().stats(exchange.caller());
+        Collection<Client> clients = operator.clients().clientsAfter(exchange.caller(), "");
         int connections = (int)
                 clients.stream().filter(ConnectionBasedClient.class::isInstance).count();
         int persistent = (int) clients.stream()

@@ -103,7 +103,7 @@ final class UserCalls extends NacosCalls {
                 .authenticatedName()
                 .equals(exchange.parameters().find(USERNAME));
         if (!isOwn) {
-            operator.authorize(exchange.caller(), exchange.action());
+            operator.context().authorize(exchange.caller(), exchange.action());
         }
         String name = exchange.parameters().required(USERNAME);
         String password = password(exchange, "newPassword");

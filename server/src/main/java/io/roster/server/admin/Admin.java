@@ -1,0 +1,118 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin;
+
+import io.grpc.ServerServiceDefinition;
+import io.roster.proto.v1.OperatorGrpc;
+import io.roster.server.admin.access.AccessCalls;
+import io.roster.server.admin.access.AccessOperations;
+import io.roster.server.admin.api.AdminContext;
+import io.roster.server.admin.api.ServerInfo;
+import io.roster.server.admin.api.UnaryMethods;
+import io.roster.server.admin.clients.ClientCalls;
+import io.roster.server.admin.clients.ClientOperations;
+import io.roster.server.admin.clients.DiscoveryClients;
+import io.roster.server.admin.configs.ConfigOperations;
+import io.roster.server.admin.diagnosis.Callers;
+import io.roster.server.admin.diagnosis.DiagnosisCalls;
+import io.roster.server.admin.diagnosis.HealthCalls;
+import io.roster.server.admin.diagnosis.HealthOperations;
+import io.roster.server.admin.diagnosis.HistoryCalls;
+import io.roster.server.admin.diagnosis.HistoryOperations;
+import io.roster.server.admin.drain.Deregistrations;
+import io.roster.server.admin.drain.DrainCalls;
+import io.roster.server.admin.drain.PropagationCalls;
+import io.roster.server.admin.drain.PropagationOperations;
+import io.roster.server.admin.namespaces.NamespaceCalls;
+import io.roster.server.admin.namespaces.NamespaceOperations;
+import io.roster.server.admin.server.ServerCalls;
+import io.roster.server.admin.server.ServerOperations;
+import io.roster.server.admin.services.EvictionCalls;
+import io.roster.server.admin.services.ServiceCalls;
+import io.roster.server.admin.services.ServiceOperations;
+import io.roster.server.cluster.member.Members;
+import io.roster.server.config.ConfigStore;
+import io.roster.server.config.ListeningClients;
+import io.roster.server.core.state.Registry;
+import io.roster.server.durable.Namespaces;
+import io.roster.server.health.probe.ActiveChecks;
+import io.roster.server.push.Propagation;
+import io.roster.server.security.AccessControl;
+import io.roster.server.security.Permission;
+import io.roster.server.transport.grpc.ProtectedService;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The operations for operators and their tools, the same for every protocol. Thread: any. */
+public record Admin(
+        AdminContext context,
+        ServerOperations control,
+        ServiceOperations services,
+        ClientOperations clients,
+        DiscoveryClients discoveryClients,
+        HealthOperations health,
+        HistoryOperations history,
+        PropagationOperations propagation,
+        Deregistrations deregistrations,
+        AccessOperations accounts,
+        ConfigOperations configs,
+        NamespaceOperations namespaces) {
+
+    /** Assembles the operations of one server. */
+    public static Admin of(
+            AdminContext context,
+            Propagation propagation,
+            ActiveChecks checks,
+            Namespaces namespaces,
+            ConfigStore store,
+            ListeningClients configClients) {
+        Registry registry = context.registry();
+        AccessControl access = context.access();
+        Members members = context.members();
+        ConfigOperations configs = new ConfigOperations(store, access, configClients, members);
+        Deregistrations deregistrations = new Deregistrations(registry, propagation, members);
+        return new Admin(
+                context,
+                new ServerOperations(context, checks, configs, deregistrations),
+                new ServiceOperations(context),
+                new ClientOperations(context),
+                new DiscoveryClients(access),
+                new HealthOperations(context, checks),
+                new HistoryOperations(registry, access),
+                new PropagationOperations(context, propagation),
+                deregistrations,
+                new AccessOperations(access),
+                configs,
+                new NamespaceOperations(namespaces, registry, configs, access));
+    }
+
+    /** The identity, settings and limits of the server. Needs no permission. */
+    public ServerInfo server() {
+        return context.server();
+    }
+
+    /** Builds the gRPC services. Called once, because they also answer the other members. */
+    public List<ProtectedService> definitions() {
+        Callers callers = new Callers(context, configs);
+        return Stream.of(
+                        operatorService(),
+                        DrainCalls.definition(context, propagation, callers),
+                        DiagnosisCalls.definition(context, health, callers))
+                .map(service -> new ProtectedService(service, Permission.OPERATE_ANY))
+                .toList();
+    }
+
+    private ServerServiceDefinition operatorService() {
+        UnaryMethods methods = new UnaryMethods(context, OperatorGrpc.getServiceDescriptor());
+        ServerCalls.addTo(methods, context, control);
+        new ServiceCalls(context, services).addTo(methods);
+        EvictionCalls.addTo(methods, context, services);
+        HealthCalls.addTo(methods, context, health);
+        ClientCalls.addTo(methods, context, clients, discoveryClients);
+        NamespaceCalls.addTo(methods, context, namespaces);
+        PropagationCalls.addTo(methods, propagation, context.registry().epoch(), context.decoder());
+        HistoryCalls.addTo(methods, history, context.decoder());
+        AccessCalls.addTo(methods, accounts);
+        return methods.service().build();
+    }
+}

@@ -1,0 +1,56 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.api;
+
+import io.roster.proto.v1.Claim;
+import io.roster.proto.v1.InstanceOverride;
+import io.roster.server.client.RemoteClient;
+import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.core.model.TrafficRules;
+import io.roster.server.core.state.ClaimView;
+import io.roster.server.core.state.OverrideView;
+import java.util.Optional;
+
+/** Converts registrations and overrides to messages. Stateless; thread: any. */
+public final class ServiceEncoder {
+
+    private ServiceEncoder() {}
+
+    /** @param listed the list of its service */
+    public static Claim claim(ClaimView claim, ServiceSnapshot listed) {
+        Instance registered = claim.registration().instance();
+        Instance shown = registered.isPersistent() && claim.isFailing() ? registered.withHealthy(false) : registered;
+        Claim.Builder message = Claim.newBuilder()
+                .setInstance(NativeEncoder.instance(shown))
+                .setClientId(claim.registration().client().id())
+                .setNewest(claim.isNewest())
+                .setHeartbeatTimedOut(claim.isTimedOut())
+                .setCheckFails(claim.isFailing())
+                .setHeld(claim.isHeld())
+                .setSlowStartPercent(claim.isNewest() ? TrafficRules.startingPercent(listed.find(registered.key())) : 0)
+                .setRestored(claim.registration().isAwaitingReturn())
+                .setStamp(claim.registration().stamp());
+        if (claim.registration().client() instanceof RemoteClient remote) {
+            message.setMember(remote.home().member());
+        }
+        Optional.ofNullable(claim.silenceMs()).ifPresent(message::setSinceHeartbeatMs);
+        if (claim.override() != null) {
+            message.setOverride(override(new OverrideView(
+                    claim.registration().service(),
+                    claim.registration().instance().key(),
+                    claim.override())));
+        }
+        return message.build();
+    }
+
+    public static InstanceOverride override(OverrideView view) {
+        InstanceOverride.Builder message = InstanceOverride.newBuilder()
+                .setService(NativeEncoder.ref(view.service()))
+                .setInstance(NativeEncoder.key(view.key()));
+        Optional.ofNullable(view.override().enabled()).ifPresent(message::setEnabled);
+        Optional.ofNullable(view.override().weight()).ifPresent(message::setWeight);
+        Optional.ofNullable(view.override().metadata()).ifPresent(message::putAllMetadata);
+        return message.build();
+    }
+}

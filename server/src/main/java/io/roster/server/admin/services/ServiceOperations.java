@@ -1,0 +1,80 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.services;
+
+import io.roster.server.admin.api.AdminContext;
+import io.roster.server.admin.api.ServerInfo;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.ClaimView;
+import io.roster.server.core.state.HeldRemovals;
+import io.roster.server.core.state.OverrideView;
+import io.roster.server.core.state.Registry;
+import io.roster.server.loop.EventLoop;
+import io.roster.server.push.Fanouts;
+import io.roster.server.push.SubscriptionView;
+import io.roster.server.security.AccessControl;
+import io.roster.server.security.Caller;
+import io.roster.server.security.Role;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Reads what operators can see of a service. Each method with a caller authorizes it first. Thread: any. */
+public final class ServiceOperations {
+
+    private final Registry registry;
+    private final AccessControl access;
+    private final Fanouts fanouts;
+    private final ServerInfo server;
+
+    public ServiceOperations(AdminContext context) {
+        this.registry = context.registry();
+        this.access = context.access();
+        this.fanouts = context.fanouts();
+        this.server = context.server();
+    }
+
+    /** The subscriptions to a service, on all servers. */
+    public CompletableFuture<List<SubscriptionView>> subscriptionsTo(Caller caller, ServiceName service) {
+        access.authorize(caller, Role.OPERATE, service, "ListSubscribers");
+        return EventLoop.concatenate(List.of(
+                fanouts.subscriptionsTo(service), server.members().others().subscriptionsTo(service)));
+    }
+
+    /** All registrations of a service with their clients, visible to consumers or not. */
+    public CompletableFuture<List<ClaimView>> claims(Caller caller, ServiceName service) {
+        access.authorize(caller, Role.OPERATE, service, "ListClaims");
+        return registry.claims(service);
+    }
+
+    /** The overrides in force: of one service or, with null, of all. */
+    public CompletableFuture<List<OverrideView>> overrides(Caller caller, @Nullable ServiceName service) {
+        authorizeOneOrAll(caller, service, "ListOverrides");
+        return registry.overrides()
+                .thenApply(all -> all.stream()
+                        .filter(each -> service == null || each.service().equals(service))
+                        .toList());
+    }
+
+    /**
+     * The services in which self-preservation holds removals back, those with the most first: one service or, with
+     * null, all.
+     */
+    public CompletableFuture<List<HeldRemovals>> heldRemovals(Caller caller, @Nullable ServiceName service) {
+        authorizeOneOrAll(caller, service, "ListHeldRemovals");
+        return registry.heldRemovals()
+                .thenApply(all -> all.stream()
+                        .filter(each -> service == null || each.service().equals(service))
+                        .sorted(Comparator.comparingInt(HeldRemovals::held).reversed())
+                        .toList());
+    }
+
+    private void authorizeOneOrAll(Caller caller, @Nullable ServiceName service, String action) {
+        if (service == null) {
+            access.authorizeAll(caller, Role.OPERATE, action);
+        } else {
+            access.authorize(caller, Role.OPERATE, service, action);
+        }
+    }
+}
