@@ -14,6 +14,7 @@ import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.durable.DurableStore;
 import io.roster.server.durable.LogPeers;
 import io.roster.server.health.probe.CheckPeers;
+import io.roster.server.protocol.Protocol;
 import io.roster.server.security.tls.ServerTls;
 import io.roster.server.security.tls.TlsFiles;
 import io.roster.server.settings.BindFailedException;
@@ -134,17 +135,20 @@ final class ClusterGroup implements ServerGroup {
     }
 
     @Override
-    public void serve(Protocols protocols) {
+    public void serve(List<Protocol> protocols) {
         base.every(BALANCE_MS, () -> balanceClients(protocols));
         cluster.serve();
     }
 
     @Override
-    public void leave(Protocols protocols) {
+    public void leave(List<Protocol> protocols) {
         try {
             if (cluster.leave()) {
-                protocols.sendAwaySlowly(Math.min(
-                        config.millis(Setting.LEAVE_GRACE), base.streams().count()));
+                long withinMs = Math.min(
+                        config.millis(Setting.LEAVE_GRACE), base.streams().count());
+                for (Protocol protocol : protocols) {
+                    protocol.sendAway(withinMs);
+                }
             }
         } catch (InterruptedException interruption) {
             Thread.currentThread().interrupt();
@@ -152,11 +156,8 @@ final class ClusterGroup implements ServerGroup {
     }
 
     /** Sends the clients the addresses of new servers, and asks some clients to leave if other servers have fewer. */
-    private void balanceClients(Protocols protocols) {
-        protocols.announceServers();
+    private void balanceClients(List<Protocol> protocols) {
         int leaving = cluster.leavingClients();
-        if (leaving > 0) {
-            protocols.moveClients(leaving);
-        }
+        protocols.forEach(each -> each.balance(leaving));
     }
 }

@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server;
 
+import com.google.common.base.Suppliers;
 import io.roster.server.admin.Admin;
 import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.ServerInfo;
+import io.roster.server.admin.metrics.Metrics;
 import io.roster.server.admin.metrics.QueryCounts;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientManager;
@@ -34,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The registry without its ports: event loops, registered instances, clients, push and health checks, put together. The
@@ -198,20 +201,16 @@ public final class RegistryNode implements AutoCloseable {
             Namespaces namespaces,
             ConfigStore configs) {
         AuthorizedRegistry commands = new AuthorizedRegistry(registry, executor, access);
-        return new ProtocolContext(
-                commands,
-                clients,
-                fanouts,
-                startupGrace,
-                Admin.of(
-                        AdminContext.of(commands, clients, fanouts, startupGrace, server),
-                        propagation,
-                        activeChecks,
-                        namespaces,
-                        configs,
-                        configClients),
-                pauses,
-                new QueryCounts());
+        Admin admin = Admin.of(
+                AdminContext.of(commands, clients, fanouts, startupGrace, server),
+                propagation,
+                activeChecks,
+                namespaces,
+                configs,
+                configClients);
+        QueryCounts queries = new QueryCounts();
+        Supplier<Metrics> metrics = Suppliers.memoize(() -> new Metrics(admin, fanouts, access, pauses, queries));
+        return new ProtocolContext(commands, clients, fanouts, startupGrace, admin, pauses, queries, metrics);
     }
 
     /**

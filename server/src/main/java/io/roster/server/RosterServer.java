@@ -3,6 +3,7 @@
 package io.roster.server;
 
 import io.grpc.ServerServiceDefinition;
+import io.roster.server.admin.api.Feature;
 import io.roster.server.admin.api.ServerState;
 import io.roster.server.settings.ConfigException;
 import io.roster.server.settings.ServerConfig;
@@ -61,8 +62,8 @@ public final class RosterServer implements AutoCloseable {
             ports.accept();
             isReady = true;
             // Last: now the others send clients here.
-            group.serve(ports.protocols());
-            ports.moves().resume();
+            group.serve(ports.features().protocols());
+            ports.features().forEach(Feature::start);
             ports.logSettings();
         } catch (IOException | RuntimeException | Error failure) {
             resources.close();
@@ -116,8 +117,8 @@ public final class RosterServer implements AutoCloseable {
         }
         isStopping = true;
         log.info("stopping: clients are asked to connect to another server");
-        ports.moves().close();
-        group.leave(ports.protocols());
+        ports.features().forEach(Feature::stop);
+        group.leave(ports.features().protocols());
         node.close();
         // Clients may use up the shutdown grace, and a large state takes time.
         data.saved().save();

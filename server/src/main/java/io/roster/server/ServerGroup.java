@@ -10,6 +10,7 @@ import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.durable.DurableStore;
 import io.roster.server.durable.LogPeers;
 import io.roster.server.health.probe.CheckPeers;
+import io.roster.server.protocol.Protocol;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -67,8 +68,8 @@ interface ServerGroup {
     }
 
     /** This server accepts clients from now on. */
-    default void serve(Protocols protocols) {}
+    default void serve(List<Protocol> protocols) {}
 
     /** This server stops. Its clients go to the others, but not all at once. */
-    default void leave(Protocols protocols) {}
+    default void leave(List<Protocol> protocols) {}
 }

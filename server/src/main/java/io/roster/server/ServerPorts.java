@@ -6,12 +6,8 @@ import io.roster.server.admin.api.ServerIdentity;
 import io.roster.server.admin.api.ServerInfo;
 import io.roster.server.admin.api.ServerState;
 import io.roster.server.admin.api.ServerVersion;
-import io.roster.server.config.ConfigStore;
-import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.migration.mirror.Moves;
-import io.roster.server.migration.mirror.OwnSide;
-import io.roster.server.protocol.ProtocolContext;
+import io.roster.server.protocol.Protocol;
 import io.roster.server.settings.BindFailedException;
 import io.roster.server.settings.ResourceLimits;
 import io.roster.server.settings.ServerConfig;
@@ -31,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The ports for clients, with their protocols. Thread: any. */
+/** The ports for clients, with their features. Thread: any. */
 final class ServerPorts {
 
     private static final Logger log = LoggerFactory.getLogger(ServerPorts.class);
@@ -39,8 +35,7 @@ final class ServerPorts {
     private final ServerBase base;
     private final ServerConfig config;
     private final ServerInfo info;
-    private final Protocols protocols;
-    private final Moves moves;
+    private final Features features;
     private final HttpEndpoint http;
     private final GrpcEndpoint grpc;
 
@@ -69,33 +64,13 @@ final class ServerPorts {
                 group.members(),
                 this::dnsName,
                 plainText::hosts);
-        RegistryNode node = base.node();
-        CommandExecutor commands = group.confirming(data.commands()::write);
-        ConfigStore configs = group.confirming(data.configs());
-        ProtocolContext context = node.context(base.access(), info, commands, data.namespaces(), configs);
         Resources resources = base.resources();
-        OwnSide own = new OwnSide(
-                node.registry(),
-                commands,
-                node.clients(),
-                configs,
-                data.namespaces(),
-                data.commands().journal(),
-                base.access(),
-                group.members(),
-                node.startupGrace(),
-                (id, server) -> protocols().sendNacosClient(id, server));
-        moves = resources.add(new Moves(
-                own,
-                Protocols.sources(),
-                config.isDurable() ? config.dataDirectory() : null,
-                () -> address(http().port())));
-        protocols = resources.add(new Protocols(config, context, base.streams(), node.healthChecks(), moves));
+        features = new Features(base, group, data, info, () -> address(http().port()));
 
         grpc = openGrpc(grpcPort, state);
         resources.add(() -> grpc.close(config.millis(Setting.SHUTDOWN_GRACE) / 5 * 3));
         http = resources.add(openHttp(mainPort, limits.httpConnections()));
-        dns = DnsPort.open(config, context);
+        dns = DnsPort.open(config, features.context());
         if (dns != null) {
             resources.add(dns.endpoint());
         }
@@ -104,7 +79,7 @@ final class ServerPorts {
 
     /** Answers only the questions whether the server lives and is ready. */
     void acceptHealthChecks() {
-        http.acceptWhileStarting(protocols.whileStarting());
+        http.acceptWhileStarting(features.whileStarting());
     }
 
     void accept() {
@@ -121,17 +96,13 @@ final class ServerPorts {
 
     /** Accepts no more calls, and sends the clients away. */
     void drain() {
-        protocols.sendAwayBeforeDrain();
+        features.protocols().forEach(Protocol::beforeDrain);
         grpc.drain();
-        protocols.sendAwayAfterDrain();
+        features.protocols().forEach(Protocol::afterDrain);
     }
 
-    Protocols protocols() {
-        return protocols;
-    }
-
-    Moves moves() {
-        return moves;
+    Features features() {
+        return features;
     }
 
     HttpEndpoint http() {
@@ -166,13 +137,7 @@ final class ServerPorts {
         }
         try {
             return HttpEndpoint.open(
-                    port,
-                    maxConnections,
-                    config.httpLimits(),
-                    base.access(),
-                    base.loops(),
-                    protocols::onMainPort,
-                    grpc);
+                    port, maxConnections, config.httpLimits(), base.access(), base.loops(), features::onMainPort, grpc);
         } catch (IOException | RuntimeException failure) {
             throw new BindFailedException(port.address(), Setting.PORT, failure);
         }
@@ -188,7 +153,7 @@ final class ServerPorts {
                     base.access(),
                     base.loops(),
                     requests,
-                    protocols.onGrpcPort(() -> state.get() == ServerState.READY));
+                    features.onGrpcPort(() -> state.get() == ServerState.READY));
         } catch (IOException | RuntimeException failure) {
             // Most people choose only the main port, from which this one follows.
             throw new BindFailedException(

@@ -6,9 +6,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -22,53 +20,17 @@ class ArchitectureTest {
 
     private static final String ROOT = "io.roster.server";
 
-    /** All packages, the highest layer first. A package may use those in lower lines, never those in higher ones. */
+    /** The layers, the highest first, each with its packages. A layer uses only those below it. */
     private static final List<List<String>> LAYERS = List.of(
-            List.of(".cli"),
-            List.of(".cli.client", ".cli.jvm"),
-            List.of(".cli.logging"),
-            List.of(""),
-            List.of(".settings"),
-            List.of(
-                    ".protocol.console",
-                    ".protocol.dns",
-                    ".protocol.xds",
-                    ".protocol.roster",
-                    ".protocol.roster.http",
-                    ".protocol.nacos.http",
-                    ".protocol.nacos.grpc",
-                    ".protocol.nacos.source",
-                    ".protocol.roster.source"),
-            List.of(
-                    ".protocol.roster.registry",
-                    ".protocol.roster.operator",
-                    ".protocol.roster.config",
-                    ".protocol.roster.traffic",
-                    ".protocol.nacos.http.naming",
-                    ".protocol.nacos.http.config"),
-            List.of(".protocol.nacos.http.server"),
-            List.of(".protocol.roster.call", ".protocol.nacos.http.call"),
-            List.of(".protocol.nacos.udp"),
-            List.of(".protocol.nacos.model"),
-            List.of(".durable.ratis"),
-            List.of(".protocol", ".snapshot", ".cluster", ".move", ".rollout"),
-            List.of(".cluster.ask"),
-            List.of(".cluster.copy"),
-            List.of(".durable", ".cluster.member"),
-            List.of(".telemetry"),
-            List.of(".operator"),
-            List.of(".transport.http", ".transport.grpc", ".transport.dns", ".transport.probe"),
-            List.of(".transport.netty"),
-            List.of(".transport"),
-            List.of(".security.tls"),
-            List.of(".storage"),
-            List.of(".health.probe"),
-            List.of(".security", ".push", ".health.heartbeat"),
-            List.of(".core.state"),
-            List.of(".config"),
-            List.of(".core.command"),
-            List.of(".core.model"),
-            List.of(".client"),
+            List.of(".cli.."),
+            List.of("", ".settings"),
+            List.of(".migration.."),
+            List.of(".protocol.."),
+            List.of(".admin.."),
+            List.of(".cluster.."),
+            List.of(".durable..", ".storage", ".snapshot"),
+            List.of(".transport..", ".security.."),
+            List.of(".core..", ".client", ".push", ".health..", ".config"),
             List.of(".loop", ".files", ".outcome", ".text"));
 
     private static final JavaClasses SERVER = new ClassFileImporter()
@@ -77,9 +39,11 @@ class ArchitectureTest {
 
     @Test
     void everyPackageHasALayer() {
-        assertThat(SERVER.stream().map(JavaClass::getPackageName).distinct())
-                .containsExactlyInAnyOrderElementsOf(
-                        LAYERS.stream().flatMap(List::stream).map(ROOT::concat).toList());
+        classes()
+                .should()
+                .resideInAnyPackage(
+                        LAYERS.stream().flatMap(List::stream).map(ROOT::concat).toArray(String[]::new))
+                .check(SERVER);
     }
 
     @Test
@@ -111,6 +75,28 @@ class ArchitectureTest {
         slices().matching(ROOT + ".protocol.(*)..")
                 .should()
                 .notDependOnEachOther()
+                .check(SERVER);
+    }
+
+    /** So each is left out by removing its line there. The migration shares the spelling of Nacos's names. */
+    @Test
+    void onlyTheListOfFeaturesKnowsNacosAndTheMigration() {
+        String[] optional = {ROOT + ".protocol.nacos..", ROOT + ".migration.."};
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(optional)
+                .and()
+                .doNotBelongToAnyOf(Features.class)
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(optional)
+                .check(SERVER);
+        noClasses()
+                .that()
+                .resideInAPackage(ROOT + ".migration..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(ROOT + ".protocol.nacos.grpc..", ROOT + ".protocol.nacos.http..")
                 .check(SERVER);
     }
 

@@ -7,7 +7,9 @@ import io.roster.proto.v1.OperatorGrpc;
 import io.roster.server.admin.access.AccessCalls;
 import io.roster.server.admin.access.AccessOperations;
 import io.roster.server.admin.api.AdminContext;
+import io.roster.server.admin.api.Feature;
 import io.roster.server.admin.api.ServerInfo;
+import io.roster.server.admin.api.ServerState;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.admin.clients.ClientCalls;
 import io.roster.server.admin.clients.ClientOperations;
@@ -15,6 +17,7 @@ import io.roster.server.admin.clients.DiscoveryClients;
 import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.admin.diagnosis.Callers;
 import io.roster.server.admin.diagnosis.DiagnosisCalls;
+import io.roster.server.admin.diagnosis.ExplainRoute;
 import io.roster.server.admin.diagnosis.HealthCalls;
 import io.roster.server.admin.diagnosis.HealthOperations;
 import io.roster.server.admin.diagnosis.HistoryCalls;
@@ -25,6 +28,7 @@ import io.roster.server.admin.drain.PropagationCalls;
 import io.roster.server.admin.drain.PropagationOperations;
 import io.roster.server.admin.namespaces.NamespaceCalls;
 import io.roster.server.admin.namespaces.NamespaceOperations;
+import io.roster.server.admin.rollout.Rollouts;
 import io.roster.server.admin.server.ServerCalls;
 import io.roster.server.admin.server.ServerOperations;
 import io.roster.server.admin.services.EvictionCalls;
@@ -40,6 +44,7 @@ import io.roster.server.push.Propagation;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.Permission;
 import io.roster.server.transport.grpc.ProtectedService;
+import io.roster.server.transport.http.Router;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -56,7 +61,9 @@ public record Admin(
         Deregistrations deregistrations,
         AccessOperations accounts,
         ConfigOperations configs,
-        NamespaceOperations namespaces) {
+        NamespaceOperations namespaces,
+        Rollouts rollouts)
+        implements Feature {
 
     /** Assembles the operations of one server. */
     public static Admin of(
@@ -83,7 +90,8 @@ public record Admin(
                 deregistrations,
                 new AccessOperations(access),
                 configs,
-                new NamespaceOperations(namespaces, registry, configs, access));
+                new NamespaceOperations(namespaces, registry, configs, access),
+                new Rollouts(registry, configs, () -> context.server().state().get() == ServerState.READY));
     }
 
     /** The identity, settings and limits of the server. Needs no permission. */
@@ -91,7 +99,7 @@ public record Admin(
         return context.server();
     }
 
-    /** Builds the gRPC services. Called once, because they also answer the other members. */
+    @Override
     public List<ProtectedService> definitions() {
         Callers callers = new Callers(context, configs);
         return Stream.of(
@@ -100,6 +108,16 @@ public record Admin(
                         DiagnosisCalls.definition(context, health, callers))
                 .map(service -> new ProtectedService(service, Permission.OPERATE_ANY))
                 .toList();
+    }
+
+    @Override
+    public void addRoutes(Router router) {
+        new ExplainRoute(context, health).addTo(router);
+    }
+
+    @Override
+    public void close() {
+        rollouts.close();
     }
 
     private ServerServiceDefinition operatorService() {

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** The Move service. Thread: any. */
-public final class MoveCalls {
+final class MoveCalls {
     /** Longer than any valid address of a source. */
     private static final int MAX_SOURCE = 1_024;
 
@@ -32,7 +32,7 @@ public final class MoveCalls {
     }
 
     /** The service with all its calls. */
-    public static ServerServiceDefinition definition(AdminContext context, Moves moves) {
+    static ServerServiceDefinition definition(AdminContext context, Moves moves) {
         MoveCalls calls = new MoveCalls(context, moves);
         calls.add(MoveGrpc.getCheckSourceMethod(), request -> moves.check(checked(request)));
         calls.add(MoveGrpc.getStartMoveMethod(), moves::start);

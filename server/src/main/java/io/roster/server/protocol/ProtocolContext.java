@@ -4,6 +4,7 @@ package io.roster.server.protocol;
 
 import io.roster.server.admin.Admin;
 import io.roster.server.admin.api.AdminContext;
+import io.roster.server.admin.metrics.Metrics;
 import io.roster.server.admin.metrics.QueryCounts;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.client.ClientManager;
@@ -22,6 +23,7 @@ import io.roster.server.push.Fanouts;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.AuthorizedRegistry;
 import io.roster.server.security.Caller;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param commands executes registry commands on behalf of callers
  * @param queries counts the lists that clients have asked for
+ * @param metrics created when they are needed, because their classes take a while to load
  * @param startupGrace the time after the start in which lists must not shrink
  */
 public record ProtocolContext(
@@ -38,7 +41,8 @@ public record ProtocolContext(
         StartupGrace startupGrace,
         Admin operator,
         PauseDetector pauses,
-        QueryCounts queries) {
+        QueryCounts queries,
+        Supplier<Metrics> metrics) {
 
     /** The registry, for reading. */
     public Registry registry() {

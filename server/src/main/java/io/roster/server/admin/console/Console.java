@@ -3,6 +3,7 @@
 package io.roster.server.admin.console;
 
 import io.roster.server.admin.api.AdminContext;
+import io.roster.server.admin.api.Feature;
 import io.roster.server.admin.api.ServerInfo;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.security.Grant;
@@ -20,28 +21,29 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The web console on the main port, below {@code /ui/}. Thread: any. */
-public final class Console implements AutoCloseable {
+public final class Console implements Feature {
 
     private static final String HOME = "/ui/";
     private static final String FILE = "file";
 
     private final AdminContext context;
+    private final String nacosPath;
     private final StaticFiles files = new StaticFiles();
     private final LiveEvents events;
 
-    public Console(AdminContext context) {
+    /**
+     * @param nacosPath the path of Nacos's console, which leads to this one
+     */
+    public Console(AdminContext context, String nacosPath) {
+        this.nacosPath = nacosPath;
         this.context = context;
         this.events = new LiveEvents(
                 context.registry(), context.fanouts().all().get(0).loop());
         context.access().onChange(events::endAll);
     }
 
-    /**
-     * Adds the routes.
-     *
-     * @param nacosPath the path of Nacos's console, which leads to this one
-     */
-    public void addTo(Router router, String nacosPath) {
+    @Override
+    public void addRoutes(Router router) {
         PlainApi api = PlainApi.INSTANCE;
         for (String path : List.of("/", "/ui", nacosPath, nacosPath + '/')) {
             if (!path.isEmpty()) {

@@ -3,10 +3,7 @@
 package io.roster.server.protocol.roster;
 
 import io.roster.proto.v1.GoAway;
-import io.roster.server.admin.api.ServerState;
-import io.roster.server.admin.rollout.Rollouts;
-import io.roster.server.migration.MoveCalls;
-import io.roster.server.migration.mirror.Moves;
+import io.roster.server.protocol.Protocol;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.protocol.roster.call.OpenStreams;
 import io.roster.server.protocol.roster.call.RosterContext;
@@ -15,7 +12,6 @@ import io.roster.server.protocol.roster.registry.RegistryCalls;
 import io.roster.server.security.Permission;
 import io.roster.server.transport.grpc.ProtectedService;
 import io.roster.server.transport.grpc.StreamLimits;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -27,15 +23,17 @@ import org.slf4j.LoggerFactory;
  * The gRPC services of Roster's native protocol. They use marshallers of their own, so that a list is encoded once for
  * all subscribers, and a malformed message is refused without ending its stream. Thread: any.
  */
-public final class NativeServices {
+public final class NativeServices implements Protocol {
 
     private static final Logger log = LoggerFactory.getLogger(NativeServices.class);
 
     private final RosterContext context;
-    private final Rollouts rollouts;
     private final int maxMessageBytes;
 
     private static final long STEP_MS = 50;
+
+    /** How long clients should stay away from a stopping server: about as long as a restart takes. */
+    private static final long RECONNECT_DELAY_MS = 1_000;
 
     /** The addresses that were sent to the clients; confined to the loop of {@link #announceServers}. */
     private final Set<String> announced = new HashSet<>();
@@ -53,34 +51,36 @@ public final class NativeServices {
                 shared.admin().decoder(),
                 maxGracePeriodMs,
                 shared.admin().waiting());
-        this.rollouts = new Rollouts(
-                shared.registry(),
-                shared.operator().configs(),
-                () -> shared.operator().server().state().get() == ServerState.READY);
         this.maxMessageBytes = maxMessageBytes;
         shared.access().onChange(context.streams()::reauthorize);
     }
 
-    /** The services to add to a server. */
+    @Override
     public List<ProtectedService> definitions() {
-        List<ProtectedService> all = new ArrayList<>(context.shared().operator().definitions());
-        all.addAll(List.of(
+        return List.of(
                 new ProtectedService(RegistryCalls.definition(context, maxMessageBytes), Permission.READ_ANY),
-                new ProtectedService(ConfigCalls.definition(context, rollouts), Permission.READ_ANY),
-                new ProtectedService(AuthCalls.definition(context.shared()), Permission.NONE)));
-        return all;
+                new ProtectedService(
+                        ConfigCalls.definition(
+                                context, context.shared().operator().rollouts()),
+                        Permission.READ_ANY),
+                new ProtectedService(AuthCalls.definition(context.shared()), Permission.NONE));
     }
 
-    /** The same with the service about a move. */
-    public List<ProtectedService> definitions(Moves moves) {
-        List<ProtectedService> all = new ArrayList<>(definitions());
-        all.add(new ProtectedService(MoveCalls.definition(context.shared().admin(), moves), Permission.OPERATE_ANY));
-        return all;
+    @Override
+    public void balance(int leaving) {
+        announceServers();
+        if (leaving > 0) {
+            moveClients(leaving);
+        }
     }
 
-    /** Ends the work in the background. */
-    public void close() {
-        rollouts.close();
+    @Override
+    public void afterDrain() {
+        goAway(GoAway.newBuilder()
+                .setReason(GoAway.Reason.REASON_SHUTDOWN)
+                .setReconnectDelayMs(RECONNECT_DELAY_MS)
+                .setMessage("the server is stopping")
+                .build());
     }
 
     /** Asks every stream to end. */
@@ -89,7 +89,7 @@ public final class NativeServices {
     }
 
     /** Sends all clients the servers of the cluster if another one has connected. Called on one loop. */
-    public void announceServers() {
+    private void announceServers() {
         // Those of the gRPC ports: no main port has this number.
         List<String> servers = context.servers(-1);
         if (servers.size() > 1 && !announced.containsAll(servers)) {
@@ -100,7 +100,7 @@ public final class NativeServices {
     }
 
     /** Asks some clients to connect to another server of the cluster. Their streams end when they have done so. */
-    public void moveClients(int count) {
+    private void moveClients(int count) {
         int asked = context.streams()
                 .askToLeave(
                         GoAway.newBuilder()
@@ -113,7 +113,7 @@ public final class NativeServices {
         }
     }
 
-    /** Asks all clients to connect to another server of the cluster, one after the other within a time. Waits until it is over. */
+    @Override
     public void sendAway(long withinMs) throws InterruptedException {
         GoAway reason = GoAway.newBuilder()
                 .setReason(GoAway.Reason.REASON_SHUTDOWN)

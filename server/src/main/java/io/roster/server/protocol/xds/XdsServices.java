@@ -4,6 +4,7 @@ package io.roster.server.protocol.xds;
 
 import io.grpc.ServerServiceDefinition;
 import io.roster.proto.xds.AggregatedDiscoveryServiceGrpc;
+import io.roster.server.protocol.Protocol;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.security.Permission;
 import io.roster.server.transport.grpc.GrpcServiceBuilder;
@@ -15,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The gRPC service that xDS clients call. Thread: any. */
-public final class XdsServices {
+public final class XdsServices implements Protocol {
 
     private final XdsContext context;
 
@@ -28,7 +29,7 @@ public final class XdsServices {
         shared.access().onChange(() -> context.streams().forEach(DiscoveryStream::reauthorize));
     }
 
-    /** The services to add to a server. */
+    @Override
     public List<ProtectedService> definitions() {
         ServerServiceDefinition service = new GrpcServiceBuilder(AggregatedDiscoveryServiceGrpc.getServiceDescriptor())
                 .add(
@@ -42,7 +43,8 @@ public final class XdsServices {
     }
 
     /** Ends all streams: the clients connect to another server. */
-    public void close() {
+    @Override
+    public void beforeDrain() {
         context.streams().forEach(stream -> stream.end("the server is stopping"));
     }
 }

@@ -107,8 +107,8 @@ public final class GrpcEndpoint implements Http2Server {
                 .addStreamTracerFactory(new PartialMessageTracer(port.limits().partialMessages()))
                 .maxRstFramesPerWindow(MAX_RESETS, RESETS_WINDOW_S)
                 .addTransportFilter(
-                        new GrpcConnection.Filter(port.limits().unread(), fresh, new KeepAlive(loops.all())))
-                .addTransportFilter(services.connections());
+                        new GrpcConnection.Filter(port.limits().unread(), fresh, new KeepAlive(loops.all())));
+        services.connections().forEach(builder::addTransportFilter);
 
         for (ProtectedService service : services.all()) {
             add(builder, access, service, requests);

@@ -13,4 +13,5 @@ import java.util.function.BooleanSupplier;
  * @param connections called for each connection that begins and ends, on the loop that owns it
  * @param isServing whether the server can handle calls; called on event loops, must not block
  */
-public record GrpcServices(List<ProtectedService> all, ServerTransportFilter connections, BooleanSupplier isServing) {}
+public record GrpcServices(
+        List<ProtectedService> all, List<ServerTransportFilter> connections, BooleanSupplier isServing) {}

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +59,22 @@ public final class Router {
         this.defaultUnknown = unknown;
     }
 
+    /** A router that answers unknown paths with 404, and unknown methods with 405. */
+    public Router() {
+        this(PlainApi.INSTANCE, Router::notFound);
+    }
+
+    private static void notFound(Exchange exchange, Set<String> allowed) {
+        if (allowed.isEmpty()) {
+            PlainApi.writeError(exchange, 404, "there is nothing at this path");
+        } else {
+            PlainApi.writeError(
+                    exchange,
+                    405,
+                    exchange.method() + " is not allowed (expected: " + String.join(", ", allowed) + ")");
+        }
+    }
+
     /** Adds a route. */
     public void add(String method, String path, HttpApi api, Permission permission, RequestCall call) {
         exact.computeIfAbsent(path, key -> new HashMap<>()).put(method, new Route(api, permission, call, false, null));
@@ -78,13 +93,6 @@ public final class Router {
     /** Sets how requests below a path are answered that have no route. */
     public void unknownBelow(String base, UnknownPath unknown) {
         unknownBelow.put(base + '/', unknown);
-    }
-
-    /** Removes the routes whose paths do not pass a test. */
-    public void keepOnly(Predicate<String> path) {
-        exact.keySet().removeIf(path.negate());
-        prefixes.keySet().removeIf(path.negate());
-        unknownBelow.keySet().removeIf(path.negate());
     }
 
     /** The route of a request; there is always one. Empty segments of the path are ignored: {@code //a/} is {@code /a}. */

@@ -27,6 +27,7 @@ import io.roster.server.core.model.SelfPreservationLimits;
 import io.roster.server.fixture.BearerToken;
 import io.roster.server.fixture.GrpcCleanup;
 import io.roster.server.fixture.TestNode;
+import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.ApiToken;
 import io.roster.server.transport.grpc.AuthInterceptors;
@@ -37,6 +38,7 @@ import java.io.UncheckedIOException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * A server for the native protocol on manual event loops. A call returns when all commands that follow from it have
@@ -111,10 +113,13 @@ final class NativeWireServer implements AutoCloseable {
         String name = InProcessServerBuilder.generateName();
         StreamLimits streams = new StreamLimits(
                 MAX_STREAMS, 1_000, new ConnectRateLimiter(1_000_000, System::nanoTime), Integer.MAX_VALUE);
-        services = new NativeServices(node.context(access, streams), streams, MAX_GRACE_MS, MAX_MESSAGE_BYTES);
+        ProtocolContext context = node.context(access, streams);
+        services = new NativeServices(context, streams, MAX_GRACE_MS, MAX_MESSAGE_BYTES);
         InProcessServerBuilder builder =
                 InProcessServerBuilder.forName(name).directExecutor().maxInboundMessageSize(64 << 20);
-        services.definitions().forEach(service -> builder.addService(AuthInterceptors.before(service, access)));
+        Stream.of(services, context.operator())
+                .flatMap(feature -> feature.definitions().stream())
+                .forEach(service -> builder.addService(AuthInterceptors.before(service, access)));
         builder.addStreamTracerFactory(new ServerStreamTracer.Factory() {
             @Override
             public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {

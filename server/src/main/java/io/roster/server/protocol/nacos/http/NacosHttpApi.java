@@ -13,11 +13,10 @@ import io.roster.server.protocol.nacos.model.InstanceKinds;
 import io.roster.server.protocol.nacos.model.NacosDecoder;
 import io.roster.server.protocol.nacos.model.Switches;
 import io.roster.server.protocol.nacos.udp.UdpPush;
-import io.roster.server.transport.http.PlainApi;
 import io.roster.server.transport.http.Router;
 import java.net.InetSocketAddress;
 
-/** The HTTP APIs of the main port: those of Nacos, and the health of the server. Thread: any. */
+/** The HTTP APIs of Nacos. Thread: any. */
 public final class NacosHttpApi implements AutoCloseable {
 
     private final HttpContext context;
@@ -50,23 +49,13 @@ public final class NacosHttpApi implements AutoCloseable {
                 shared, new FormReader(new NacosDecoder(shared.registry().limits())), kinds, switches, udp, mover);
     }
 
-    /** Creates the routes for the time while the server starts. */
-    public Router routerWhileStarting() {
-        return ServerRoutes.whileStarting(context, contextPath);
+    /** Adds the routes that also answer while the server starts. */
+    public void addHealthRoutes(Router router) {
+        new ServerRoutes(context).addHealthTo(router, contextPath);
     }
 
-    /** Creates the routes of the port. */
-    public Router router() {
-        Router router = new Router(PlainApi.INSTANCE, (exchange, allowed) -> {
-            if (allowed.isEmpty()) {
-                PlainApi.writeError(exchange, 404, "there is nothing at this path");
-            } else {
-                PlainApi.writeError(
-                        exchange,
-                        405,
-                        exchange.method() + " is not allowed (expected: " + String.join(", ", allowed) + ")");
-            }
-        });
+    /** Adds all other routes. */
+    public void addRoutes(Router router) {
         new ServerRoutes(context).addTo(router, contextPath);
         ConfigRoutes.addTo(router, contextPath, context);
         new NamingRoutes(context).addTo(router, contextPath);
@@ -77,7 +66,6 @@ public final class NacosHttpApi implements AutoCloseable {
                     (exchange, allowed) ->
                             exchange.text(501, "no such api:" + exchange.method() + ':' + exchange.path()));
         }
-        return router;
     }
 
     /** Ends the UDP push. */

@@ -5,8 +5,10 @@ package io.roster.server.protocol.nacos.http;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.server.admin.metrics.MetricsRoutes;
 import io.roster.server.core.model.Limits;
 import io.roster.server.fixture.TestNode;
+import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.protocol.nacos.model.InstanceKinds;
 import io.roster.server.protocol.nacos.model.Switches;
 import io.roster.server.security.AccessControl;
@@ -14,6 +16,7 @@ import io.roster.server.security.Permission;
 import io.roster.server.settings.Setting;
 import io.roster.server.transport.grpc.ConnectRateLimiter;
 import io.roster.server.transport.grpc.StreamLimits;
+import io.roster.server.transport.http.Router;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -45,15 +48,21 @@ class HttpAccessTest {
     private static Map<String, Permission> routes() {
         TestNode node = new TestNode(1, Limits.DEFAULT);
         StreamLimits streams = new StreamLimits(1, 1, new ConnectRateLimiter(1, System::nanoTime), Integer.MAX_VALUE);
+        ProtocolContext context = node.context(AccessControl.off(), streams);
         try (NacosHttpApi api = new NacosHttpApi(
-                node.context(AccessControl.off(), streams),
+                context,
                 new InstanceKinds(node.registry(), true, false),
                 new Switches(node.node().healthChecks(), 5_000),
                 (clients, server) -> {},
                 "/nacos",
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 1)) {
-            return api.router().permissions();
+            Router router = new Router();
+            api.addHealthRoutes(router);
+            api.addRoutes(router);
+            context.operator().addRoutes(router);
+            new MetricsRoutes(context.admin(), context.metrics()).addRoutes(router);
+            return router.permissions();
         }
     }
 

@@ -21,6 +21,7 @@ import io.roster.server.transport.grpc.StreamLimits;
 import io.roster.server.transport.http.CorsOrigins;
 import io.roster.server.transport.http.HttpEndpoint;
 import io.roster.server.transport.http.HttpLimits;
+import io.roster.server.transport.http.Router;
 import io.roster.server.transport.netty.NettyEventLoops;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -65,6 +66,8 @@ public final class NacosHttpProvider implements WireProvider {
                 "",
                 any,
                 1);
+        Router router = new Router();
+        api.addRoutes(router);
         PortLimits limits = new PortLimits(
                 new ConnectionLimit("port", 10, 10, System::nanoTime),
                 new PartialMessageBudget(100_000),
@@ -76,7 +79,7 @@ public final class NacosHttpProvider implements WireProvider {
                     new HttpLimits(8_192, 1_000, 60_000, CorsOrigins.NONE),
                     AccessControl.off(),
                     loops,
-                    api::router,
+                    () -> router,
                     new NoHttp2());
             http.accept();
             servers.add(new Server(node, api, http));

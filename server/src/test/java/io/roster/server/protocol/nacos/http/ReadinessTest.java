@@ -5,10 +5,10 @@ package io.roster.server.protocol.nacos.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.admin.api.ServerState;
+import io.roster.server.admin.server.HealthRoutes;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.durable.DurableLogView;
 import io.roster.server.fixture.NoHttp2;
-import io.roster.server.protocol.nacos.http.server.HealthCalls;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.Permission;
 import io.roster.server.transport.ConnectionLimit;
@@ -40,7 +40,7 @@ class ReadinessTest {
                 "/health/ready",
                 PlainApi.INSTANCE,
                 Permission.NONE,
-                new HealthCalls(state::get, durable::get, Members.NONE)::ready);
+                new HealthRoutes(state::get, durable::get, Members.NONE)::ready);
         PortConfig port = new PortConfig(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 null,

@@ -3,52 +3,39 @@
 package io.roster.server.protocol.nacos.http.server;
 
 import static io.roster.server.security.Permission.NONE;
-import static io.roster.server.security.Permission.OPERATE;
 import static io.roster.server.security.Permission.OPERATE_ALL;
 import static io.roster.server.security.Permission.OPTIONAL;
 import static io.roster.server.security.Permission.READ_ALL;
 import static io.roster.server.security.Permission.READ_ANY;
 
-import io.roster.server.admin.api.ServerInfo;
+import io.roster.server.admin.api.ServerState;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
 import io.roster.server.protocol.nacos.http.call.NacosApi;
 import io.roster.server.protocol.nacos.http.call.RouteGroup;
+import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.PlainApi;
 import io.roster.server.transport.http.Router;
 import java.util.List;
+import java.util.Map;
 
 /** The routes about the server: health, state, namespaces, users. */
 public final class ServerRoutes {
 
     private final HttpContext context;
-    private final HealthCalls health;
     private final ConsoleCalls console;
     private final UserCalls users;
 
     public ServerRoutes(HttpContext context) {
         this.context = context;
-        ServerInfo info = context.shared().operator().server();
-        this.health = new HealthCalls(info.state(), info.durableLog(), info.members());
 
         this.console = new ConsoleCalls(context);
 
         this.users = new UserCalls(context);
     }
 
-    /** The routes of a server that starts: only its health can be read. */
-    public static Router whileStarting(HttpContext context, String contextPath) {
-        ServerRoutes routes = new ServerRoutes(context);
-        Router router = new Router(PlainApi.INSTANCE, (exchange, allowed) -> routes.health.notYet(exchange));
-        routes.addHealthTo(router, contextPath);
-        return router;
-    }
-
-    private void addHealthTo(Router router, String contextPath) {
-        new RouteGroup(router, "/health", PlainApi.INSTANCE, context)
-                .ofShortCalls()
-                .get("/live", NONE, health::live)
-                .get("/ready", NONE, health::ready);
-        new RouteGroup(router, contextPath, PlainApi.INSTANCE, context).get("/actuator/health", NONE, health::actuator);
+    /** Adds the routes that also answer while the server starts. */
+    public void addHealthTo(Router router, String contextPath) {
+        new RouteGroup(router, contextPath, PlainApi.INSTANCE, context).get("/actuator/health", NONE, this::actuator);
         // The console of Nacos 3 has a port of its own, without the context path.
         for (String base : List.of("", contextPath)) {
             new RouteGroup(router, base + "/v3/console/health", NacosApi.WRAPPED, context)
@@ -63,17 +50,18 @@ public final class ServerRoutes {
                 .get("/console/health/readiness", NONE, console::ready);
     }
 
+    /** Readiness, as Spring Boot's actuator answers it. */
+    private void actuator(Exchange exchange) {
+        boolean isReady = context.shared().admin().server().state().get() == ServerState.READY;
+        exchange.json(isReady ? 200 : 503, Map.of("status", isReady ? "UP" : "OUT_OF_SERVICE"));
+    }
+
     public void addTo(Router router, String contextPath) {
-        addHealthTo(router, contextPath);
         new LoaderCalls(context).addTo(router, contextPath);
         ServerCalls server = new ServerCalls(context);
         NamespaceCalls namespaces = new NamespaceCalls(context, NamespaceCalls.Version.VERSIONS_1_AND_2);
         NamespaceCalls namespacesOfVersion3 = new NamespaceCalls(context, NamespaceCalls.Version.VERSION_3);
         MetricsCalls metrics = new MetricsCalls(context);
-        new RouteGroup(router, "", PlainApi.INSTANCE, context)
-                .get("/metrics", READ_ALL, metrics::all)
-                .get("/v1/roster/explain", OPERATE, new InspectionCalls(context)::explain)
-                .get("/v1/roster/targets", READ_ANY, metrics::targets);
         new RouteGroup(router, contextPath, PlainApi.INSTANCE, context)
                 .get("/actuator/prometheus", READ_ALL, metrics::ofNacos)
                 .get("/prometheus", READ_ANY, metrics::targetsOfNacos)

@@ -1,18 +1,21 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-package io.roster.server.protocol.nacos.http.server;
+package io.roster.server.admin.server;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.roster.server.admin.api.Feature;
 import io.roster.server.admin.api.ServerState;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.durable.DurableLogView;
+import io.roster.server.security.Permission;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.PlainApi;
-import java.util.Map;
+import io.roster.server.transport.http.Router;
 import java.util.function.Supplier;
 
 /** Liveness and readiness of the server, for platforms and load balancers. Thread: any. */
-public record HealthCalls(Supplier<ServerState> state, Supplier<DurableLogView> durableLog, Members members) {
+public record HealthRoutes(Supplier<ServerState> state, Supplier<DurableLogView> durableLog, Members members)
+        implements Feature {
 
     /**
      * An answer.
@@ -23,7 +26,13 @@ public record HealthCalls(Supplier<ServerState> state, Supplier<DurableLogView> 
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     private record Health(String status, String durable, String cluster) {}
 
-    void live(Exchange exchange) {
+    @Override
+    public void addHealthRoutes(Router router) {
+        router.addShort("GET", "/health/live", PlainApi.INSTANCE, Permission.NONE, this::live);
+        router.addShort("GET", "/health/ready", PlainApi.INSTANCE, Permission.NONE, this::ready);
+    }
+
+    private void live(Exchange exchange) {
         exchange.json(200, new Health("live", "", ""));
     }
 
@@ -35,14 +44,8 @@ public record HealthCalls(Supplier<ServerState> state, Supplier<DurableLogView> 
     }
 
     /** Any other request to a server that starts. */
-    void notYet(Exchange exchange) {
+    public void notYet(Exchange exchange) {
         String reason = members.problem();
         PlainApi.writeError(exchange, 503, "the server is starting" + (reason.isEmpty() ? "" : ": " + reason));
-    }
-
-    /** The same as Spring Boot's actuator answers it. */
-    void actuator(Exchange exchange) {
-        boolean isReady = state.get() == ServerState.READY;
-        exchange.json(isReady ? 200 : 503, Map.of("status", isReady ? "UP" : "OUT_OF_SERVICE"));
     }
 }

@@ -1,0 +1,173 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server;
+
+import io.grpc.ServerTransportFilter;
+import io.roster.server.admin.api.Feature;
+import io.roster.server.admin.api.ServerInfo;
+import io.roster.server.admin.console.Console;
+import io.roster.server.admin.metrics.MetricsRoutes;
+import io.roster.server.admin.server.HealthRoutes;
+import io.roster.server.config.ConfigStore;
+import io.roster.server.core.command.CommandExecutor;
+import io.roster.server.migration.Migration;
+import io.roster.server.migration.mirror.OwnSide;
+import io.roster.server.protocol.Protocol;
+import io.roster.server.protocol.ProtocolContext;
+import io.roster.server.protocol.nacos.NacosProtocol;
+import io.roster.server.protocol.nacos.grpc.NacosServices;
+import io.roster.server.protocol.nacos.http.NacosHttpApi;
+import io.roster.server.protocol.nacos.model.InstanceKinds;
+import io.roster.server.protocol.nacos.model.Switches;
+import io.roster.server.protocol.roster.NativeServices;
+import io.roster.server.protocol.roster.http.HttpCalls;
+import io.roster.server.protocol.xds.XdsServices;
+import io.roster.server.settings.ServerConfig;
+import io.roster.server.settings.Setting;
+import io.roster.server.transport.grpc.GrpcServices;
+import io.roster.server.transport.grpc.ProtectedService;
+import io.roster.server.transport.http.PlainApi;
+import io.roster.server.transport.http.Router;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The features of a server. Each enters through one line of the constructor. Thread: any. */
+final class Features {
+
+    private final ServerBase base;
+    private final ServerConfig config;
+    private final ProtocolContext context;
+    private final HealthRoutes health;
+    private final List<Feature> all = new ArrayList<>();
+    private final List<ProtectedService> services;
+
+    /**
+     * @param mainPort the address of the main port, once it is bound
+     */
+    Features(
+            ServerBase base,
+            ServerGroup group,
+            ServerData data,
+            ServerInfo info,
+            Supplier<InetSocketAddress> mainPort) {
+        this.base = base;
+        this.config = base.config();
+        CommandExecutor commands = group.confirming(data.commands()::write);
+        ConfigStore configs = group.confirming(data.configs());
+        this.context = base.node().context(base.access(), info, commands, data.namespaces(), configs);
+        this.health = new HealthRoutes(info.state(), info.durableLog(), info.members());
+
+        add(health);
+        add(context.operator());
+        add(new MetricsRoutes(context.admin(), context.metrics()));
+        add(migration(data, commands, configs, mainPort));
+        addIf(Setting.CONSOLE, () -> new Console(context.admin(), config.contextPath()));
+        // Before the native protocol, which waits while its clients leave.
+        addIf(Setting.NACOS, this::nacos);
+        add(nativeProtocol());
+        add(new XdsServices(context, base.streams()));
+
+        this.services =
+                all.stream().flatMap(each -> each.definitions().stream()).toList();
+    }
+
+    ProtocolContext context() {
+        return context;
+    }
+
+    void forEach(Consumer<Feature> action) {
+        all.forEach(action);
+    }
+
+    List<Protocol> protocols() {
+        return all.stream()
+                .filter(Protocol.class::isInstance)
+                .map(Protocol.class::cast)
+                .toList();
+    }
+
+    /**
+     * What the gRPC port serves.
+     *
+     * @param isServing see {@link GrpcServices}
+     */
+    GrpcServices onGrpcPort(BooleanSupplier isServing) {
+        List<ServerTransportFilter> filters = protocols().stream()
+                .flatMap(each -> each.connectionFilters().stream())
+                .toList();
+        return new GrpcServices(services, filters, isServing);
+    }
+
+    /** What the main port serves while the server starts. */
+    Router whileStarting() {
+        Router router = new Router(PlainApi.INSTANCE, (exchange, allowed) -> health.notYet(exchange));
+        all.forEach(each -> each.addHealthRoutes(router));
+        return router;
+    }
+
+    /** What the main port serves. */
+    Router onMainPort() {
+        Router router = new Router();
+        all.forEach(each -> each.addHealthRoutes(router));
+        all.forEach(each -> each.addRoutes(router));
+        HttpCalls.addTo(router, services.stream().filter(Features::isNative).toList());
+        return router;
+    }
+
+    private static boolean isNative(ProtectedService service) {
+        return service.definition().getServiceDescriptor().getName().startsWith("roster.v1.");
+    }
+
+    private void add(Feature feature) {
+        all.add(base.resources().add(feature));
+    }
+
+    private void addIf(Setting setting, Supplier<Feature> feature) {
+        if (config.isOn(setting)) {
+            add(feature.get());
+        }
+    }
+
+    Feature migration(
+            ServerData data, CommandExecutor commands, ConfigStore configs, Supplier<InetSocketAddress> mainPort) {
+        OwnSide own = new OwnSide(
+                context.registry(),
+                commands,
+                context.clients(),
+                configs,
+                data.namespaces(),
+                data.commands().journal(),
+                context.access(),
+                context.admin().members(),
+                context.startupGrace(),
+                (id, server) -> protocols().forEach(each -> each.redirect(id, server)));
+        return new Migration(context.admin(), own, config.isDurable() ? config.dataDirectory() : null, mainPort);
+    }
+
+    Feature nacos() {
+        InstanceKinds kinds = new InstanceKinds(context.registry(), config.isNacosSingleKind(), config.isDurable());
+        NacosServices grpc = new NacosServices(context, base.streams(), kinds, config.count(Setting.MAX_MESSAGE_BYTES));
+        NacosHttpApi http = new NacosHttpApi(
+                context,
+                kinds,
+                new Switches(
+                        base.node().healthChecks(), config.limits().heartbeats().intervalMs()),
+                grpc::move,
+                config.contextPath(),
+                new InetSocketAddress(config.bind(), 0),
+                config.count(Setting.MAX_UDP_SUBSCRIBERS));
+        return new NacosProtocol(grpc, http);
+    }
+
+    Feature nativeProtocol() {
+        return new NativeServices(
+                context,
+                base.streams(),
+                config.millis(Setting.MAX_GRACE_PERIOD),
+                config.count(Setting.MAX_MESSAGE_BYTES));
+    }
+}

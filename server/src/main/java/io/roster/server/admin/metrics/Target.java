@@ -1,0 +1,79 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.metrics;
+
+import io.roster.server.admin.api.AdminContext;
+import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.text.Text;
+import io.roster.server.transport.http.Exchange;
+import io.roster.server.transport.http.HttpError;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** An instance in the format of Prometheus's HTTP service discovery. */
+public record Target(List<String> targets, Map<String, String> labels) {
+
+    /** The labels with this prefix have an effect only if the configuration of Prometheus uses them. */
+    public static final String METADATA = "__meta_roster_metadata_";
+
+    /** The most instances in one answer: it is encoded as a whole. */
+    private static final int MAX_TARGETS = 10_000;
+
+    private static final Pattern NOT_IN_LABELS = Pattern.compile("[^A-Za-z0-9_]");
+
+    public static Target of(Instance instance, Map<String, String> labels) {
+        return new Target(
+                List.of(Text.address(instance.key().ip(), instance.key().port())), labels);
+    }
+
+    /** The names of labels have only letters, digits and underscores, and do not begin with a digit. */
+    public static Map<String, String> metadata(String prefix, Instance instance) {
+        Map<String, String> labels = new TreeMap<>();
+        instance.metadata().forEach((key, value) -> {
+            String name = prefix + NOT_IN_LABELS.matcher(key).replaceAll("_");
+            if (!name.isEmpty()) {
+                labels.put(Character.isDigit(name.charAt(0)) ? '_' + name : name, value);
+            }
+        });
+        return labels;
+    }
+
+    /** Answers with the instances of one service, of one namespace or of all that the caller may read. */
+    public static void send(
+            AdminContext context,
+            Exchange exchange,
+            @Nullable String namespace,
+            @Nullable String service,
+            BiFunction<ServiceName, Instance, Target> target) {
+        if (context.startupGrace().mayMissInstances()) {
+            // Prometheus keeps its targets after an error.
+            throw context.startupGrace().refusal();
+        }
+        Predicate<ServiceName> readable = context.access().readable(exchange.caller());
+        List<Target> targets = new ArrayList<>();
+        int services = 0;
+        for (Iterator<ServiceName> names = context.registry().names(namespace, null, null); names.hasNext(); ) {
+            ServiceName name = names.next();
+            if ((service == null || name.name().equals(service)) && readable.test(name)) {
+                List<Instance> instances =
+                        context.registry().snapshot(name).all().instances();
+                if (++services > 1 && targets.size() + instances.size() > MAX_TARGETS) {
+                    throw HttpError.illegal(
+                            "serviceName",
+                            "the services have more than " + MAX_TARGETS
+                                    + " instances together. Ask for one service or one namespace.");
+                }
+                instances.forEach(instance -> targets.add(target.apply(name, instance)));
+            }
+        }
+        exchange.json(200, targets);
+    }
+}
