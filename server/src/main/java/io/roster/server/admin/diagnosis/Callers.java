@@ -17,6 +17,7 @@ import io.roster.server.admin.api.NativeEncoder;
 import io.roster.server.admin.api.Question;
 import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.state.Applications;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.ScannedService;
@@ -59,13 +60,7 @@ public final class Callers {
         this.context = context;
         this.registry = context.registry();
         this.configs = configs;
-        this.callers = new Question<>(
-                context,
-                DiagnosisGrpc.getListCallersMethod(),
-                request -> ownCallers(context.decoder().service(request.getService()))
-                        .thenApply(all -> ListCallersResponse.newBuilder()
-                                .addAllCallers(all)
-                                .build()));
+        this.callers = new Question<>(context, DiagnosisGrpc.getListCallersMethod(), this::ownAnswer);
         this.unused = new Question<>(context, DiagnosisGrpc.getListUnusedMethod(), this::ownUnused);
     }
 
@@ -79,6 +74,11 @@ public final class Callers {
                             ListCallersResponse.newBuilder().setProblem(answers.problem());
                     answers.byServer()
                             .forEach((server, answer) -> all.addAllCallers(onServer(answer.getCallersList(), server)));
+                    answers.byServer().values().stream()
+                            .filter(ListCallersResponse::hasPolledAgoMs)
+                            .mapToLong(ListCallersResponse::getPolledAgoMs)
+                            .min()
+                            .ifPresent(all::setPolledAgoMs);
                     return all.build();
                 });
     }
@@ -86,6 +86,17 @@ public final class Callers {
     private static List<ServiceCaller> onServer(List<ServiceCaller> callers, String server) {
         return Lists.transform(
                 callers, each -> each.toBuilder().setServer(server).build());
+    }
+
+    private CompletableFuture<ListCallersResponse> ownAnswer(ListCallersRequest request) {
+        ServiceName service = context.decoder().service(request.getService());
+        ServiceSnapshot origin = registry.snapshot(service).origin();
+        ListCallersResponse.Builder answer = ListCallersResponse.newBuilder();
+        // A query counts for the service that has the instances.
+        registry.histories()
+                .queriedAgoMs(origin == null ? service : origin.service())
+                .ifPresent(answer::setPolledAgoMs);
+        return ownCallers(service).thenApply(all -> answer.addAllCallers(all).build());
     }
 
     private CompletableFuture<List<ServiceCaller>> ownCallers(ServiceName service) {

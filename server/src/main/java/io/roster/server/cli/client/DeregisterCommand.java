@@ -7,8 +7,6 @@ import io.grpc.StatusRuntimeException;
 import io.roster.proto.v1.DeregisterInstanceRequest;
 import io.roster.proto.v1.DeregisterInstanceResponse;
 import io.roster.proto.v1.InstanceKey;
-import io.roster.proto.v1.SearchRequest;
-import io.roster.proto.v1.ServiceRef;
 import java.io.PrintWriter;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -23,17 +21,19 @@ final class DeregisterCommand extends ServerCommand {
 
     @Override
     void run(Connection server, PrintWriter out) {
-        if (!isRegistered(server)) {
-            throw new CommandException("not found: instance " + instance.text());
+        List<String> clusters = InstanceArgument.clusters(server, instance.service(), instance.key());
+        InstanceKey key = InstanceArgument.among(instance.key(), clusters);
+        if (!InstanceArgument.isAmong(key, clusters)) {
+            throw new CommandException("not found: instance " + instance.text(key));
         }
         DeregisterInstanceRequest.Builder request = DeregisterInstanceRequest.newBuilder()
                 .setService(instance.service())
-                .setInstance(instance.key());
+                .setInstance(key);
         for (boolean isEphemeral : List.of(true, false)) {
             try {
                 DeregisterInstanceResponse answer = server.registry()
                         .deregisterInstance(request.setEphemeral(isEphemeral).build());
-                if (!isRegistered(server)) {
+                if (!InstanceArgument.isAmong(key, InstanceArgument.clusters(server, instance.service(), key))) {
                     print(
                             answer,
                             answer.getUnconfirmed()
@@ -50,23 +50,6 @@ final class DeregisterCommand extends ServerCommand {
             }
         }
         throw new CommandException(
-                "a connected program keeps it registered; stop that, or try: roster drain " + instance.text());
-    }
-
-    /** Other lists leave disabled instances out, or need an operator. */
-    private boolean isRegistered(Connection server) {
-        ServiceRef service = instance.service();
-        InstanceKey key = instance.key();
-        String cluster = key.getCluster().isEmpty() ? "DEFAULT" : key.getCluster();
-        SearchRequest.Builder request = SearchRequest.newBuilder()
-                .setText(Table.address(key))
-                .setNamespace(service.getNamespace().isEmpty() ? "public" : service.getNamespace())
-                .setGroup(service.getGroup().isEmpty() ? "DEFAULT_GROUP" : service.getGroup());
-        return SearchCommand.pages(server, request).stream()
-                .flatMap(page -> page.getServicesList().stream())
-                .filter(found -> found.getSummary().getService().getName().equals(service.getName()))
-                .flatMap(found -> found.getInstancesList().stream())
-                .anyMatch(found -> found.getKey().getPort() == key.getPort()
-                        && found.getKey().getCluster().equals(cluster));
+                "a connected program keeps it registered; stop that, or try: roster drain " + instance.text(key));
     }
 }

@@ -103,7 +103,7 @@ final class DiagnosisCommands {
                         "without --service: all namespaces and groups are searched", "--namespace", "--group");
             }
             WhyRequest.Builder request = WhyRequest.newBuilder()
-                    .setCaller(caller)
+                    .setCaller(InstanceArgument.host(caller))
                     .setInstance(InstanceArgument.key(address, ""))
                     .setAtMs(time.isEmpty() ? 0 : epochMs(time, ZonedDateTime.now(ZoneId.systemDefault())));
             WhyResponse answer = server.diagnosis()
@@ -173,6 +173,10 @@ final class DiagnosisCommands {
                             each.getNamespace(),
                             orDash(each.getServer())));
             print(answer, table, out);
+            if (answer.hasPolledAgoMs() && !isJson()) {
+                out.println("It is polled, last " + Table.duration(answer.getPolledAgoMs())
+                        + " ago. Consumers that only poll or use DNS are not listed.");
+            }
             requireComplete(answer.getProblem());
         }
     }

@@ -4,6 +4,7 @@ package io.roster.server.cli.client;
 
 import io.roster.proto.v1.ExplainRequest;
 import io.roster.proto.v1.ExplainResponse;
+import io.roster.proto.v1.InstanceKey;
 import io.roster.proto.v1.View;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
@@ -28,11 +29,12 @@ final class ExplainCommand extends ServerCommand {
 
     @Override
     void run(Connection server, PrintWriter out) {
+        InstanceKey key = InstanceArgument.find(server, instance.service(), instance.key());
         ExplainResponse answer = server.operator()
                 .explain(ExplainRequest.newBuilder()
                         .setService(instance.service())
-                        .setInstance(instance.key())
-                        .setCaller(caller)
+                        .setInstance(key)
+                        .setCaller(InstanceArgument.host(caller))
                         .setView(View.newBuilder().setHealthyOnly(isHealthyOnly))
                         .build());
         if (isJson()) {
@@ -45,7 +47,7 @@ final class ExplainCommand extends ServerCommand {
         }
         if (answer.getFactsList().stream()
                 .anyMatch(fact -> fact.getReason() && fact.getTopic().equals("REGISTRATION"))) {
-            throw new CommandException("not found: instance " + instance.text());
+            throw new CommandException("not found: instance " + instance.text(key));
         }
     }
 }

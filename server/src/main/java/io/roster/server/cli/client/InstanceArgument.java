@@ -2,22 +2,47 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.client;
 
+import io.grpc.StatusRuntimeException;
+import io.roster.proto.v1.GetServiceRequest;
 import io.roster.proto.v1.InstanceKey;
+import io.roster.proto.v1.SearchRequest;
 import io.roster.proto.v1.ServiceRef;
+import io.roster.server.core.model.IpNetwork;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The arguments that name an instance and its service. */
 final class InstanceArgument {
+    /** A URL with its scheme and its authority. */
+    private static final Pattern URL = Pattern.compile("([A-Za-z][\\w+.:-]*):///?(?:[^/@]*@)?([^/?#]*).*");
+
+    /**
+     * An address, perhaps after a host name as Java prints it, or before a path. A host in brackets is taken as it is,
+     * so that every registered instance can be named.
+     */
+    private static final Pattern ADDRESS = Pattern.compile(
+            "(?:[\\w.-]*/)?(?:\\[(.+)]|([\\p{L}\\w.-]+|\\p{XDigit}*:\\p{XDigit}*:[\\w:.%]*)):(\\d{1,5})(?:/.*)?");
+
+    private static final Map<String, String> DEFAULT_PORTS = Map.of("http", ":80", "https", ":443");
+    private static final String DEFAULT_CLUSTER = "DEFAULT";
 
     @Mixin
     private final ServiceArgument service = new ServiceArgument();
 
-    @Parameters(index = "1", paramLabel = "IP:PORT", description = "The address of the instance.")
+    @Parameters(index = "1", paramLabel = "IP:PORT", description = "The address of the instance, or a URL with it.")
     private String address = "";
 
-    @Option(names = "--cluster", paramLabel = "NAME", description = "The cluster of the instance. Default: DEFAULT.")
+    @Option(
+            names = "--cluster",
+            paramLabel = "NAME",
+            description =
+                    "The cluster of the instance. Default: DEFAULT or, except for register, the only one with this address.")
     private String cluster = "";
 
     ServiceRef service() {
@@ -28,23 +53,111 @@ final class InstanceArgument {
         return key(address, cluster);
     }
 
-    /** Fails with an {@link CommandException} if the address is malformed. An IPv6 address is in brackets. */
+    /** Reads an address as logs print it. Fails with a {@link CommandException} if it is malformed. */
     static InstanceKey key(String address, String cluster) {
-        int colon = address.lastIndexOf(':');
-        String port = address.substring(colon + 1);
-        if (colon < 1 || !port.matches("\\d{1,5}")) {
+        Matcher parts = ADDRESS.matcher(withoutUrl(address));
+        if (!parts.matches()) {
             throw new CommandException("instance: " + address + " (expected: IP:PORT, such as 10.0.0.7:8080)");
         }
         return InstanceKey.newBuilder()
-                .setIp(address.substring(0, colon).replaceAll("^\\[|]$", ""))
-                .setPort(Integer.parseInt(port))
+                .setIp(parts.group(parts.group(1) == null ? 2 : 1))
+                .setPort(Integer.parseInt(parts.group(3)))
                 .setCluster(cluster)
                 .build();
     }
 
-    /** The instance as commands name it. */
-    String text() {
-        return text(service(), address, cluster);
+    /** The same for a command with several forms, where a malformed address is a usage error. */
+    static InstanceKey keyOrUsage(Invocation invocation, String address, String cluster) {
+        try {
+            return key(address, cluster);
+        } catch (CommandException malformed) {
+            throw invocation.wrong(String.valueOf(malformed.getMessage()));
+        }
+    }
+
+    /** The IP address in a URL or before a port. Any other text, such as a name, is returned as it is. */
+    static String host(String text) {
+        if (IpNetwork.literal(text) != null
+                || !ADDRESS.matcher(withoutUrl(text)).matches()) {
+            return text;
+        }
+        String host = key(text, "").getIp();
+        return IpNetwork.literal(host) == null ? text : host;
+    }
+
+    private static String withoutUrl(String text) {
+        Matcher url = URL.matcher(text.strip());
+        if (!url.matches()) {
+            return text.strip();
+        }
+        boolean hasPort = url.group(2).matches(".*:[0-9]+");
+        return url.group(2)
+                + (hasPort ? "" : DEFAULT_PORTS.getOrDefault(url.group(1).toLowerCase(Locale.ROOT), ""));
+    }
+
+    /** Gives a key without a cluster the one in which its address is registered. */
+    static InstanceKey find(Connection server, ServiceRef service, InstanceKey key) {
+        return key.getCluster().isEmpty() ? among(key, clustersWithInherited(server, service, key)) : key;
+    }
+
+    /** Gives a key without a cluster the only one of these. The default cluster wins over all others. */
+    static InstanceKey among(InstanceKey key, List<String> clusters) {
+        if (!key.getCluster().isEmpty() || clusters.isEmpty() || clusters.contains(DEFAULT_CLUSTER)) {
+            return key;
+        }
+        if (clusters.size() > 1) {
+            throw new CommandException(Table.address(key) + " is in the clusters " + String.join(", ", clusters)
+                    + " (expected: --cluster)");
+        }
+        return key.toBuilder().setCluster(clusters.get(0)).build();
+    }
+
+    static boolean isAmong(InstanceKey key, List<String> clusters) {
+        return clusters.contains(key.getCluster().isEmpty() ? DEFAULT_CLUSTER : key.getCluster());
+    }
+
+    /** The clusters in which an address is registered. Other calls leave disabled instances out, or need an operator. */
+    static List<String> clusters(Connection server, ServiceRef service, InstanceKey key) {
+        SearchRequest.Builder request = SearchRequest.newBuilder()
+                .setText(Table.address(key))
+                .setNamespace(service.getNamespace().isEmpty() ? "public" : service.getNamespace())
+                .setGroup(service.getGroup().isEmpty() ? "DEFAULT_GROUP" : service.getGroup());
+        return SearchCommand.pages(server, request).stream()
+                .flatMap(page -> page.getServicesList().stream())
+                .filter(found -> found.getSummary().getService().getName().equals(service.getName()))
+                .flatMap(found -> found.getInstancesList().stream())
+                .filter(found -> found.getKey().getPort() == key.getPort())
+                .map(found -> found.getKey().getCluster())
+                .distinct()
+                .toList();
+    }
+
+    /** The same, also in the namespace from which the service inherits. Empty if the server does not tell. */
+    static List<String> clustersWithInherited(Connection server, ServiceRef service, InstanceKey key) {
+        try {
+            List<String> own = clusters(server, service, key);
+            if (!own.isEmpty()) {
+                return own;
+            }
+            String parent = server.registry()
+                    .getService(
+                            GetServiceRequest.newBuilder().setService(service).build())
+                    .getInheritedFrom();
+            return parent.isEmpty()
+                    ? own
+                    : clusters(server, service.toBuilder().setNamespace(parent).build(), key);
+        } catch (StatusRuntimeException rejected) {
+            // The command's own request may still succeed, or gets the better error.
+            return switch (rejected.getStatus().getCode()) {
+                case NOT_FOUND, UNIMPLEMENTED, PERMISSION_DENIED, INVALID_ARGUMENT -> List.of();
+                default -> throw rejected;
+            };
+        }
+    }
+
+    /** An instance of the service as commands name it. */
+    String text(InstanceKey key) {
+        return text(service(), Table.address(key), key.getCluster());
     }
 
     static String text(ServiceRef service, String address, String cluster) {

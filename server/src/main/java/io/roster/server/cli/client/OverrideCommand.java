@@ -2,10 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.client;
 
+import io.roster.proto.v1.InstanceKey;
 import io.roster.proto.v1.InstanceOverride;
+import io.roster.proto.v1.ListOverridesRequest;
 import io.roster.proto.v1.RemoveOverrideRequest;
 import io.roster.proto.v1.SetOverrideRequest;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -45,22 +48,46 @@ final class OverrideCommand extends ServerCommand {
             server.operator()
                     .removeOverride(RemoveOverrideRequest.newBuilder()
                             .setService(instance.service())
-                            .setInstance(instance.key())
+                            .setInstance(overridden(server))
                             .build());
             out.println(isJson() ? "{}" : "The registered values apply again.");
             return;
         }
+        List<String> clusters = InstanceArgument.clustersWithInherited(server, instance.service(), instance.key());
+        InstanceKey key = InstanceArgument.among(instance.key(), clusters);
         SetOverrideRequest.Builder request = SetOverrideRequest.newBuilder()
                 .setService(instance.service())
-                .setInstance(instance.key())
+                .setInstance(key)
                 .putAllMetadata(metadata);
         Optional.ofNullable(isEnabled).ifPresent(request::setEnabled);
         Optional.ofNullable(weight).ifPresent(request::setWeight);
         InstanceOverride override = server.operator().setOverride(request.build());
+        if (!InstanceArgument.isAmong(key, clusters)) {
+            invocation.warn("found no instance " + instance.text(key) + "; the override applies once it registers");
+        }
         // Scripts read JSON here also without the option.
         out.println(
                 isJson() || !Terminal.isPresent()
                         ? json(override, true)
-                        : "Overridden. To undo it: roster override " + instance.text() + " --remove");
+                        : "Overridden. To undo it: roster override " + instance.text(key) + " --remove");
+    }
+
+    /** The instance whose override is meant. It need not be registered any more. */
+    private InstanceKey overridden(Connection server) {
+        InstanceKey key = instance.key();
+        List<String> clusters = server
+                .operator()
+                .listOverrides(ListOverridesRequest.newBuilder()
+                        .setService(instance.service())
+                        .build())
+                .getOverridesList()
+                .stream()
+                .map(InstanceOverride::getInstance)
+                .filter(each -> each.getIp().equals(key.getIp()) && each.getPort() == key.getPort())
+                .map(InstanceKey::getCluster)
+                .toList();
+        return clusters.isEmpty()
+                ? InstanceArgument.find(server, instance.service(), key)
+                : InstanceArgument.among(key, clusters);
     }
 }

@@ -42,7 +42,7 @@ final class RegisterCommand extends ServerCommand {
                                         .setEphemeral(false)
                                         .putAllMetadata(metadata))
                                 .build()),
-                "Registered. To remove it: roster deregister " + instance.text(),
+                "Registered. To remove it: roster deregister " + instance.text(key),
                 out);
     }
 }

@@ -4,6 +4,7 @@ package io.roster.server.core.state;
 
 import io.roster.server.core.model.ServiceName;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -27,6 +28,16 @@ public final class Histories {
     /** The recent changes of each service. */
     public CompletableFuture<List<ServiceHistory>> all() {
         return RegistryShard.copyAll(shards, (shard, done) -> shard.history().copy(shard.loop(), done));
+    }
+
+    /** The time since the last query of a service on this server; empty if there was none since its start. */
+    public OptionalLong queriedAgoMs(ServiceName service) {
+        RegistryShard shard = shardOf.apply(service);
+        ServiceState state = shard.find(service);
+        long atMs = state == null ? Long.MIN_VALUE : state.list().queriedAtMs;
+        return atMs == Long.MIN_VALUE
+                ? OptionalLong.empty()
+                : OptionalLong.of(Math.max(0, shard.loop().nowMs() - atMs));
     }
 
     /** Adds recent changes of an earlier run of the server. Called before the server accepts clients. */
