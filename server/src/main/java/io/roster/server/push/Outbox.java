@@ -75,6 +75,9 @@ public final class Outbox {
     /** The zone of the client; null until a service needs it. */
     private @Nullable String zone;
 
+    /** Whether the client has let a wait for its confirmation time out, and has confirmed nothing since. */
+    boolean isSilent;
+
     private record Key(ServiceName service, View view) {}
 
     Outbox(Fanout fanout, int maxSubscriptions, Client client, Encoder encoder, OutboundStream stream) {
@@ -246,6 +249,7 @@ public final class Outbox {
 
     /** The client has confirmed some list. */
     public void onReceipt() {
+        isSilent = false;
         Delivery later = null;
         for (Delivery each = unconfirmed; each != null; each = each.earlier) {
             Receipts.Receipt receipt = each.receipt;

@@ -48,16 +48,22 @@ public final class Propagation {
             waits.decrementAndGet();
             throw RegistryException.exhausted("waits for subscribers", MAX_WAITS, "try again later");
         }
-        return awaitUnlimited(service, revision, timeoutMs).whenComplete((done, failure) -> waits.decrementAndGet());
+        return awaitUnlimited(service, revision, timeoutMs, /* skipsSilent= */ false)
+                .whenComplete((done, failure) -> waits.decrementAndGet());
     }
 
-    /** The same for a caller that limits its waits itself. Subscribers in namespaces that inherit the list count, too. */
-    public CompletableFuture<SubscriberReport> awaitUnlimited(ServiceName service, long revision, long timeoutMs) {
+    /**
+     * The same for a caller that limits its waits itself. Subscribers in namespaces that inherit the list count, too.
+     *
+     * @param skipsSilent whether subscribers that have been silent for a whole wait count as behind without another one
+     */
+    public CompletableFuture<SubscriberReport> awaitUnlimited(
+            ServiceName service, long revision, long timeoutMs, boolean skipsSilent) {
         long deadlineMs = loop.nowMs() + timeoutMs;
         List<CompletableFuture<SubscriberReport>> all = new ArrayList<>(1);
-        all.add(new Wait(service, () -> revision, deadlineMs).start());
+        all.add(new Wait(service, () -> revision, deadlineMs, skipsSilent).start());
         for (ServiceName heir : registry.inheritance().heirs(service)) {
-            all.add(new Wait(heir, () -> inherited(heir, service, revision), deadlineMs).start());
+            all.add(new Wait(heir, () -> inherited(heir, service, revision), deadlineMs, skipsSilent).start());
         }
         return all.size() == 1 ? all.get(0) : Futures.all(all).thenApply(SubscriberReport::sum);
     }
@@ -65,7 +71,7 @@ public final class Propagation {
     /** Completes with whether the subscribers have the present list in time; at once if none of them confirms lists. */
     public CompletableFuture<Boolean> awaitConfirmations(ServiceName service, long timeoutMs) {
         return isConfirmed(service)
-                ? awaitUnlimited(service, registry.snapshot(service).revision(), timeoutMs)
+                ? awaitUnlimited(service, registry.snapshot(service).revision(), timeoutMs, /* skipsSilent= */ true)
                         .thenApply(SubscriberReport::isComplete)
                 : CompletableFuture.completedFuture(true);
     }
@@ -107,14 +113,16 @@ public final class Propagation {
         private final ServiceName service;
         private final LongSupplier wanted;
         private final long deadlineMs;
+        private final boolean skipsSilent;
         private final CompletableFuture<SubscriberReport> report = new CompletableFuture<>();
         private long revision;
         private int checks;
 
-        Wait(ServiceName service, LongSupplier wanted, long deadlineMs) {
+        Wait(ServiceName service, LongSupplier wanted, long deadlineMs, boolean skipsSilent) {
             this.service = service;
             this.wanted = wanted;
             this.deadlineMs = deadlineMs;
+            this.skipsSilent = skipsSilent;
         }
 
         CompletableFuture<SubscriberReport> start() {
@@ -137,7 +145,7 @@ public final class Propagation {
             long reached = Math.min(revision, registry.snapshot(service).revision());
             long leftMs = Math.max(0, deadlineMs - loop.nowMs());
             List<CompletableFuture<SubscriberReport>> parts = fanouts.all().stream()
-                    .map(fanout -> new PropagationCheck(fanout, service, reached, leftMs).start())
+                    .map(fanout -> new PropagationCheck(fanout, service, reached, leftMs, skipsSilent).start())
                     .toList();
             CompletableFuture<?> unused = Futures.all(parts)
                     .thenAccept(all -> loop.execute(() -> whenReturned(SubscriberReport.sum(all), returned)));
@@ -146,7 +154,8 @@ public final class Propagation {
         private void whenReturned(SubscriberReport connected, long returnedBefore) {
             List<SubscriberProgress> lost = fanouts.lost().of(service, loop.nowMs());
             boolean hasTime = loop.nowMs() < deadlineMs;
-            if (!lost.isEmpty() && hasTime) {
+            long patienceMs = skipsSilent ? registry.traffic().deregistrationWaitMs() : Long.MAX_VALUE;
+            if (hasTime && lost.stream().anyMatch(each -> each.behindMs() < patienceMs)) {
                 loop.after(CHECK_MS, () -> whenReturned(connected, returnedBefore));
             } else if (hasTime && checks < MAX_CHECKS && fanouts.lost().returnedCount() != returnedBefore) {
                 check();

@@ -30,6 +30,7 @@ final class PropagationCheck {
     private final ServiceName service;
     private final long revision;
     private final long timeoutMs;
+    private final boolean skipsSilent;
     private final CompletableFuture<SubscriberReport> report = new CompletableFuture<>();
     private final Map<SubscriptionState, Receipt> receipts = new HashMap<>();
     private final List<SubscriberProgress> upToDate = new ArrayList<>();
@@ -43,13 +44,15 @@ final class PropagationCheck {
     /**
      * @param revision the revision that subscribers must have, or a later one
      * @param timeoutMs when the report is made at the latest
+     * @param skipsSilent whether the check ends when only {@linkplain Outbox#isSilent silent} subscribers are behind
      */
-    PropagationCheck(Fanout fanout, ServiceName service, long revision, long timeoutMs) {
+    PropagationCheck(Fanout fanout, ServiceName service, long revision, long timeoutMs, boolean skipsSilent) {
         this.fanout = fanout;
         this.loop = fanout.loop();
         this.service = service;
         this.revision = revision;
         this.timeoutMs = timeoutMs;
+        this.skipsSilent = skipsSilent;
     }
 
     /** Starts the check. Any thread. */
@@ -79,6 +82,7 @@ final class PropagationCheck {
             behind.add(new Behind(subscription, state));
             return;
         }
+        subscription.outbox().isSilent = false;
         upToDateCount++;
         if (upToDate.size() < SubscriberReport.MAX_PROGRESS) {
             upToDate.add(progress(subscription, state));
@@ -106,7 +110,13 @@ final class PropagationCheck {
 
     private void finishOrRepeat(List<Behind> behind) {
         long leftMs = deadlineMs - loop.nowMs();
-        if (behind.isEmpty() || leftMs <= 0) {
+        // A brief check says nothing about a subscriber.
+        if (leftMs <= 0 && timeoutMs > fanout.registry().traffic().deregistrationWaitMs() / 2) {
+            behind.forEach(each -> each.subscription().outbox().isSilent = true);
+        }
+        if (leftMs <= 0
+                || behind.stream()
+                        .allMatch(each -> skipsSilent && each.subscription().outbox().isSilent)) {
             List<SubscriberProgress> progress = new ArrayList<>();
             behind.stream()
                     .limit(SubscriberReport.MAX_PROGRESS)

@@ -96,7 +96,7 @@ final class ConfirmationRounds {
             ServiceName service, CompletableFuture<Set<ServiceName>> behind, CompletableFuture<Boolean> answer) {
         CompletableFuture<Boolean> elsewhere = behind.thenCompose(services -> services.contains(service)
                 ? members.subscribers()
-                        .await(service, waitMs, /* isOwnChange= */ true)
+                        .await(service, waitMs, /* isDeregistration= */ true)
                         .thenApply(SubscriberReport::isComplete)
                 : CompletableFuture.completedFuture(true));
         var unused = propagation

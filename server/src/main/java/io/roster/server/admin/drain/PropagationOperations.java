@@ -75,7 +75,8 @@ public final class PropagationOperations {
         return propagation
                 .await(service, revision, timeoutMs)
                 .thenCombine(
-                        members.subscribers().await(service, timeoutMs, /* isOwnChange= */ false), (own, others) -> {
+                        members.subscribers().await(service, timeoutMs, /* isDeregistration= */ false),
+                        (own, others) -> {
                             long published = registry.snapshot(service).revision();
                             SubscriberReport missing = published >= revision
                                     ? SubscriberReport.EMPTY

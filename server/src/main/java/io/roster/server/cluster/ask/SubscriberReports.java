@@ -108,7 +108,7 @@ public final class SubscriberReports implements OtherSubscribers {
     }
 
     @Override
-    public CompletableFuture<SubscriberReport> await(ServiceName service, long timeoutMs, boolean isOwnChange) {
+    public CompletableFuture<SubscriberReport> await(ServiceName service, long timeoutMs, boolean isDeregistration) {
         long startMs = loop.nowMs();
         long index = log.committed();
         List<String> connected = new ArrayList<>();
@@ -126,7 +126,7 @@ public final class SubscriberReports implements OtherSubscribers {
         ConfirmChangesRequest confirm = ConfirmChangesRequest.newBuilder()
                 .setService(StoredMapper.name(service))
                 .build();
-        List<String> senders = isOwnChange ? List.of() : connected;
+        List<String> senders = isDeregistration ? List.of() : connected;
         CompletableFuture<String> confirmed = membership
                 .confirmed(service)
                 .completeOnTimeout(
@@ -148,6 +148,7 @@ public final class SubscriberReports implements OtherSubscribers {
                                                 .setService(StoredMapper.name(service))
                                                 .setLogIndex(index)
                                                 .setTimeoutMs(leftMs)
+                                                .setSkipSilent(isDeregistration)
                                                 .build(),
                                         leftMs + CALL_MS)
                                 .thenApply(report -> report(name, report));
@@ -206,7 +207,8 @@ public final class SubscriberReports implements OtherSubscribers {
                             .thenCompose(published -> propagation.awaitUnlimited(
                                     service,
                                     registry.snapshot(service).revision(),
-                                    Math.max(1, deadlineMs - loop.nowMs())));
+                                    Math.max(1, deadlineMs - loop.nowMs()),
+                                    request.getSkipSilent()));
                 })
                 .thenApply(SubscriberReports::stored);
     }

@@ -18,9 +18,10 @@ public interface OtherSubscribers {
      * Waits until they have a list that contains every change that this server lists now.
      *
      * @param timeoutMs when the report is made at the latest
-     * @param isOwnChange whether only the changes matter that were made through this server
+     * @param isDeregistration whether only the changes matter that were made through this server, and silent
+     *     subscribers are not waited for again
      */
-    default CompletableFuture<SubscriberReport> await(ServiceName service, long timeoutMs, boolean isOwnChange) {
+    default CompletableFuture<SubscriberReport> await(ServiceName service, long timeoutMs, boolean isDeregistration) {
         return CompletableFuture.completedFuture(SubscriberReport.EMPTY);
     }
 

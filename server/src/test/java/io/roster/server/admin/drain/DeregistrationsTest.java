@@ -21,6 +21,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DeregistrationsTest {
 
@@ -34,21 +36,68 @@ class DeregistrationsTest {
     private final AtomicBoolean isConfirmed = new AtomicBoolean();
 
     private void subscribe(String service) {
-        SubscriberClient reader = node.reader("reader");
-        node.settle();
-        reader.outbox().confirmBy((name, view) -> isConfirmed::get);
-        reader.subscribes(service);
-        node.settle();
+        subscriber("reader", isConfirmed, service);
     }
 
-    private CompletableFuture<Boolean> deregister(String clientId) {
-        provider.registers("orders", "10.0.0.1:80");
+    private SubscriberClient subscriber(String name, AtomicBoolean hasConfirmed, String... services) {
+        SubscriberClient reader = node.reader(name);
         node.settle();
-        provider.deregistersAll("orders");
+        reader.outbox().confirmBy((service, view) -> hasConfirmed::get);
+        List.of(services).forEach(reader::subscribes);
         node.settle();
-        CompletableFuture<Boolean> answer = deregistrations.await(ORDERS, clientId);
+        return reader;
+    }
+
+    private CompletableFuture<Boolean> deregister(String service) {
+        provider.registers(service, "10.0.0.1:80");
+        node.settle();
+        provider.deregistersAll(service);
+        node.settle();
+        CompletableFuture<Boolean> answer = deregistrations.await(InstanceText.service(service));
         node.settle();
         return answer;
+    }
+
+    /** Deregisters while the reader needs 300 ms to confirm. */
+    private CompletableFuture<Boolean> deregisterAndConfirmLate(String service) {
+        isConfirmed.set(false);
+        CompletableFuture<Boolean> answer = deregister(service);
+        node.advance(300);
+        assertThat(answer).isNotDone();
+        isConfirmed.set(true);
+        node.advance(100);
+        return answer;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFrozenOrLostSubscriberCostsOneWaitAndTheOthersAreStillWaitedFor(boolean isLost) {
+        subscriber("reader", isConfirmed, "orders", "billing", "mail");
+        SubscriberClient frozen = subscriber("frozen", new AtomicBoolean(), "orders", "mail");
+        if (isLost) {
+            frozen.disconnects();
+        }
+
+        CompletableFuture<Boolean> first = deregisterAndConfirmLate("orders");
+        node.advance(2_099);
+        assertThat(first).isNotDone();
+        node.advance(1);
+        assertThat(first).isCompletedWithValue(false);
+
+        assertThat(deregisterAndConfirmLate("billing")).isCompletedWithValue(true);
+        assertThat(deregisterAndConfirmLate("mail")).isCompletedWithValue(false);
+    }
+
+    @Test
+    void aSubscriberThatAnswersAgainIsWaitedForAgain() {
+        SubscriberClient reader = subscriber("reader", isConfirmed, "orders");
+        assertThat(deregister("orders")).isNotDone();
+        node.advance(2_500);
+        assertThat(deregister("orders")).isCompletedWithValue(false);
+
+        reader.outbox().onReceipt();
+
+        assertThat(deregisterAndConfirmLate("orders")).isCompletedWithValue(true);
     }
 
     @Test
@@ -57,14 +106,14 @@ class DeregistrationsTest {
         reader.subscribes("orders");
         reader.stalls();
 
-        assertThat(deregister("a")).isCompletedWithValue(true);
+        assertThat(deregister("orders")).isCompletedWithValue(true);
     }
 
     @Test
     void theAnswerFollowsTheConfirmation() {
         subscribe("orders");
-        CompletableFuture<Boolean> first = deregister("a");
-        CompletableFuture<Boolean> second = deregister("b");
+        CompletableFuture<Boolean> first = deregister("orders");
+        CompletableFuture<Boolean> second = deregister("orders");
         node.advance(1_000);
         assertThat(node.list("orders")).isEmpty();
         assertThat(first).isNotDone();
@@ -75,27 +124,6 @@ class DeregistrationsTest {
         assertThat(first).isCompletedWithValue(true);
         assertThat(second).isCompletedWithValue(true);
         assertThat(deregistrations.confirmedCount()).isEqualTo(2);
-    }
-
-    @Test
-    void allDeregistrationsOfAClientShareOneTime() {
-        subscribe("orders");
-        CompletableFuture<Boolean> first = deregister("a");
-        node.advance(2_000);
-        CompletableFuture<Boolean> second = deregister("a");
-        CompletableFuture<Boolean> other = deregister("b");
-        node.advance(499);
-        assertThat(first).isNotDone();
-        assertThat(second).isNotDone();
-
-        node.advance(1);
-        assertThat(first).isCompletedWithValue(false);
-        assertThat(second).isCompletedWithValue(false);
-        assertThat(deregister("a")).isCompletedWithValue(false);
-        assertThat(other).isNotDone();
-
-        node.advance(60_000);
-        assertThat(deregister("a")).isNotDone();
     }
 
     @Test
@@ -135,7 +163,8 @@ class DeregistrationsTest {
             }
 
             @Override
-            public CompletableFuture<SubscriberReport> await(ServiceName service, long timeoutMs, boolean isOwnChange) {
+            public CompletableFuture<SubscriberReport> await(
+                    ServiceName service, long timeoutMs, boolean isDeregistration) {
                 return slow;
             }
         });
@@ -168,7 +197,7 @@ class DeregistrationsTest {
     void subscribersOfAnInheritingNamespaceCount() {
         node.registry().inheritance().use(new Lineage(List.of(new Namespace("pr", "", "", ORDERS.namespace()))));
         subscribe("pr|orders");
-        CompletableFuture<Boolean> answer = deregister("a");
+        CompletableFuture<Boolean> answer = deregister("orders");
         node.advance(1_000);
         assertThat(answer).isNotDone();
 

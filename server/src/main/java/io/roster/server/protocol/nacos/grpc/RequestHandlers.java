@@ -155,7 +155,7 @@ final class RequestHandlers {
                         request,
                         service,
                         List.of(),
-                        confirming(request, service, request.response().answering(DEREGISTERED)));
+                        confirming(service, request.response().answering(DEREGISTERED)));
             default -> request.response().send(unsupported(request.body().type));
         }
     }
@@ -178,7 +178,7 @@ final class RequestHandlers {
             case DEREGISTER -> {
                 InstanceKey key = context.decoder().key(body.ip, body.port, body.cluster);
                 Ack<@Nullable Void> answer =
-                        confirming(request, service, request.response().answeringDurable(DEREGISTERED));
+                        confirming(service, request.response().answeringDurable(DEREGISTERED));
                 // As for ephemeral instances, it is no error if there is none.
                 context.shared()
                         .execute(
@@ -203,18 +203,15 @@ final class RequestHandlers {
                     request,
                     service,
                     context.decoder().instances(request.body().instances),
-                    outcome -> (client.registrationCount() < before ? confirming(request, service, answer) : answer)
-                            .done(outcome));
+                    outcome ->
+                            (client.registrationCount() < before ? confirming(service, answer) : answer).done(outcome));
         } else {
             request.response().send(unsupported(request.body().type));
         }
     }
 
-    private Ack<@Nullable Void> confirming(Request request, ServiceName service, Ack<@Nullable Void> answer) {
-        return context.shared()
-                .operator()
-                .deregistrations()
-                .confirming(service, request.session().client().id(), answer);
+    private Ack<@Nullable Void> confirming(ServiceName service, Ack<@Nullable Void> answer) {
+        return context.shared().operator().deregistrations().confirming(service, answer);
     }
 
     /** A client has one registration in each service: a new one replaces all that it had registered there. */

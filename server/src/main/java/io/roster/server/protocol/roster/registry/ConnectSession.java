@@ -171,7 +171,7 @@ final class ConnectSession {
         Ack<@Nullable Void> answer = replies.answering(id, () -> {});
         return level == Ack.Level.LOCAL
                 ? answer
-                : context.shared().operator().deregistrations().confirming(service, client.id(), answer);
+                : context.shared().operator().deregistrations().confirming(service, answer);
     }
 
     /** Only the first such message of a stream can remove anything, and each would look at all its registrations. */

@@ -145,7 +145,7 @@ public final class RegistryCalls {
         return execute(caller, command, level)
                 .thenCompose(outcome -> (level == Ack.Level.LOCAL
                                 ? CompletableFuture.completedFuture(true)
-                                : shared.operator().deregistrations().await(service, claim.clientId()))
+                                : shared.operator().deregistrations().await(service))
                         .thenApply(isConfirmed -> DeregisterInstanceResponse.newBuilder()
                                 .setRevision(outcome.revision())
                                 .setUnconfirmed(!isConfirmed)

@@ -99,7 +99,7 @@ final class InstanceCalls extends NacosCalls {
         InstanceKey key = isEphemeral ? shared.corrected(exchange.caller(), service, given) : given;
         String id = AddressClients.id(service, key.ip(), key.port());
         Client client = shared.clients().find(id);
-        Ack<@Nullable Void> answer = operator.deregistrations().confirming(service, id, exchange.whenDone(outcome -> {
+        Ack<@Nullable Void> answer = operator.deregistrations().confirming(service, exchange.whenDone(outcome -> {
             if (outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)) {
                 answerWithoutRemoval(exchange, service, key);
             } else {
