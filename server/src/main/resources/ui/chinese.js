@@ -185,6 +185,7 @@ export const chinese = {
   'No instance is registered.': '没有已注册的实例。',
   'No subscriber and no query for {0}. The servers do not know what was before their start.':
     '{0} 内没有订阅者，也没有查询。服务器不知道其启动之前的情况。',
+  'Last polled {0} ago. Consumers that only poll or use DNS are not listed.': '最近一次轮询在 {0}前。仅轮询或使用 DNS 的消费者不会列出。',
   'No subscribers.': '没有订阅者。',
   'None.': '无。',
   'Not complete yet. Subscribers behind: {0}.': '尚未完成。落后的订阅者：{0}。',

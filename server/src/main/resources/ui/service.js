@@ -43,10 +43,12 @@ const states = {
 
 const isBehind = (state) => !['STATE_CONFIRMED', 'STATE_SENT'].includes(state);
 
+const polled = (data) => data?.polledAgoMs !== undefined && t('Last polled {0} ago. Consumers that only poll or use DNS are not listed.', duration(data.polledAgoMs));
+
 /** Who would notice, in one sentence. */
 function Noticed({ service }) {
   const { data } = useCall('Diagnosis/ListCallers', { service }, 'never');
-  return data && html`<span>${data.callers ? t('Affected consumers: {0}.', callerNames(data.callers)) : t('No subscribers.')} ${data.problem}</span>`;
+  return data && html`<span>${data.callers ? t('Affected consumers: {0}.', callerNames(data.callers)) : !data.problem && t('No subscribers.')} ${polled(data)} ${data.problem}</span>`;
 }
 
 function Drain({ service, instance, onClose }) {
@@ -148,7 +150,8 @@ function Subscribers({ service }) {
 function Callers({ service }) {
   const { data, error } = useCall('Diagnosis/ListCallers', { service }, 'tick');
   const rows = (data?.callers ?? []).map((each, key) => ({ ...each, key }));
-  return (error || rows.length > 0) && html`<section class="card"><h2>${t('Affected consumers')}</h2><${Failure} error=${error} />
+  return (error || rows.length > 0 || polled(data) || data?.problem) && html`<section class="card"><h2>${t('Affected consumers')}</h2>
+    <${Failure} error=${error} /><p class="soft">${polled(data)} ${data?.problem}</p>
     <${Table} caption=${t('Affected consumers')} rows=${rows} empty="" columns=${[
       [t('Application'), (row) => row.app ?? '-'],
       [t('Address'), (row) => html`<span class="mono">${row.host}</span>`],
