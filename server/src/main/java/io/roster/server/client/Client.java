@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.client;
 
+import io.roster.server.text.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedClient, RemoteClient {
 
+    /** A client with more instances registers them for other applications. */
+    private static final int MAX_OWN = 1_000;
+
     private final String id;
 
     /** The last registration that was added; the others are linked to it. */
@@ -22,6 +26,11 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
 
     private int registrationCount;
     private boolean closed;
+
+    /** The first in alphabetical order of the applications that its registrations have named, or empty. */
+    private String registeredApp = "";
+
+    private volatile @Nullable CloseReason ending;
     private volatile long registrationBytes;
     private volatile ClientInfo info;
 
@@ -57,6 +66,20 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
     public final String principal() {
         PrincipalUsage ofPrincipal = usage;
         return ofPrincipal == null ? info.principal() : ofPrincipal.principal();
+    }
+
+    /** The name that it has sent, else the one from its registrations, also after their removal; else empty. */
+    public final synchronized String application() {
+        return ClientInfo.isAppName(info.app()) ? info.app() : Text.shown(registeredApp);
+    }
+
+    /** How it has ended; null while it is connected or in its grace period, and if it was only idle. */
+    public final @Nullable CloseReason ending() {
+        return ending;
+    }
+
+    final void ending(CloseReason reason) {
+        ending = reason;
     }
 
     final void info(ClientInfo newInfo) {
@@ -108,6 +131,10 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
             next.previous = registration;
         }
         lastAdded = registration;
+        String app = registrationCount < MAX_OWN ? registration.application() : "";
+        if (registrationCount == 0 || app.compareTo(registeredApp) < 0) {
+            registeredApp = app;
+        }
         count(1, bytes);
         return true;
     }

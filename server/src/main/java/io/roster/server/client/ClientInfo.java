@@ -7,13 +7,15 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The description of a client for operators. The server bases no decision on it, except that the clients of one principal
- * share a quota. Long texts are cut, and surplus labels are left out: see {@link Text#shown}.
+ * The identity of a client. The server has verified only its address and its principal, so limits, permissions and the
+ * audit log use nothing else. Long strings are cut, and surplus labels are left out: see {@link Text#shown}.
  *
- * @param protocol the protocol that the client speaks: {@code native}, {@code unary}, {@code nacos} or {@code http}
- * @param address the client's address, {@code ip:port}
+ * @param protocol {@code native}, {@code unary}, {@code nacos}, {@code http} or {@code xds}
+ * @param address the trusted address, {@code ip:port}: the peer of the connection, or the client of a trusted proxy
+ * @param reportedHost the IP address that the client reports as its own; empty unless it differs from the trusted one
+ * @param process an ID that all connections of the client's process report, or empty
  * @param principal the name of its user, token or certificate; empty if authentication is off or it is not known yet
- * @param app the application's name, or empty
+ * @param app the application's name as sent, or empty; see {@link Client#application}
  * @param sdk the client library and its version, or empty
  * @param labels free labels
  * @param connectedAtMs wall clock, milliseconds since 1970
@@ -21,15 +23,17 @@ import java.util.stream.Collectors;
 public record ClientInfo(
         String protocol,
         String address,
+        String reportedHost,
+        String process,
         String principal,
         String app,
         String sdk,
         Map<String, String> labels,
         long connectedAtMs) {
-
     private static final int MAX_LABELS = 32;
 
     public ClientInfo {
+        process = Text.shown(process);
         app = Text.shown(app);
         sdk = Text.shown(sdk);
         labels = labels.entrySet().stream()
@@ -40,9 +44,64 @@ public record ClientInfo(
                         (first, same) -> first));
     }
 
-    /** The description of a client whose principal is not known. */
+    /** A client that reports neither its address nor its process. */
+    public ClientInfo(
+            String protocol,
+            String address,
+            String principal,
+            String app,
+            String sdk,
+            Map<String, String> labels,
+            long connectedAtMs) {
+        this(protocol, address, "", "", principal, app, sdk, labels, connectedAtMs);
+    }
+
+    /** The same if its principal is not known. */
     public ClientInfo(
             String protocol, String address, String app, String sdk, Map<String, String> labels, long connectedAtMs) {
         this(protocol, address, "", app, sdk, labels, connectedAtMs);
+    }
+
+    /** Whether a client has sent a real name for its application. Most Nacos clients send a placeholder. */
+    public static boolean isAppName(String app) {
+        return !app.isEmpty() && !app.equals("unknown") && !app.equals("-");
+    }
+
+    /** This client with the IP address and the process ID that it reports. Both may be any string. */
+    public ClientInfo reporting(String ip, String processId) {
+        return new ClientInfo(
+                protocol,
+                address,
+                ClientHosts.of(host(), ip).reported(),
+                processId,
+                principal,
+                app,
+                sdk,
+                labels,
+                connectedAtMs);
+    }
+
+    /** The trusted IP address. */
+    public String host() {
+        return Text.host(address);
+    }
+
+    /** The client's own IP address: the reported one, else the trusted one. */
+    public String ownHost() {
+        return hosts().own();
+    }
+
+    /** Its own IP address with the port of its connection. */
+    public String ownAddress() {
+        return reportedHost.isEmpty() ? address : reportedHost + address.substring(host().length());
+    }
+
+    public ClientHosts hosts() {
+        return new ClientHosts(host(), reportedHost);
+    }
+
+    /** The zone in its labels, or empty. Nacos clients put a prefix before the labels of their applications. */
+    public String zoneLabel() {
+        return labels.getOrDefault("zone", labels.getOrDefault("app_zone", ""));
     }
 }

@@ -317,6 +317,7 @@ public final class ClientManager {
 
     /** Releases what an ended client has registered. */
     void release(Client client, CloseReason reason, String message) {
+        client.ending(reason);
         clients.remove(client.id(), client);
         forget(client);
         if (client instanceof ConnectionBasedClient stream && stream.session() != null) {

@@ -27,4 +27,9 @@ public abstract class ClientRegistration {
     public final int sessionNumber() {
         return sessionNumber;
     }
+
+    /** The application that the instance names, or empty. */
+    public String application() {
+        return "";
+    }
 }

@@ -90,8 +90,9 @@ public final class OperatorQuestions implements OtherServers {
     }
 
     private static SubscriptionView view(RemoteClients home, ServiceName service, Subscriber sent) {
-        ClientInfo info =
-                new ClientInfo(sent.getProtocol(), sent.getAddress(), sent.getApp(), sent.getSdk(), Map.of(), 0);
+        ClientInfo info = new ClientInfo(
+                        sent.getProtocol(), sent.getAddress(), sent.getApp(), sent.getSdk(), Map.of(), 0)
+                .reporting(sent.getReportedIp(), sent.getProcess());
         return new SubscriptionView(
                 home.describe(sent.getClientId(), info),
                 service,
@@ -108,6 +109,8 @@ public final class OperatorQuestions implements OtherServers {
                                 .setClientId(each.client().id())
                                 .setProtocol(each.client().info().protocol())
                                 .setAddress(each.client().info().address())
+                                .setReportedIp(each.client().info().reportedHost())
+                                .setProcess(each.client().info().process())
                                 .setApp(each.client().info().app())
                                 .setSdk(each.client().info().sdk())
                                 .addAllClusters(each.view().clusters())

@@ -3,42 +3,25 @@
 package io.roster.server.core.state;
 
 import io.roster.server.client.Client;
-import io.roster.server.text.Text;
-import java.util.Comparator;
+import io.roster.server.client.ClientInfo;
 
-/** The names of the applications of clients. Most Nacos clients send none, so what they register names them. Thread: any. */
+/** The names of applications. Most Nacos clients send none, so what they register names them. Thread: any. */
 public final class Applications {
-
-    /** The key that Dubbo writes. */
-    private static final String KEY = "application";
-
-    /** A client with more instances registers them for other programs. */
-    private static final int MAX_OWN = 1_000;
-
     private Applications() {}
 
     /** Whether a client has sent a real name. */
     public static boolean isName(String app) {
-        return !app.isEmpty() && !app.equals("unknown") && !app.equals("-");
+        return ClientInfo.isAppName(app);
     }
 
     /** The application of an instance. */
     public static String of(Registration claim) {
         String sent = claim.client().info().app();
-        return isName(sent)
-                ? sent
-                : claim.instance().metadata().getOrDefault(KEY, claim.service().name());
+        return isName(sent) ? sent : claim.application();
     }
 
     /** The application of a client; empty if it is not known. */
     public static String of(Client client) {
-        String sent = client.info().app();
-        if (isName(sent) || client.registrationCount() > MAX_OWN) {
-            return isName(sent) ? sent : "";
-        }
-        return client.registrations().stream()
-                .map(each -> Text.shown(of((Registration) each)))
-                .min(Comparator.naturalOrder())
-                .orElse("");
+        return client.application();
     }
 }

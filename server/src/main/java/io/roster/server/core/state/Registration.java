@@ -96,6 +96,12 @@ public final class Registration extends ClientRegistration implements ClientActi
         return instance;
     }
 
+    /** Dubbo writes its application into the metadata; others name their service after it. */
+    @Override
+    public String application() {
+        return instance().metadata().getOrDefault("application", service().name());
+    }
+
     public HeartbeatLimits limits() {
         return limits;
     }
