@@ -2,17 +2,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
+import com.google.common.collect.Maps;
 import io.roster.server.client.ClientManager;
 import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.DurableChange;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.ServiceSettings;
+import io.roster.server.core.model.TrafficPolicy;
 import io.roster.server.core.state.AddressClients;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.RegistryStats;
 import io.roster.server.outcome.Ack;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
@@ -68,11 +73,18 @@ record RegistryUpdater(Registry registry, ClientManager clients) {
                 .map(key -> new ClaimKey(AddressClients.persistentId(service, key), key))
                 .toList();
         return new DurableChange(
-                change.settings,
+                change.settings == null ? null : withPolicy(change.settings),
                 List.copyOf(change.registered.values()),
                 key -> clients.persistent(AddressClients.persistentId(service, key), registry.nowMs()),
                 deregistered,
                 change.overrides,
-                change.removedOverrides);
+                change.removedOverrides,
+                Map.of());
+    }
+
+    private static ServiceSettings withPolicy(ServiceSettings settings) {
+        Map<String, String> metadata = Objects.requireNonNullElse(settings.declared(), Map.of());
+        return settings.withPolicy(TrafficPolicy.NONE.with(
+                Maps.toMap(List.of(TrafficPolicy.Rule.values()), rule -> metadata.getOrDefault(rule.key(), ""))));
     }
 }

@@ -52,7 +52,7 @@ record Selection(By by, String value, Scope scope) {
     static Selection of(InstanceSelector selector, Scope scope) {
         ScopedSelector scoped = selector.getScoped();
         Selection selection = switch (selector.getByCase()) {
-            case IP, BY_NOT_SET -> new Selection(By.IP, selector.getIp(), scope);
+            case IP, INSTANCE, BY_NOT_SET -> new Selection(By.IP, selector.getIp(), scope);
             case ZONE -> new Selection(By.ZONE, selector.getZone(), scope);
             case APP -> new Selection(By.APP, selector.getApp(), scope);
             case SCOPED ->

@@ -3,6 +3,7 @@
 package io.roster.server.core.command;
 
 import io.roster.server.client.Client;
+import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param deregistered removed persistent instances
  * @param overrides new and changed overrides
  * @param removedOverrides the instances whose overrides were removed
+ * @param drains for each instance whose own drains have changed, all that it has now; may be empty
  */
 public record DurableChange(
         @Nullable ServiceSettings settings,
@@ -29,4 +31,5 @@ public record DurableChange(
         Function<InstanceKey, Client> owners,
         List<ClaimKey> deregistered,
         Map<InstanceKey, InstanceOverride> overrides,
-        Set<InstanceKey> removedOverrides) {}
+        Set<InstanceKey> removedOverrides,
+        Map<InstanceKey, List<Drain>> drains) {}

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param selector the rule by which clients select instances, as operators have set it; empty if there is none. The
  *     server stores it and does not apply it
  * @param clusters the settings of the clusters that operators have changed, by the name of the cluster
+ * @param policy the traffic rules; they do not make the service a declared one
  * @param revision grows with each change of these settings; 0 if operators have changed nothing
  */
 public record ServiceSettings(
@@ -26,6 +27,7 @@ public record ServiceSettings(
         @Nullable Map<String, String> declared,
         Map<String, String> selector,
         Map<String, ClusterSettings> clusters,
+        TrafficPolicy policy,
         long revision) {
 
     /** The settings of a service that operators have not changed. */
@@ -37,6 +39,23 @@ public record ServiceSettings(
         clusters = Map.copyOf(clusters);
     }
 
+    /** Settings without traffic rules. */
+    public ServiceSettings(
+            double protectionThreshold,
+            boolean healthChecked,
+            @Nullable Map<String, String> declared,
+            Map<String, String> selector,
+            Map<String, ClusterSettings> clusters,
+            long revision) {
+        this(protectionThreshold, healthChecked, declared, selector, clusters, TrafficPolicy.NONE, revision);
+    }
+
+    /** These settings with other traffic rules. */
+    public ServiceSettings withPolicy(TrafficPolicy newPolicy) {
+        return new ServiceSettings(
+                protectionThreshold, healthChecked, declared, selector, clusters, newPolicy, revision);
+    }
+
     /** These settings with new values; null leaves a value as it is. */
     public ServiceSettings with(@Nullable Double threshold, @Nullable Boolean checked) {
         return new ServiceSettings(
@@ -45,25 +64,27 @@ public record ServiceSettings(
                 declared,
                 selector,
                 clusters,
+                policy,
                 revision);
     }
 
     /** These settings for a service that is created explicitly with this metadata and selector. */
-    public ServiceSettings declaredWith(Map<String, String> metadata, Map<String, String> newSelector) {
-        return new ServiceSettings(protectionThreshold, healthChecked, metadata, newSelector, clusters, revision);
+    public ServiceSettings declaredWith(@Nullable Map<String, String> metadata, Map<String, String> newSelector) {
+        return new ServiceSettings(
+                protectionThreshold, healthChecked, metadata, newSelector, clusters, policy, revision);
     }
 
     /** These settings with new settings of one cluster. */
     public ServiceSettings withCluster(String name, ClusterSettings cluster) {
         Map<String, ClusterSettings> all = new HashMap<>(clusters);
         all.put(name, cluster);
-        return new ServiceSettings(protectionThreshold, healthChecked, declared, selector, all, revision);
+        return new ServiceSettings(protectionThreshold, healthChecked, declared, selector, all, policy, revision);
     }
 
     /** These settings as the next revision. Settings that equal the default ones have the revision 0. */
     public ServiceSettings withRevision(long newRevision) {
-        ServiceSettings next =
-                new ServiceSettings(protectionThreshold, healthChecked, declared, selector, clusters, newRevision);
+        ServiceSettings next = new ServiceSettings(
+                protectionThreshold, healthChecked, declared, selector, clusters, policy, newRevision);
         return next.isDefault() ? DEFAULT : next;
     }
 
@@ -73,6 +94,7 @@ public record ServiceSettings(
                 && healthChecked
                 && declared == null
                 && selector.isEmpty()
+                && policy.isEmpty()
                 && clusters.isEmpty();
     }
 

@@ -47,7 +47,8 @@ final class PersistentInstances implements CommandExecutor {
         node.registry()
                 .applyDurable(
                         service,
-                        new DurableChange(null, List.of(instance), unused -> owner, List.of(), Map.of(), Set.of()),
+                        new DurableChange(
+                                null, List.of(instance), unused -> owner, List.of(), Map.of(), Set.of(), Map.of()),
                         done);
     }
 

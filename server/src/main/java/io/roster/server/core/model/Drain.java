@@ -1,0 +1,118 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.core.model;
+
+import java.util.Locale;
+
+/**
+ * An operator's order to keep instances out of traffic. It is independent of their overrides. Immutable.
+ *
+ * @param author the user, else the address of the request; empty if it is not known
+ * @param sinceMs wall clock; 0 if it is not known
+ * @param isHeld whether it also covers instances that register later, and never expires
+ * @param keepsListed whether consumers see the instance with weight 0; otherwise it is disabled
+ */
+public record Drain(
+        Selector selector,
+        Scope scope,
+        String author,
+        String reason,
+        long sinceMs,
+        boolean isHeld,
+        boolean keepsListed) {
+
+    /** What a selector compares. The names are stored. */
+    public enum By {
+        APP,
+        IP,
+        ZONE,
+        /** Nothing: the drain belongs to one instance. */
+        INSTANCE;
+
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** Selects instances. An instance has at most one drain of its own for each selector. */
+    public record Selector(By by, String value) {
+
+        public static final Selector INSTANCE = new Selector(By.INSTANCE, "");
+
+        @Override
+        public String toString() {
+            return by == By.INSTANCE ? by.word() : by.word() + ' ' + value;
+        }
+    }
+
+    /** Where a selector looks for instances. An empty part stands for all. */
+    public record Scope(String namespace, String group, String cluster) {
+
+        public static final Scope ALL = new Scope("", "", "");
+
+        public boolean has(ServiceName service) {
+            return covers(namespace, service.namespace()) && covers(group, service.group());
+        }
+
+        public boolean has(ServiceName service, InstanceKey instance) {
+            return has(service) && covers(cluster, instance.cluster());
+        }
+
+        public boolean contains(Scope other) {
+            return covers(namespace, other.namespace) && covers(group, other.group) && covers(cluster, other.cluster);
+        }
+
+        public boolean overlaps(Scope other) {
+            return (other.namespace.isEmpty() || covers(namespace, other.namespace))
+                    && (other.group.isEmpty() || covers(group, other.group))
+                    && (other.cluster.isEmpty() || covers(cluster, other.cluster));
+        }
+
+        private static boolean covers(String part, String name) {
+            return part.isEmpty() || part.equals(name);
+        }
+
+        @Override
+        public String toString() {
+            return (namespace.isEmpty() ? "all namespaces" : "namespace " + namespace)
+                    + (group.isEmpty() ? "" : ", group " + group)
+                    + (cluster.isEmpty() ? "" : ", cluster " + cluster);
+        }
+    }
+
+    /** A drain of which only the selection is known. */
+    public static Drain of(Selector selector, Scope scope) {
+        return new Drain(selector, scope, "", "", 0, false, false);
+    }
+
+    /** Whether it is the drain of a single instance. */
+    public boolean isSingle() {
+        return selector.by == By.INSTANCE;
+    }
+
+    /**
+     * Whether the selector and the scope match an instance. The drain of a single instance matches none.
+     *
+     * @param registered the key as the client has sent it
+     * @param listedIp the address that consumers see
+     */
+    public boolean matches(ServiceName service, InstanceKey registered, String listedIp, String zone, String app) {
+        return scope.has(service, registered)
+                && switch (selector.by) {
+                    case IP -> selector.value.equals(listedIp) || selector.value.equals(registered.ip());
+                    case ZONE -> selector.value.equals(zone);
+                    case APP -> selector.value.equals(app);
+                    case INSTANCE -> false;
+                };
+    }
+
+    /** The instance out of traffic. */
+    public Instance applyTo(Instance instance) {
+        return keepsListed ? instance.withWeight(0) : instance.withEnabled(false);
+    }
+
+    @Override
+    public String toString() {
+        return selector + (scope.equals(Scope.ALL) ? "" : " in " + scope);
+    }
+}
