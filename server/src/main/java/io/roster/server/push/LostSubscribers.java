@@ -3,9 +3,9 @@
 package io.roster.server.push;
 
 import io.roster.server.client.Client;
+import io.roster.server.client.CloseReason;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.push.SubscriberProgress.State;
-import io.roster.server.text.Text;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -43,8 +43,7 @@ final class LostSubscribers {
     private record Key(ServiceName service, String host, String app) {
 
         static Key of(ServiceName service, Client client) {
-            String address = client.info().address();
-            return new Key(service, Text.host(address), client.info().app());
+            return new Key(service, client.info().ownHost(), client.info().app());
         }
     }
 
@@ -53,7 +52,12 @@ final class LostSubscribers {
      *
      * @param last the one that was lost last
      */
-    private record Lost(SubscriptionView last, int count, long lostAtMs) {}
+    private record Lost(SubscriptionView last, int count, long lostAtMs) {
+        /** Whether crash detection has shown that no program uses the list any more. */
+        boolean hasCrashed() {
+            return count == 1 && last.client().ending() == CloseReason.ENDED;
+        }
+    }
 
     synchronized void add(SubscriptionView subscription, long nowMs) {
         forgetOld(nowMs);
@@ -110,7 +114,7 @@ final class LostSubscribers {
         List<SubscriberProgress> found = new ArrayList<>();
         for (Key key : keys.getOrDefault(service, Set.of())) {
             Lost entry = lost.get(key);
-            if (entry != null) {
+            if (entry != null && !entry.hasCrashed()) {
                 SubscriptionView last = entry.last();
                 SubscriberProgress progress = SubscriberProgress.of(
                         State.DISCONNECTED, last.client(), last.view(), last.sentRevision(), nowMs - entry.lostAtMs());

@@ -48,7 +48,7 @@ public record SubscriberProgress(
                 state,
                 "",
                 client.id(),
-                client.info().address(),
+                client.info().ownAddress(),
                 client.info().app(),
                 view,
                 Math.max(0, sentRevision),

@@ -18,14 +18,12 @@ import io.roster.server.admin.api.Question;
 import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
-import io.roster.server.core.state.Applications;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.ScannedService;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.SubscriptionView;
 import io.roster.server.text.Suggestion;
-import io.roster.server.text.Text;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -107,8 +105,8 @@ public final class Callers {
                 .thenApply(all -> all.stream()
                         .collect(Collectors.groupingBy(
                                 each -> new Group(
-                                        Applications.of(each.client()),
-                                        Text.host(each.client().info().address()),
+                                        each.client().application(),
+                                        each.client().info().ownHost(),
                                         each.service().namespace()),
                                 Collectors.mapping(SubscriptionView::client, Collectors.toSet())))
                         .entrySet()

@@ -67,8 +67,7 @@ final class DiagnosisCommands {
 
     @Command(
             description = "Explains why a call may have failed: when the instance left the list, and when the "
-                    + "consumer received that list. Exits with 3 if the servers no longer have the history of "
-                    + "that time.")
+                    + "consumer received that list. Exits with 3 if the cause is not known.")
     static final class Why extends ServerCommand {
 
         @Parameters(index = "0", paramLabel = "CALLER", description = "The consumer's IP address or application name.")
@@ -115,7 +114,10 @@ final class DiagnosisCommands {
                     .setText("the call")
                     .build());
             steps.sort(Comparator.comparingLong(WhyResponse.Step::getAtMs));
-            Table table = new Table("TIME", address + " OF " + ServiceArgument.text(answer.getService()));
+            Table table = new Table(
+                    "TIME",
+                    Table.address(request.getInstance())
+                            + (answer.hasService() ? " OF " + ServiceArgument.text(answer.getService()) : ""));
             DateTimeFormatter format =
                     DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT).withZone(ZoneId.systemDefault());
             steps.forEach(each -> table.row(format.format(Instant.ofEpochMilli(each.getAtMs())), each.getText()));
@@ -123,10 +125,11 @@ final class DiagnosisCommands {
             if (!isJson()) {
                 out.println(Table.printable(answer.getText()));
             }
-            requireComplete(answer.getProblem());
             if (answer.getVerdict() == WhyResponse.Verdict.VERDICT_UNSPECIFIED) {
-                throw CommandException.found("the cause is not known");
+                throw CommandException.found(
+                        "the cause is not known" + (answer.getProblem().isEmpty() ? "" : ": " + answer.getProblem()));
             }
+            requireComplete(answer.getProblem());
         }
 
         /** A time of day is the last one that was. */

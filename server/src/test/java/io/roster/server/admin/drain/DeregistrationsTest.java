@@ -4,6 +4,7 @@ package io.roster.server.admin.drain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.server.client.CloseReason;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.cluster.member.OtherSubscribers;
 import io.roster.server.core.model.Lineage;
@@ -86,6 +87,16 @@ class DeregistrationsTest {
 
         assertThat(deregisterAndConfirmLate("billing")).isCompletedWithValue(true);
         assertThat(deregisterAndConfirmLate("mail")).isCompletedWithValue(false);
+    }
+
+    @Test
+    void aSubscriberThatHasCrashedIsNotWaitedFor() {
+        subscribe("orders");
+        SubscriberClient ended = subscriber("ended", new AtomicBoolean(), "orders");
+        node.node().clients().close(ended.client(), CloseReason.ENDED, "its instances refuse connections");
+        ended.disconnects();
+
+        assertThat(deregisterAndConfirmLate("orders")).isCompletedWithValue(true);
     }
 
     @Test
