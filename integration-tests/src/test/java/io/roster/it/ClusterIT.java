@@ -251,8 +251,8 @@ class ClusterIT {
                     .singleElement()
                     .extracting(Member::getName)
                     .isEqualTo("127.0.0.1:" + cluster.clusterPort(1));
-            assertThat(cluster.server(0).output())
-                    .anyMatch(line -> line.contains("WARN")
+            cluster.server(0)
+                    .awaitLine(line -> line.contains("WARN")
                             && line.contains("member 127.0.0.1:" + cluster.clusterPort(1)
                                     + " has other values of max-metadata-length"));
         }

@@ -145,7 +145,7 @@ class ClusterRecoveryIT {
                     .until(() -> hasLogged(cluster, former, "ms: the client closed its stream")
                             || hasLogged(cluster, former, "has ended"));
             assertThat(list(cluster, former)).as("%s", program.output()).containsExactly("127.0.1.0");
-            assertThat(cluster.server(former).output()).anyMatch(line -> line.contains("may come back"));
+            cluster.server(former).awaitLine(line -> line.contains("may come back"));
         }
     }
 

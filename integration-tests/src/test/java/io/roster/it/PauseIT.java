@@ -52,7 +52,7 @@ class PauseIT {
                             .allSatisfy(
                                     instance -> assertThat(instance.healthy()).isTrue()));
             assertThat(events.get(events.size() - 1).isStale()).isFalse();
-            assertThat(server.output()).anyMatch(line -> line.contains("the server was paused for "));
+            server.awaitLine(line -> line.contains("the server was paused for "));
             provider.configs().publish("limits", "after");
             assertThat(consumer.configs().get("limits").orElseThrow().content()).isEqualTo("after");
             provider.deregisterInstance("orders", "10.0.0.1", 1);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.it;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.roster.bench.process.FreePort;
@@ -31,6 +32,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 /** The real server jar in a process of its own. Closing it kills the process. */
 public final class RosterProcess implements AutoCloseable {
@@ -292,6 +294,11 @@ public final class RosterProcess implements AutoCloseable {
     /** The lines that the process has printed so far, to either stream. */
     public List<String> output() {
         return List.copyOf(output);
+    }
+
+    /** Waits for a line of the log, which may appear later than the response that it belongs to. */
+    public void awaitLine(Predicate<String> line) {
+        await().atMost(Timeouts.EVENT).untilAsserted(() -> assertThat(output()).anyMatch(line));
     }
 
     /** Waits for the process to end by itself. */

@@ -139,7 +139,7 @@ class SdkIT {
             first.stop();
             try (RosterProcess second = RosterProcess.startOn(first.port())) {
                 await().atMost(Timeouts.EVENT).until(() -> !last(events).isStale() && events.size() > before);
-                assertThat(second.output()).anyMatch(line -> line.contains(" connected over native"));
+                second.awaitLine(line -> line.contains(" connected over native"));
             }
             assertThat(events.subList(before, events.size()))
                     .allSatisfy(event -> assertThat(event.instances()).isNotEmpty());

@@ -84,10 +84,9 @@ class SecuredIT {
             assertThatExceptionOfType(RosterException.class)
                     .isThrownBy(() -> client.getAllInstances("orders"))
                     .withMessageContaining("developer may not READ");
-            assertThat(server.output())
-                    .anyMatch(line -> line.contains("audit")
-                            && line.contains("REFUSED caller=developer from=127.0.0.1:")
-                            && line.contains("action=RegisterInstances"));
+            server.awaitLine(line -> line.contains("audit")
+                    && line.contains("REFUSED caller=developer from=127.0.0.1:")
+                    && line.contains("action=RegisterInstances"));
         }
     }
 
@@ -168,8 +167,7 @@ class SecuredIT {
     @Test
     void theInsecureOptionAllowsANonLoopbackAddress() {
         try (RosterProcess open = RosterProcess.start("--bind", "0.0.0.0", "--insecure")) {
-            assertThat(open.output())
-                    .anyMatch(line -> line.contains("client that can reach 0.0.0.0 may do everything"));
+            open.awaitLine(line -> line.contains("client that can reach 0.0.0.0 may do everything"));
         }
     }
 
