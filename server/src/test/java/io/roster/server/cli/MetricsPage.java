@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 /** Generates {@code metrics.md} from what a running server exposes. */
 final class MetricsPage {
 
-    private static final Path SOURCE = Path.of("src/main/java/io/roster/server/telemetry/Metrics.java");
+    private static final Path SOURCE = Path.of("src/main/java/io/roster/server/admin/metrics/Metrics.java");
 
     /** The values of these labels depend on the deployment and its traffic. */
     private static final Set<String> OPEN_LABELS = Set.of("member", "version", "command");
