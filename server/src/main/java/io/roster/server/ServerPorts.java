@@ -50,8 +50,10 @@ final class ServerPorts {
         UnreadResponses unread = limits.unreadResponses();
         PlainTextClients plainText = new PlainTextClients();
         PlainTextClients allowed = config.isOn(Setting.ALLOW_PLAIN_TEXT) ? plainText : null;
-        PortConfig mainPort = new PortConfig(address(config.port()), base.tls(), allowed, limits.mainPort(unread));
-        PortConfig grpcPort = new PortConfig(address(config.grpcPort()), base.tls(), allowed, limits.grpcPort(unread));
+        PortConfig mainPort = new PortConfig(
+                address(config.port()), base.tls(), allowed, limits.mainPort(unread), config.trustedProxies());
+        PortConfig grpcPort = new PortConfig(
+                address(config.grpcPort()), base.tls(), allowed, limits.grpcPort(unread), config.trustedProxies());
         info = new ServerInfo(
                 new ServerIdentity(UUID.randomUUID().toString(), ServerVersion.text()),
                 limits.shownIn(config.shown()),

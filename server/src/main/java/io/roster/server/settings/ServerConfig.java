@@ -13,6 +13,7 @@ import io.roster.server.core.model.SelfPreservationLimits;
 import io.roster.server.health.probe.CheckSettings;
 import io.roster.server.security.TokenKey;
 import io.roster.server.security.tls.TlsFiles;
+import io.roster.server.transport.TrustedProxies;
 import io.roster.server.transport.grpc.ConnectRateLimiter;
 import io.roster.server.transport.grpc.StreamLimits;
 import io.roster.server.transport.http.CorsOrigins;
@@ -47,6 +48,7 @@ public final class ServerConfig {
         values.share(Setting.PRINCIPAL_SHARE);
         contextPath();
         corsOrigins();
+        trustedProxies();
         dns().answers();
         this.limits = new Limits(
                 values.count(Setting.MAX_NAMESPACE_LENGTH),
@@ -359,6 +361,15 @@ public final class ServerConfig {
                 (int) values.number(Setting.MAX_HTTP_BODY_BYTES),
                 values.number(Setting.HTTP_IDLE_TIMEOUT),
                 corsOrigins());
+    }
+
+    public TrustedProxies trustedProxies() {
+        String text = values.text(Setting.TRUSTED_PROXIES);
+        TrustedProxies proxies = TrustedProxies.parse(text);
+        if (proxies == null) {
+            throw ConfigException.of(Setting.TRUSTED_PROXIES, text, Setting.TRUSTED_PROXIES.range());
+        }
+        return proxies;
     }
 
     private CorsOrigins corsOrigins() {

@@ -475,6 +475,13 @@ public enum Setting {
             "false",
             ValueType.BOOLEAN,
             "Also accept plaintext clients while TLS is on, such as during a migration. The console " + "lists them."),
+    TRUSTED_PROXIES(
+            Group.SECURITY,
+            "",
+            "none",
+            ValueType.text("NETWORKS", "comma-separated addresses or networks such as 10.0.0.5,10.9.0.0/24"),
+            "Proxies and load balancers that name their clients with X-Forwarded-For, X-Real-IP or the PROXY protocol."
+                    + " List a TCP proxy only if it sends the PROXY header, or its clients can forge their addresses."),
     TOKEN_KEY(
             Group.SECURITY,
             "",

@@ -50,14 +50,27 @@ public final class ConnectionLimit {
      *     #leave} in both cases.
      */
     public boolean enter(InetAddress from, BooleanSupplier makeRoom) {
+        return enter(from, false, makeRoom);
+    }
+
+    /** The same for a peer that may be a trusted proxy, which has no limit for its address. */
+    public boolean enter(InetAddress from, boolean isProxy, BooleanSupplier makeRoom) {
         opened.increment();
-        if (byAddress.merge(ClientNetwork.of(from), 1, Integer::sum) > maxPerAddress) {
+        if (!isProxy && !enterAddress(from)) {
             connections.incrementAndGet();
-            reject(from, "connections-per-address", maxPerAddress);
             return false;
         }
         if (connections.incrementAndGet() > max && !makeRoom.getAsBoolean()) {
             reject(from, setting, max);
+            return false;
+        }
+        return true;
+    }
+
+    /** Counts a proxy's connection for its client; false if that has too many. {@link #leaveAddress} must follow. */
+    public boolean enterAddress(InetAddress from) {
+        if (byAddress.merge(ClientNetwork.of(from), 1, Integer::sum) > maxPerAddress) {
+            reject(from, "connections-per-address", maxPerAddress);
             return false;
         }
         return true;
@@ -69,7 +82,17 @@ public final class ConnectionLimit {
 
     /** Removes a closed connection from the count. */
     public void leave(InetAddress from) {
+        leave(from, false);
+    }
+
+    public void leave(InetAddress from, boolean isProxy) {
         connections.decrementAndGet();
+        if (!isProxy) {
+            leaveAddress(from);
+        }
+    }
+
+    public void leaveAddress(InetAddress from) {
         byAddress.computeIfPresent(ClientNetwork.of(from), (address, held) -> held == 1 ? null : held - 1);
     }
 

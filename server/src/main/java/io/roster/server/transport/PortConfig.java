@@ -16,4 +16,14 @@ public record PortConfig(
         InetSocketAddress address,
         @Nullable ServerTls tls,
         @Nullable PlainTextClients plainText,
-        PortLimits limits) {}
+        PortLimits limits,
+        TrustedProxies proxies) {
+    /** A port that trusts no proxy. */
+    public PortConfig(
+            InetSocketAddress address,
+            @Nullable ServerTls tls,
+            @Nullable PlainTextClients plainText,
+            PortLimits limits) {
+        this(address, tls, plainText, limits, TrustedProxies.NONE);
+    }
+}

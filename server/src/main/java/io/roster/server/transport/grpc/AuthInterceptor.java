@@ -3,7 +3,6 @@
 package io.roster.server.transport.grpc;
 
 import io.grpc.Attributes;
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -45,7 +44,8 @@ record AuthInterceptor(AccessControl access, Permission permission) implements S
             GrpcErrors.close(call, refusal);
             return new ServerCall.Listener<>() {};
         }
-        return next.startCall(principal == null ? call : new Authenticated<>(call, principal), headers);
+        return next.startCall(
+                principal == null ? call : new AttributedCall<>(call, CallerAttributes.PRINCIPAL, principal), headers);
     }
 
     private @Nullable Principal principal(Attributes call, Metadata headers, String method) {
@@ -55,23 +55,5 @@ record AuthInterceptor(AccessControl access, Permission permission) implements S
             return certificate == null ? null : access.authenticateCertificate(certificate);
         }
         return access.authenticateToken(token, PeerAddress.of(call).address(), method);
-    }
-
-    /** A call whose caller is known. */
-    private static final class Authenticated<Q, R> extends SimpleForwardingServerCall<Q, R> {
-
-        private final Attributes attributes;
-
-        Authenticated(ServerCall<Q, R> call, Principal principal) {
-            super(call);
-            this.attributes = call.getAttributes().toBuilder()
-                    .set(CallerAttributes.PRINCIPAL, principal)
-                    .build();
-        }
-
-        @Override
-        public Attributes getAttributes() {
-            return attributes;
-        }
     }
 }

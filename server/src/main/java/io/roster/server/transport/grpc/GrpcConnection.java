@@ -8,9 +8,11 @@ import io.grpc.ServerTransportFilter;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.roster.server.transport.UnreadResponses;
 import io.roster.server.transport.netty.Connections;
 import io.roster.server.transport.netty.NewConnections;
+import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -78,19 +80,21 @@ public final class GrpcConnection extends ChannelInboundHandlerAdapter {
 
         @Override
         public Attributes transportReady(Attributes transport) {
-            Channel channel = fresh.find(transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+            Channel channel = fresh.find(
+                    transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), transport.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR));
             GrpcConnection connection = new GrpcConnection(unread, fresh, channel);
+            Attributes.Builder all = transport.toBuilder().set(KEY, connection);
             if (channel != null) {
                 keepAlive.add(connection, channel);
+                all.set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, Connections.client(channel));
             }
             SSLSession session = channel == null ? null : Connections.session(channel);
-            Attributes.Builder all = transport.toBuilder().set(KEY, connection);
             return (session == null ? all : all.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, session)).build();
         }
     }
 
     /** The connection of a call. In a server without ports, each call has a connection of its own without limits. */
-    static GrpcConnection of(Attributes call) {
+    public static GrpcConnection of(Attributes call) {
         GrpcConnection connection = call.get(KEY);
         return connection == null
                 ? new GrpcConnection(UnreadResponses.unlimited(), new NewConnections(), null)
@@ -108,6 +112,19 @@ public final class GrpcConnection extends ChannelInboundHandlerAdapter {
         context.fireChannelRead(message);
     }
 
+    /** See {@link Connections#client}; null without a socket. */
+    @Nullable
+    InetSocketAddress client() {
+        return channel == null ? null : Connections.client(channel);
+    }
+
+    /** Whether the client has announced with GOAWAY that it closes the connection. */
+    public boolean isClosedByClient() {
+        Http2ConnectionHandler http2 =
+                channel == null ? null : channel.pipeline().get(Http2ConnectionHandler.class);
+        return http2 != null && http2.connection().goAwayReceived();
+    }
+
     /** Counts how often this was called since the client has last sent something. */
     int countSilence() {
         return ++silence;
@@ -118,7 +135,7 @@ public final class GrpcConnection extends ChannelInboundHandlerAdapter {
         if (!hasCalled) {
             hasCalled = true;
             if (channel != null) {
-                fresh.onCall(channel.remoteAddress());
+                fresh.onCall(channel);
             }
         }
     }
@@ -152,7 +169,7 @@ public final class GrpcConnection extends ChannelInboundHandlerAdapter {
         if (!isUsed) {
             isUsed = true;
             if (channel != null) {
-                fresh.remove(channel.remoteAddress());
+                fresh.remove(channel);
             }
         }
     }

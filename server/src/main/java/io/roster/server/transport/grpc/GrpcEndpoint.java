@@ -85,7 +85,7 @@ public final class GrpcEndpoint implements Http2Server {
                                 service.definition().getServiceDescriptor().getName())
                         .toList(),
                 services.isServing());
-        ServerChannel listener = loops.newListener(port.limits().connections(), fresh);
+        ServerChannel listener = loops.newListener(port.limits().connections(), fresh, port.proxies());
         listener.config().setAutoRead(false);
         if (port.tls() != null) {
             listener.pipeline().addLast(new TlsConnections(TlsContexts.forGrpc(port.tls()), port.plainText(), loops));
@@ -108,6 +108,9 @@ public final class GrpcEndpoint implements Http2Server {
                 .maxRstFramesPerWindow(MAX_RESETS, RESETS_WINDOW_S)
                 .addTransportFilter(
                         new GrpcConnection.Filter(port.limits().unread(), fresh, new KeepAlive(loops.all())));
+        if (!port.proxies().isEmpty()) {
+            builder.intercept(new ForwardedCalls(port.proxies()));
+        }
         services.connections().forEach(builder::addTransportFilter);
 
         for (ProtectedService service : services.all()) {

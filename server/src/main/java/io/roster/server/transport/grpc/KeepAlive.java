@@ -39,7 +39,7 @@ final class KeepAlive {
 
     /** Checks a connection from now on, until it is closed. Called on its loop. */
     void add(GrpcConnection connection, Channel channel) {
-        ChannelHandlerContext http2 = channel.pipeline().context(Http2ConnectionHandler.class);
+        ChannelHandlerContext http2 = Connections.grpcHandler(channel);
         for (LoopConnections checked : loops) {
             if (http2 != null && checked.loop.inLoop()) {
                 channel.pipeline().addBefore(http2.name(), null, connection);

@@ -47,6 +47,7 @@ public final class Exchange {
     private final HttpConnection connection;
     private final RequestHandler handler;
     private final HttpRequest head;
+    private final InetSocketAddress peer;
     private final ResponseWriter response;
 
     /** These are set by one thread after the other, before the route's call, and not afterwards. */
@@ -63,6 +64,7 @@ public final class Exchange {
         this.connection = connection;
         this.handler = handler;
         this.head = head;
+        this.peer = handler.proxies().clientOf(Connections.client(connection.channel()), head.headers()::getAll);
         this.response = new ResponseWriter(connection);
         this.executor = handler.workers();
     }
@@ -222,9 +224,9 @@ public final class Exchange {
         return (InetSocketAddress) connection.channel().localAddress();
     }
 
-    /** The client's address on the connection. Headers such as X-Forwarded-For are ignored. */
+    /** The trusted address: the peer of the connection, or the client that a trusted proxy names. */
     public InetSocketAddress peer() {
-        return (InetSocketAddress) connection.channel().remoteAddress();
+        return peer;
     }
 
     /** The name of the client library, or empty. */

@@ -13,6 +13,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
+import io.roster.server.transport.netty.Connections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -33,10 +34,11 @@ final class Http2Requests extends Http2FrameListenerDecorator {
 
     /** @param open adds the handlers to the channel of a request; false if it is refused */
     static void addTo(Channel connection, Predicate<Channel> open) {
-        Http2ConnectionHandler http2 = connection.pipeline().get(Http2ConnectionHandler.class);
-        if (http2 == null) {
+        ChannelHandlerContext found = Connections.grpcHandler(connection);
+        if (found == null) {
             return;
         }
+        Http2ConnectionHandler http2 = (Http2ConnectionHandler) found.handler();
         Http2Requests all = new Http2Requests(http2, open);
         http2.decoder().frameListener(all);
         http2.connection().addListener(new Http2ConnectionAdapter() {

@@ -79,7 +79,7 @@ public final class HttpEndpoint implements AutoCloseable {
                 new AuthFilter(access),
                 new BrowserPolicy(limits.origins(), port.address(), access.isOn()),
                 limits,
-                port.limits(),
+                port,
                 workers);
         ChannelFuture binding = new ServerBootstrap()
                 .group(loops.group())
@@ -104,7 +104,7 @@ public final class HttpEndpoint implements AutoCloseable {
     }
 
     private static ServerChannel newListener(NettyEventLoops loops, PortConfig port) {
-        ServerChannel listener = loops.newListener(port.limits().connections(), new NewConnections());
+        ServerChannel listener = loops.newListener(port.limits().connections(), new NewConnections(), port.proxies());
         listener.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
             @Override
             public void channelRead(ChannelHandlerContext context, Object accepted) {

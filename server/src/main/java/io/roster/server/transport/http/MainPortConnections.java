@@ -17,7 +17,6 @@ import io.roster.server.transport.netty.Http2Server;
 import io.roster.server.transport.netty.TlsContexts;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,14 +80,15 @@ final class MainPortConnections extends ChannelInitializer<Channel> {
 
     /** A request over HTTP/2 is served and limited like a connection with one request. Returns false if there are too many. */
     private boolean open(Channel connection, Channel stream) {
-        InetAddress from = ((InetSocketAddress) connection.remoteAddress()).getAddress();
+        InetAddress from = Connections.client(connection).getAddress();
+        boolean isProxy = port.proxies().contains(from);
         ConnectionLimit limit = port.limits().connections();
         Connections.whenLeft(stream, () -> {
             connections.leave();
-            limit.leave(from);
+            limit.leave(from, isProxy);
         });
         boolean hasRoom = connections.enter();
-        if (!limit.enter(from, () -> false) || !hasRoom) {
+        if (!limit.enter(from, isProxy, () -> false) || !hasRoom) {
             return false;
         }
         http2.onRequest(connection);

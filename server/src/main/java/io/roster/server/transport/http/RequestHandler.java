@@ -10,7 +10,9 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.TooLongHttpLineException;
 import io.roster.server.security.Permission;
+import io.roster.server.transport.PortConfig;
 import io.roster.server.transport.PortLimits;
+import io.roster.server.transport.TrustedProxies;
 import io.roster.server.transport.UnreadResponses;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -29,6 +31,7 @@ final class RequestHandler {
     private final BrowserPolicy browsers;
     private final HttpLimits limits;
     private final PortLimits portLimits;
+    private final TrustedProxies proxies;
     private final Executor workers;
     private volatile @Nullable Router router;
 
@@ -44,18 +47,23 @@ final class RequestHandler {
             AuthFilter filter,
             BrowserPolicy browsers,
             HttpLimits limits,
-            PortLimits portLimits,
+            PortConfig port,
             Executor workers) {
         this.newRouter = newRouter;
         this.filter = filter;
         this.browsers = browsers;
         this.limits = limits;
-        this.portLimits = portLimits;
+        this.portLimits = port.limits();
+        this.proxies = port.proxies();
         this.workers = workers;
     }
 
     Executor workers() {
         return workers;
+    }
+
+    TrustedProxies proxies() {
+        return proxies;
     }
 
     long idleMs() {

@@ -5,21 +5,62 @@ package io.roster.server.transport.netty;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.socket.DuplexChannel;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.util.AttributeKey;
+import java.net.InetSocketAddress;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What all ports do with their connections. Thread: any. */
 public final class Connections {
 
     private static final AttributeKey<CompletableFuture<Void>> LEFT = AttributeKey.valueOf("left");
 
+    private static final AttributeKey<InetSocketAddress> CLIENT = AttributeKey.valueOf("client");
+    private static final Logger log = LoggerFactory.getLogger(Connections.class);
+
     private Connections() {}
+
+    /** The address in the PROXY header of a connection, or of that of an HTTP/2 stream; without one, its peer. */
+    public static InetSocketAddress client(Channel channel) {
+        Channel connection = socket(channel);
+        return connection.hasAttr(CLIENT)
+                ? connection.attr(CLIENT).get()
+                : (InetSocketAddress) connection.remoteAddress();
+    }
+
+    static void client(Channel connection, InetSocketAddress client) {
+        connection.attr(CLIENT).set(client);
+    }
+
+    private static Channel socket(Channel channel) {
+        return channel instanceof DuplexChannel || channel.parent() == null ? channel : channel.parent();
+    }
+
+    /**
+     * Finds gRPC's handler, on which keepalive pings and plain HTTP/2 requests depend. gRPC does not promise that it is
+     * in the pipeline.
+     *
+     * @return null if it is missing; the connection is closed then
+     */
+    public static @Nullable ChannelHandlerContext grpcHandler(Channel connection) {
+        ChannelHandlerContext http2 = connection.pipeline().context(Http2ConnectionHandler.class);
+        if (http2 == null && connection.isOpen()) {
+            log.error(
+                    "{} is disconnected: gRPC's HTTP/2 handler is not among {} (expected: a compatible grpc-netty)",
+                    connection.remoteAddress(),
+                    connection.pipeline().names());
+            closeNow(connection);
+        }
+        return http2;
+    }
 
     /**
      * Closes a connection at once. gRPC's own way to close would first wait until the client has read all its messages,
@@ -45,8 +86,7 @@ public final class Connections {
 
     /** The TLS session of a connection, or of that of an HTTP/2 stream; null for plain text. */
     public static @Nullable SSLSession session(Channel channel) {
-        Channel connection = channel instanceof DuplexChannel || channel.parent() == null ? channel : channel.parent();
-        SslHandler tls = connection.pipeline().get(SslHandler.class);
+        SslHandler tls = socket(channel).pipeline().get(SslHandler.class);
         return tls == null ? null : tls.engine().getSession();
     }
 

@@ -23,6 +23,7 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import io.roster.server.transport.ConnectionLimit;
+import io.roster.server.transport.TrustedProxies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
@@ -88,8 +89,13 @@ public final class NettyEventLoops implements AutoCloseable {
      * @param fresh gets each accepted connection
      */
     public ServerChannel newListener(ConnectionLimit limit, NewConnections fresh) {
+        return newListener(limit, fresh, TrustedProxies.NONE);
+    }
+
+    /** The same for a port that accepts the PROXY protocol from these proxies. */
+    public ServerChannel newListener(ConnectionLimit limit, NewConnections fresh, TrustedProxies proxies) {
         ServerChannel listener = epoll ? new EpollServerSocketChannel() : new NioServerSocketChannel();
-        listener.pipeline().addFirst(new ConnectionLimitHandler(limit, fresh));
+        listener.pipeline().addFirst(new ConnectionLimitHandler(limit, fresh, proxies));
         return listener;
     }
 

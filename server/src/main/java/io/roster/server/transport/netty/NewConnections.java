@@ -18,7 +18,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NewConnections {
 
-    private final Map<SocketAddress, NewConnection> byAddress = new LinkedHashMap<>();
+    private final Map<Ends, NewConnection> byAddress = new LinkedHashMap<>();
+
+    /** A busy proxy may connect to both ports of the server from the same port. */
+    private record Ends(
+            @Nullable SocketAddress remote, @Nullable SocketAddress local) {
+        static Ends of(Channel connection) {
+            return new Ends(connection.remoteAddress(), connection.localAddress());
+        }
+    }
 
     private static final class NewConnection {
 
@@ -31,27 +39,27 @@ public final class NewConnections {
         }
     }
 
-    synchronized void add(SocketAddress client, Channel connection) {
-        byAddress.put(client, new NewConnection(connection));
+    synchronized void add(Channel connection) {
+        byAddress.put(Ends.of(connection), new NewConnection(connection));
     }
 
     /** The connection of a client that has not made an authorized call yet, or null. */
-    public synchronized @Nullable Channel find(@Nullable SocketAddress client) {
-        NewConnection found = client == null ? null : byAddress.get(client);
+    public synchronized @Nullable Channel find(@Nullable SocketAddress remote, @Nullable SocketAddress local) {
+        NewConnection found = byAddress.get(new Ends(remote, local));
         return found == null ? null : found.channel;
     }
 
     /** A connection has made a call that needs no credentials. */
-    public synchronized void onCall(SocketAddress client) {
-        NewConnection found = byAddress.get(client);
+    public synchronized void onCall(Channel connection) {
+        NewConnection found = byAddress.get(Ends.of(connection));
         if (found != null) {
             found.hasCalled = true;
         }
     }
 
     /** A connection has made an authorized call or has ended. */
-    public synchronized void remove(SocketAddress client) {
-        byAddress.remove(client);
+    public synchronized void remove(Channel connection) {
+        byAddress.remove(Ends.of(connection));
     }
 
     /** Closes the connections that have been open for this time and have made no call. */

@@ -17,7 +17,6 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.roster.server.security.tls.ServerTls;
 import io.roster.server.transport.PlainTextClients;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
@@ -51,11 +50,10 @@ public final class TlsContexts {
         return new OptionalSslHandler(tls) {
             @Override
             protected @Nullable ChannelHandler newNonSslHandler(ChannelHandlerContext context) {
-                if (connection.remoteAddress() instanceof InetSocketAddress peer) {
-                    String host = InetAddresses.toAddrString(peer.getAddress());
-                    plainText.onConnect(host);
-                    var unused = connection.closeFuture().addListener(end -> plainText.onDisconnect(host));
-                }
+                String host = InetAddresses.toAddrString(
+                        Connections.client(connection).getAddress());
+                plainText.onConnect(host);
+                var unused = connection.closeFuture().addListener(end -> plainText.onDisconnect(host));
                 return null;
             }
         };
