@@ -14,6 +14,7 @@ export const chinese = {
   'Add a permission': '添加权限',
   'Add a server': '添加服务器',
   'Address': '地址',
+  '{0} via {1}': '{0}（经由 {1}）',
   'Address of its cluster port': '集群端口地址',
   'Address rules': '地址规则',
   'Addresses that may be wrong': '可能有误的地址',

@@ -7,6 +7,8 @@ import { clock, count, duration, t } from './text.js';
 
 const PAGE = 100;
 
+const clientAddress = (client) => (client.reportedIp ? t('{0} via {1}', client.reportedIp, client.address) : client.address);
+
 export function Clients() {
   const filter = useFilter();
   const { data, error } = useCall('Operator/ListClients', { pageSize: PAGE, pageToken: filter.after, allServers: true }, 'tick');
@@ -14,6 +16,7 @@ export function Clients() {
   return html`<div class="head"><h1>${t('Clients')}</h1></div><section class="card"><${Failure} error=${error} />
     ${data && html`<${Table} caption=${t('Clients')} rows=${rows} empty=${t('There is no client.')} columns=${[
       [t('Client'), (row) => html`<a class="mono" href=${`#/client/${encodeURIComponent(row.clientId)}`}>${row.clientId}</a>`],
+      [t('Address'), (row) => html`<span class="mono">${clientAddress(row)}</span>`],
       [t('Application'), (row) => row.app],
       [t('Protocol'), (row) => row.protocol],
       [t('Library'), (row) => row.sdk],
@@ -32,7 +35,7 @@ export function Client({ path }) {
   const subscriptions = (data?.subscriptions ?? []).map((each, index) => ({ ...each, key: index }));
   return html`<div class="head"><h1 class="mono">${path[0]}</h1></div><${Failure} error=${error} />
     ${data && html`<section class="card"><dl>
-        <dt>${t('Address')}</dt><dd>${client.address}</dd>
+        <dt>${t('Address')}</dt><dd>${clientAddress(client)}</dd>
         <dt>${t('Application')}</dt><dd>${client.app || '-'}</dd>
         <dt>${t('Library')}</dt><dd>${client.sdk || '-'}</dd>
         <dt>${t('Protocol')}</dt><dd>${client.protocol}</dd>

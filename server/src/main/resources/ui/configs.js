@@ -228,7 +228,8 @@ function Editor({ id, current }) {
 const ruleText = ({ addresses, tag, label, percent } = {}) => (addresses ? t('addresses {0}', addresses)
   : tag ? t('tag {0}', tag) : label ? t('label {0}', label) : t('{0} % of all clients', percent ?? 0));
 
-const listenerAddress = (row) => (row.port ? address({ ip: row.address, port: row.port }) : row.address);
+const connectedFrom = (row) => (row.port ? address({ ip: row.address, port: row.port }) : row.address);
+const listenerAddress = (row) => (row.reportedIp ? t('{0} via {1}', row.reportedIp, connectedFrom(row)) : connectedFrom(row));
 
 /** Publishes the content in the editor for some clients only, and shows before whom it will reach. */
 function Gray({ published }) {
@@ -239,7 +240,7 @@ function Gray({ published }) {
   const { data, error } = useCall('Config/ListListeners', value || kind !== 'percent' ? { key: published.key, rule } : null, 'tick');
   const listeners = data?.listeners ?? [];
   const reached = listeners.filter((each) => each.reached);
-  const offered = { label: listeners.filter((each) => each.app).map((each) => `app=${each.app}`), addresses: listeners.map((each) => each.address) };
+  const offered = { label: listeners.filter((each) => each.app).map((each) => `app=${each.app}`), addresses: listeners.map((each) => each.reportedIp ?? each.address) };
   const submit = ({ gray }) => call('Config/Publish', { ...published, gray, rule });
   const limits = { percent: { type: 'number', min: 0, max: 100 }, label: { pattern: '.+=.+' } };
   return html`<details><summary>${t('Gray release to selected clients')}</summary>

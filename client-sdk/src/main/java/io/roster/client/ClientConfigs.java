@@ -77,6 +77,7 @@ final class ClientConfigs implements Configs {
             GetConfigRequest request = GetConfigRequest.newBuilder()
                     .setKey(ConfigMessages.key(name))
                     .putAllLabels(labels)
+                    .setClientIp(session.hello().getClientIp())
                     .build();
             request(
                     session,

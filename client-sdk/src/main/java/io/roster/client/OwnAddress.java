@@ -18,11 +18,27 @@ final class OwnAddress {
     private static final Logger log = LoggerFactory.getLogger(OwnAddress.class);
 
     /** An address of a network interface that is up. */
-    record Candidate(int index, String device, InetAddress address) {}
+    record Candidate(int index, String device, InetAddress address) {
+        /** Others do not know the scope of an IPv6 address. */
+        String ip() {
+            return address.getHostAddress().split("%", 2)[0];
+        }
+    }
 
     private OwnAddress() {}
 
     static String find() {
+        Candidate chosen = choose(candidates());
+        log.info("this program's address is {}, of interface {}", chosen.ip(), chosen.device());
+        return chosen.ip();
+    }
+
+    /** The same for the handshake, where the choice is not worth a log line. */
+    static String reported() {
+        return choose(candidates()).ip();
+    }
+
+    private static List<Candidate> candidates() {
         List<Candidate> all = new ArrayList<>();
         try {
             for (NetworkInterface device : Collections.list(NetworkInterface.getNetworkInterfaces())) {
@@ -34,11 +50,7 @@ final class OwnAddress {
         } catch (SocketException unreadable) {
             log.warn("cannot list the network interfaces: {}", unreadable.getMessage());
         }
-        Candidate chosen = choose(all);
-        // Others do not know the scope of an IPv6 address.
-        String ip = chosen.address().getHostAddress().split("%", 2)[0];
-        log.info("this program's address is {}, of interface {}", ip, chosen.device());
-        return ip;
+        return all;
     }
 
     static Candidate choose(List<Candidate> all) {

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
@@ -49,6 +50,11 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  */
 public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry, Closeable {
+
+    /** The PID alone is not unique: in containers it is often 1. */
+    private static final String PROCESS = ProcessHandle.current().pid() + "-"
+            + Long.toHexString(ThreadLocalRandom.current().nextLong());
+
     private static final Logger log = LoggerFactory.getLogger(RosterClient.class);
 
     private final ClientSettings settings;
@@ -258,6 +264,8 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
                                 : ClientKind.CLIENT_KIND_IP_PORT)
                 .setNamespace(settings.namespace())
                 .setApp(settings.app())
+                .setClientIp(OwnAddress.reported())
+                .setProcess(PROCESS)
                 .setSdkName("roster-java")
                 .setSdkVersion(version == null ? "" : version)
                 .putAllLabels(settings.labels())

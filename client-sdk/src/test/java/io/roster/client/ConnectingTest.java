@@ -42,6 +42,8 @@ final class ConnectingTest {
         assertThat(hello.getProtocolVersion()).isEqualTo(1);
         assertThat(hello.getClientKind()).isEqualTo(ClientKind.CLIENT_KIND_CONNECTION);
         assertThat(hello.getApp()).isEqualTo("shop");
+        assertThat(hello.getClientIp()).isEqualTo(OwnAddress.find());
+        assertThat(hello.getProcess()).startsWith(ProcessHandle.current().pid() + "-");
         assertThat(hello.getNamespace()).isEqualTo("blue");
         assertThat(hello.getLabelsMap()).containsEntry("zone", "z1");
         assertThat(hello.getAcceptsParts()).isTrue();

@@ -45,4 +45,9 @@ public record ClientHosts(String trusted, String reported) {
         String found = lookup.apply(own());
         return found.isEmpty() && !reported.isEmpty() ? lookup.apply(trusted) : found;
     }
+
+    @Override
+    public String toString() {
+        return reported.isEmpty() ? trusted : reported + " via " + trusted;
+    }
 }

@@ -3,6 +3,7 @@
 package io.roster.server.config;
 
 import com.google.common.collect.Iterables;
+import io.roster.server.client.ClientHosts;
 import io.roster.server.core.model.Digest;
 import java.util.List;
 import java.util.Map;
@@ -43,10 +44,15 @@ public record ConfigEntry(
                 version.digest().sha256Text()));
     }
 
-    /** The version for a client, or null. */
+    /** The version for a client that reports no address, or null. */
     public @Nullable ConfigVersion versionFor(String address, Map<String, String> labels) {
+        return versionFor(ClientHosts.of(address), labels);
+    }
+
+    /** The version for a client, or null. */
+    public @Nullable ConfigVersion versionFor(ClientHosts hosts, Map<String, String> labels) {
         for (GrayVersion gray : grays) {
-            if (gray.rule().matches(key, address, labels)) {
+            if (gray.rule().matches(key, hosts, labels)) {
                 return gray.version();
             }
         }

@@ -3,6 +3,7 @@
 package io.roster.server.config;
 
 import com.google.common.base.Splitter;
+import io.roster.server.client.ClientHosts;
 import io.roster.server.core.model.IpNetwork;
 import java.net.InetAddress;
 import java.util.Arrays;
@@ -103,14 +104,12 @@ public final class GrayRule {
     /**
      * Whether a client gets the gray version.
      *
-     * @param address its address without the port
+     * @param hosts a list may name either address; a share depends on both, since clients can have one in common
      * @param labels the labels that the client has sent
      */
-    public boolean matches(ConfigKey key, String address, Map<String, String> labels) {
+    public boolean matches(ConfigKey key, ClientHosts hosts, Map<String, String> labels) {
         return switch (kind) {
-            case ADDRESS ->
-                Arrays.binarySearch(addresses, address.hashCode()) >= 0
-                        && (',' + list + ',').contains(',' + address + ',');
+            case ADDRESS -> isListed(hosts.own()) || isListed(hosts.trusted());
             case TAG -> expression.equals(labels.get(TAG_LABEL));
             case LABEL -> {
                 String value = label.isEmpty() ? null : labels.get(label);
@@ -118,8 +117,13 @@ public final class GrayRule {
                         && value.length() == expression.length() - label.length() - 1
                         && expression.endsWith(value);
             }
-            case PERCENT -> share(key + "/" + address) < percent();
+            case PERCENT -> share(key + "/" + hosts.trusted() + hosts.reported()) < percent();
         };
+    }
+
+    private boolean isListed(String address) {
+        return Arrays.binarySearch(addresses, address.hashCode()) >= 0
+                && (',' + list + ',').contains(',' + address + ',');
     }
 
     /** A number from 0 to 99 that is always the same for a text, and evenly distributed over texts. */

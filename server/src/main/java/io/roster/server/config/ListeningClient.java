@@ -2,13 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import io.roster.server.client.ClientHosts;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A client that listens to a configuration, and what it has of it.
  *
- * @param address without the port
+ * @param process the ID that its process reports, or empty
  * @param app the application; empty if the client has not sent it
  * @param revision the version that it has; 0 if it has none, or an unknown one
  * @param md5 the digest of the content that it has; empty if it has none, or if it is not known
@@ -16,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @param isCurrent whether it has the version that it should have
  */
 public record ListeningClient(
-        String address,
+        ClientHosts hosts,
         int port,
+        String process,
         String app,
         Map<String, String> labels,
         long revision,
@@ -33,7 +35,7 @@ public record ListeningClient(
      * @param md5 empty if the client has none
      */
     public static ListeningClient of(
-            String address,
+            ClientHosts hosts,
             int port,
             String app,
             Map<String, String> labels,
@@ -42,8 +44,9 @@ public record ListeningClient(
             String md5) {
         String wantedMd5 = wanted == null ? "" : wanted.digest().md5Text();
         return new ListeningClient(
-                address,
+                hosts,
                 port,
+                "",
                 app,
                 labels,
                 wanted != null && wantedMd5.equals(md5)

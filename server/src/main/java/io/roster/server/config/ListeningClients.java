@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import io.roster.server.client.ClientHosts;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Futures;
 import java.util.ArrayList;
@@ -46,8 +47,7 @@ public final class ListeningClients implements ConfigListener {
         /** For metrics: {@code roster}, {@code nacos-grpc} or {@code http}. */
         String protocol();
 
-        /** The address without the port. */
-        String address();
+        ClientHosts hosts();
 
         /** The version that the client has; null if operators no longer see the client. */
         @Nullable
@@ -154,8 +154,9 @@ public final class ListeningClients implements ConfigListener {
                 key,
                 (client, md5) -> Optional.ofNullable(client.describe(key, md5))
                         .ifPresent((client.isAbsent() ? absent : present)::add));
-        Set<String> addresses = present.stream().map(ListeningClient::address).collect(Collectors.toSet());
-        absent.stream().filter(client -> !addresses.contains(client.address())).forEach(present::add);
+        Set<ClientHosts> addresses =
+                present.stream().map(ListeningClient::hosts).collect(Collectors.toSet());
+        absent.stream().filter(client -> !addresses.contains(client.hosts())).forEach(present::add);
         return present;
     }
 
@@ -167,8 +168,8 @@ public final class ListeningClients implements ConfigListener {
      * @param key a configuration that the reports should contain as the clients have it; null for none
      */
     public CompletableFuture<Map<String, String>> reports(String address, @Nullable ConfigKey key) {
-        Stream<Waiter> asked = all().filter(client ->
-                        client.notifiedOn() != null && client.address().equals(address))
+        Stream<Waiter> asked = all().filter(
+                        client -> client.notifiedOn() != null && client.hosts().contains(address))
                 .distinct()
                 .limit(MAX_REPORTS);
         return Futures.all(asked.map(client -> client.report(key)).toList()).thenApply(answers -> {
@@ -183,7 +184,7 @@ public final class ListeningClients implements ConfigListener {
         Map<ConfigKey, ListeningClient> found = new HashMap<>();
         for (ConfigKey key : byKey.keySet()) {
             of(key).stream()
-                    .filter(client -> client.address().equals(address))
+                    .filter(client -> client.hosts().contains(address))
                     .forEach(client -> found.put(key, client));
         }
         return found;

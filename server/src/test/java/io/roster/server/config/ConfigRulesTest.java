@@ -4,6 +4,7 @@ package io.roster.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.server.client.ClientHosts;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +26,7 @@ class ConfigRulesTest {
     void aRuleMayHaveHostNamesBesideItsAddresses() {
         GrayRule rule = ConfigRules.gray("beta", GrayRule.addresses("web-1,10.0.0.1"));
 
-        assertThat(rule.matches(new ConfigKey("public", "G", "a"), "10.0.0.1", Map.of()))
+        assertThat(rule.matches(new ConfigKey("public", "G", "a"), ClientHosts.of("10.0.0.1"), Map.of()))
                 .isTrue();
     }
 }

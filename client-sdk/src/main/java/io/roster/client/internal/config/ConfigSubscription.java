@@ -110,7 +110,9 @@ final class ConfigSubscription {
                         .setGroup(name.group())
                         .setDataId(name.dataId()))
                 .setAfterRevision(revision)
+                .setProcess(session.hello().getProcess())
                 .putAllLabels(labels)
+                .setClientIp(session.hello().getClientIp())
                 .build();
         stream = session.stream(
                 ConfigGrpc.getWatchMethod(),
@@ -153,6 +155,7 @@ final class ConfigSubscription {
                 GetConfigRequest.newBuilder()
                         .setKey(ConfigMessages.key(name))
                         .putAllLabels(labels)
+                        .setClientIp(session.hello().getClientIp())
                         .build(),
                 GET_TIMEOUT_MS,
                 found -> {

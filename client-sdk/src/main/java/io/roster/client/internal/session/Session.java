@@ -100,6 +100,7 @@ public final class Session {
     private State state = State.NEW;
     private EventLoop.@Nullable Timer openTimeout;
     private long lastId;
+    private Hello hello = Hello.getDefaultInstance();
     private @Nullable Welcome welcome;
     private boolean isRetired;
     private long awaitedId;
@@ -122,6 +123,7 @@ public final class Session {
      */
     void open(Hello hello, boolean isRetry) {
         assert loop.inLoop();
+        this.hello = hello;
         state = State.OPENING;
         openTimeout = loop.schedule(CONNECT_TIMEOUT_MS, () -> {
             if (isRetry && channel.getState(false) == ConnectivityState.READY) {
@@ -130,20 +132,25 @@ public final class Session {
                 onTimeout(CONNECT_TIMEOUT_MS);
             }
         });
-        login.start(() -> sendHello(hello), this::end);
+        login.start(this::sendHello, this::end);
     }
 
     private void onTimeout(long afterMs) {
         end("no Welcome within " + afterMs + " ms");
     }
 
-    private void sendHello(Hello hello) {
+    private void sendHello() {
         stream.open(server);
         put(ClientMessage.newBuilder().setRequestId(1).setHello(hello).build(), this::onHelloReply);
     }
 
     ServerAddress address() {
         return address;
+    }
+
+    /** What the client has said about itself. */
+    public Hello hello() {
+        return hello;
     }
 
     /** The server's answer to the handshake; empty before it. */

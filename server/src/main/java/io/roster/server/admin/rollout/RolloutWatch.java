@@ -4,6 +4,7 @@ package io.roster.server.admin.rollout;
 
 import com.google.common.collect.Iterables;
 import io.roster.server.admin.configs.ConfigOperations;
+import io.roster.server.client.ClientHosts;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigEntry;
@@ -111,7 +112,7 @@ final class RolloutWatch {
 
     /** The smallest share from this one on that reaches a program: without one, a step would show nothing. */
     private int reaching(int least, Steps steps) {
-        List<String> hosts = programs.hosts(steps.gray());
+        List<ClientHosts> hosts = programs.hosts(steps.gray());
         return IntStream.rangeClosed(least, 100)
                 .filter(percent -> hosts.stream().anyMatch(host -> rule(percent).matches(key, host, Map.of())))
                 .findFirst()

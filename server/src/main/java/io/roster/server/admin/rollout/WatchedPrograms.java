@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.rollout;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
+import io.roster.server.client.ClientHosts;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.GrayVersion;
@@ -44,11 +47,11 @@ final class WatchedPrograms {
     private final Map<Name, Program> programs = new TreeMap<>(Comparator.comparing(Name::toString));
     private long nextSearchMs = Long.MIN_VALUE;
 
-    private record Name(String host, String app) {
+    private record Name(ClientHosts host, String app) {
 
         @Override
         public String toString() {
-            return app.isEmpty() ? host : app + " on " + host;
+            return app.isEmpty() ? host.toString() : app + " on " + host;
         }
     }
 
@@ -92,7 +95,7 @@ final class WatchedPrograms {
             each.isReached = false;
         });
         for (ListeningClient listener : listeners) {
-            Name name = new Name(listener.address(), Applications.isName(listener.app()) ? listener.app() : "");
+            Name name = new Name(listener.hosts(), Applications.isName(listener.app()) ? listener.app() : "");
             Program program = programs.computeIfAbsent(name, first -> new Program());
             program.isListening = true;
             program.seenMs = nowMs;
@@ -151,22 +154,30 @@ final class WatchedPrograms {
 
     /** An instance belongs to the programs on its host, unless the names of their applications differ. */
     private void findInstances() {
-        record Found(String host, String app, Place place) {}
-        Map<String, List<Name>> byHost = programs.keySet().stream().collect(Collectors.groupingBy(Name::host));
+        record Found(List<Name> names, String app, Place place) {}
+        Map<ClientHosts, List<Name>> byClient = programs.keySet().stream().collect(Collectors.groupingBy(Name::host));
+        ListMultimap<String, Name> byIp = ArrayListMultimap.create();
+        for (Name name : programs.keySet()) {
+            byIp.put(name.host().trusted(), name);
+            byIp.put(name.host().reported(), name);
+        }
         List<Found> all = ScannedService.<Found>scan(
                         registry,
                         (service, found) -> service.claims().forEach(claim -> {
                             Instance listed = service.listed(claim);
                             ClientInfo client = claim.client().info();
                             String ip = claim.instance().key().ip();
-                            String host = byHost.containsKey(ip) ? ip : Text.host(client.address());
-                            if (listed != null && listed.isHealthy() && byHost.containsKey(host)) {
-                                found.accept(new Found(host, client.app(), new Place(service.name(), listed.key())));
+                            List<Name> ofClient = byClient.getOrDefault(client.hosts(), List.of());
+                            // Containers on several hosts may have the same address.
+                            boolean isOwn = ip.equals(client.reportedHost()) && !ofClient.isEmpty();
+                            List<Name> names = isOwn || !byIp.containsKey(ip) ? ofClient : byIp.get(ip);
+                            if (listed != null && listed.isHealthy() && !names.isEmpty()) {
+                                found.accept(new Found(names, client.app(), new Place(service.name(), listed.key())));
                             }
                         }))
                 .join();
         for (Found each : all) {
-            for (Name name : byHost.getOrDefault(each.host(), List.of())) {
+            for (Name name : each.names()) {
                 if (name.app().isEmpty()
                         || !Applications.isName(each.app())
                         || name.app().equals(each.app())) {
@@ -177,7 +188,7 @@ final class WatchedPrograms {
     }
 
     /** The hosts of the programs that listen, and that no other gray version has. */
-    List<String> hosts(String gray) {
+    List<ClientHosts> hosts(String gray) {
         return programs.entrySet().stream()
                 .filter(each -> each.getValue().isListening
                         && (each.getValue().gray.isEmpty()

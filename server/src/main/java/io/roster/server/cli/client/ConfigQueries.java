@@ -165,7 +165,10 @@ final class ConfigQueries {
             Table table = new Table("ADDRESS", "APP", "REVISION", "UP TO DATE", "GRAY", "SERVER");
             all.getListenersList()
                     .forEach(each -> table.row(
-                            each.getPort() == 0 ? each.getAddress() : Text.address(each.getAddress(), each.getPort()),
+                            (each.getReportedIp().isEmpty() ? "" : each.getReportedIp() + " via ")
+                                    + (each.getPort() == 0
+                                            ? each.getAddress()
+                                            : Text.address(each.getAddress(), each.getPort())),
                             each.getApp(),
                             each.getRevision(),
                             each.getCurrent() ? "yes" : "no",

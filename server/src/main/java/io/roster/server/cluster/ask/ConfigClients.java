@@ -8,6 +8,7 @@ import io.roster.proto.cluster.v1.ClientReportsResult;
 import io.roster.proto.cluster.v1.ClusterGrpc;
 import io.roster.proto.cluster.v1.ListeningClientsRequest;
 import io.roster.proto.cluster.v1.ListeningClientsResult;
+import io.roster.server.client.ClientHosts;
 import io.roster.server.cluster.copy.Membership;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ListeningClient;
@@ -77,8 +78,9 @@ public final class ConfigClients {
     private static List<ListeningClient> clients(ListeningClientsResult result) {
         return result.getClientsList().stream()
                 .map(each -> new ListeningClient(
-                        each.getAddress(),
+                        new ClientHosts(each.getAddress(), each.getReportedIp()),
                         each.getPort(),
+                        each.getProcess(),
                         each.getApp(),
                         each.getLabelsMap(),
                         each.getRevision(),
@@ -123,7 +125,9 @@ public final class ConfigClients {
             if (request.hasKey()) {
                 own.of(ConfigMapper.key(request.getKey()))
                         .forEach(each -> result.addClientsBuilder()
-                                .setAddress(each.address())
+                                .setAddress(each.hosts().trusted())
+                                .setReportedIp(each.hosts().reported())
+                                .setProcess(each.process())
                                 .setPort(each.port())
                                 .setApp(each.app())
                                 .putAllLabels(each.labels())

@@ -90,15 +90,16 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
         }
         node = Text.shown(newNode.getId());
         ClientInfo info = new ClientInfo(
-                "xds",
-                peer().address(),
-                caller.authenticatedName(),
-                newNode.getCluster(),
-                (newNode.getUserAgentName() + ' ' + newNode.getUserAgentVersion()).strip(),
-                newNode.getLocality().getZone().isEmpty()
-                        ? Map.of()
-                        : Map.of(Zones.KEY, newNode.getLocality().getZone()),
-                System.currentTimeMillis());
+                        "xds",
+                        peer().address(),
+                        caller.authenticatedName(),
+                        newNode.getCluster(),
+                        (newNode.getUserAgentName() + ' ' + newNode.getUserAgentVersion()).strip(),
+                        newNode.getLocality().getZone().isEmpty()
+                                ? Map.of()
+                                : Map.of(Zones.KEY, newNode.getLocality().getZone()),
+                        System.currentTimeMillis())
+                .reporting(reportedIp(node), "");
         String id = "xds/" + peer().address() + '/' + context.serial().incrementAndGet();
         ConnectionBasedClient opened = context.shared().openSubscriber(id, info);
         client = opened;
@@ -107,6 +108,12 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
                 (service, view) -> subscription(DiscoveryType.ENDPOINTS).receipt(service));
         context.streams().add(this);
         context.shared().operator().discoveryClients().add(description);
+    }
+
+    /** A node has no field for its address. Its ID may be one, or have Istio's form {@code type~ip~name~domain}. */
+    private static String reportedIp(String nodeId) {
+        String[] parts = nodeId.split("~", 3);
+        return parts.length == 1 ? nodeId : parts[1];
     }
 
     protected final boolean hasSubscription(DiscoveryType type) {

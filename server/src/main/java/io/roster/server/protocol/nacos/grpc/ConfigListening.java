@@ -3,6 +3,7 @@
 package io.roster.server.protocol.nacos.grpc;
 
 import io.roster.server.admin.configs.ConfigOperations;
+import io.roster.server.client.ClientHosts;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigVersion;
@@ -54,7 +55,6 @@ final class ConfigListening implements ListeningClients.Waiter {
     private final ConfigOperations configs;
     private final GrpcOutboundStream out;
     private final EventLoop loop;
-    private final String address;
     private final int port;
     private final Map<String, String> labels;
     private final Map<ConfigKey, Listener> listeners = new HashMap<>(0);
@@ -70,8 +70,8 @@ final class ConfigListening implements ListeningClients.Waiter {
 
     private boolean isClosed;
 
-    /** The address that the client has sent as its own; it may be wrong. Written by the loop. */
-    private volatile String clientIp = "";
+    /** With the address that the client reported when it last listened. Written by the loop. */
+    private volatile ClientHosts hosts;
 
     /** One configuration, with its name as the client writes it. */
     private static final class Listener {
@@ -113,7 +113,7 @@ final class ConfigListening implements ListeningClients.Waiter {
         this.configs = context.shared().operator().configs();
         this.loop = loop;
         this.out = out;
-        this.address = peer.host();
+        this.hosts = ClientHosts.of(peer.host());
         this.port = peer.port();
         this.labels = withoutPrefix(labels);
     }
@@ -132,13 +132,9 @@ final class ConfigListening implements ListeningClients.Waiter {
     /** The version that this client gets, or null. */
     @Nullable
     ConfigVersion versionFor(ConfigEntry entry, String ip) {
-        ConfigVersion version = entry.versionFor(address, labels);
-        // Behind a proxy, only the client knows the address that operators have written in a rule.
-        return ip.isEmpty()
-                        || ip.equals(address)
-                        || (version != null && !version.gray().isEmpty())
-                ? version
-                : entry.versionFor(ip, labels);
+        return entry.grays().isEmpty()
+                ? entry.current()
+                : entry.versionFor(ClientHosts.of(hosts.trusted(), ip), labels);
     }
 
     /**
@@ -153,7 +149,7 @@ final class ConfigListening implements ListeningClients.Waiter {
             Caller caller,
             String ip,
             BiConsumer<@Nullable RegistryException, List<ConfigBody.Listened>> done) {
-        clientIp = ip;
+        hosts = ClientHosts.of(hosts.trusted(), ip);
         this.caller = caller;
         Predicate<ConfigKey> readable = configs.readable(caller);
         List<ConfigBody.Listened> changed = new ArrayList<>();
@@ -243,7 +239,7 @@ final class ConfigListening implements ListeningClients.Waiter {
     /** The MD5 of the content that this client gets; empty if there is none. */
     private String md5(ConfigKey key) {
         ConfigEntry entry = configs.all().findOrInherit(key);
-        ConfigVersion version = entry == null ? null : versionFor(entry, clientIp);
+        ConfigVersion version = entry == null ? null : entry.versionFor(hosts, labels);
         return version == null ? "" : version.digest().md5Text();
     }
 
@@ -256,19 +252,18 @@ final class ConfigListening implements ListeningClients.Waiter {
     public ListeningClient describe(ConfigKey key, String md5) {
         ConfigEntry entry = configs.all().findOrInherit(key);
         return ListeningClient.of(
-                address,
+                hosts,
                 port,
                 labels.getOrDefault(APP_LABEL, ""),
                 labels,
                 entry,
-                entry == null ? null : versionFor(entry, clientIp),
+                entry == null ? null : entry.versionFor(hosts, labels),
                 md5);
     }
 
-    /** The client's address without the port. Any thread. */
     @Override
-    public String address() {
-        return address;
+    public ClientHosts hosts() {
+        return hosts;
     }
 
     /**

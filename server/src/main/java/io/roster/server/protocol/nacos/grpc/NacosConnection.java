@@ -7,6 +7,7 @@ import io.grpc.ServerTransportFilter;
 import io.roster.server.client.CloseReason;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Principal;
+import io.roster.server.transport.grpc.GrpcConnection;
 import io.roster.server.transport.grpc.PeerAddress;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -19,13 +20,17 @@ final class NacosConnection {
 
     private static final Attributes.Key<NacosConnection> KEY = Attributes.Key.create("nacos-connection");
 
+    private final GrpcConnection transport;
+
     /** Null until the first call of a Nacos client: the connections of other clients need no memory for it. */
     private @Nullable Identity identity;
 
     private @Nullable NacosSession session;
     private boolean hasEnded;
 
-    private NacosConnection() {}
+    private NacosConnection(GrpcConnection transport) {
+        this.transport = transport;
+    }
 
     /**
      * The client of a connection.
@@ -48,7 +53,9 @@ final class NacosConnection {
 
         @Override
         public Attributes transportReady(Attributes transport) {
-            return transport.toBuilder().set(KEY, new NacosConnection()).build();
+            return transport.toBuilder()
+                    .set(KEY, new NacosConnection(GrpcConnection.of(transport)))
+                    .build();
         }
 
         /**
@@ -93,6 +100,11 @@ final class NacosConnection {
     /** The caller of every request while authentication is off. */
     Caller anonymous() {
         return identity().anonymous();
+    }
+
+    /** The Go client shuts down by closing its connection, without ending its stream. */
+    boolean isClosedByClient() {
+        return transport.isClosedByClient();
     }
 
     PeerAddress peer() {

@@ -334,7 +334,8 @@ final class NacosSession implements OutboundStream {
             // A client that leaves a paused server for another one closes its stream in order, too.
             context.shared().clients().gracePeriods().onStreamLost(client, null, loop, message);
         }
-        onLoop(() -> cleanUp(isReplaced ? CloseReason.GRACEFUL : reason));
+        boolean hasLeft = isReplaced || connection.isClosedByClient();
+        onLoop(() -> cleanUp(hasLeft ? CloseReason.GRACEFUL : reason));
     }
 
     private void cleanUp(CloseReason reason) {

@@ -44,7 +44,7 @@ final class SetupStream extends StreamCall<InboundPayload> {
                         "the message is too long (expected: at most " + PartialMessageBudget.PUBLIC_BYTES + " bytes)");
             }
             if (message.type().equals(SETUP)) {
-                setUp(SetupBody.read(message.body()));
+                setUp(SetupBody.read(message.body()), message.clientIp());
             } else if (session != null) {
                 session.touch();
                 if (message.type().equals(ClientReports.Report.TYPE)) {
@@ -73,9 +73,9 @@ final class SetupStream extends StreamCall<InboundPayload> {
         }
     }
 
-    private void setUp(SetupBody setup) {
-        ConnectionBasedClient client =
-                new ConnectionBasedClient(connection.id(), setup.info(connection.peer()), loop().nowMs());
+    private void setUp(SetupBody setup, String clientIp) {
+        ConnectionBasedClient client = new ConnectionBasedClient(
+                connection.id(), setup.info(connection.peer()).reporting(clientIp, ""), loop().nowMs());
         if (session != null) {
             refuse(RegistryException.of(
                     RegistryException.Code.INVALID_ARGUMENT, "the connection is set up already (expected: one setup)"));

@@ -19,6 +19,7 @@ import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.admin.rollout.Rollouts;
+import io.roster.server.client.ClientHosts;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigCommand;
@@ -98,7 +99,9 @@ public final class ConfigCalls {
             ConfigVersion earlier = entry.version(request.getRevision());
             version = earlier == null || earlier.isRemoval() ? null : earlier;
         } else if (entry != null && request.getGray().isEmpty()) {
-            version = entry.versionFor(Text.host(caller.from()), NativeDecoder.labels(request.getLabelsMap()));
+            version = entry.versionFor(
+                    ClientHosts.of(Text.host(caller.from()), request.getClientIp()),
+                    NativeDecoder.labels(request.getLabelsMap()));
         } else if (entry != null) {
             GrayVersion gray = entry.gray(request.getGray());
             version = gray == null ? null : gray.version();

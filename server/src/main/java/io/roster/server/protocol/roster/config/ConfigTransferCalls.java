@@ -47,7 +47,7 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
             GrayRule rule = request.hasRule() ? ConfigCalls.rule("tried", request.getRule()) : null;
             return configs.listening(key)
                     .thenApply(all -> listeners(
-                            all, client -> rule != null && rule.matches(key, client.address(), client.labels())));
+                            all, client -> rule != null && rule.matches(key, client.hosts(), client.labels())));
         });
         methods.slow(ConfigGrpc.getExportMethod(), configs.searches(), this::export);
         methods.slow(ConfigGrpc.getImportMethod(), configs.transfers().imports(), this::importAll);
@@ -63,7 +63,9 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
             Map<String, List<ListeningClient>> byServer, Predicate<ListeningClient> isReached) {
         List<ConfigListener> all = new ArrayList<>();
         byServer.forEach((server, clients) -> clients.forEach(each -> all.add(ConfigListener.newBuilder()
-                .setAddress(each.address())
+                .setAddress(each.hosts().trusted())
+                .setReportedIp(each.hosts().reported())
+                .setProcess(each.process())
                 .setApp(each.app())
                 .setRevision(each.revision())
                 .setCurrent(each.isCurrent())
@@ -72,7 +74,9 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
                 .setPort(each.port())
                 .setReached(isReached.test(each))
                 .build())));
-        all.sort(Comparator.comparing(ConfigListener::getCurrent).thenComparing(ConfigListener::getAddress));
+        all.sort(Comparator.comparing(ConfigListener::getCurrent)
+                .thenComparing(ConfigListener::getAddress)
+                .thenComparing(ConfigListener::getReportedIp));
         return ListConfigListenersResponse.newBuilder()
                 .addAllListeners(all)
                 .setBehind((int) all.stream().filter(each -> !each.getCurrent()).count())

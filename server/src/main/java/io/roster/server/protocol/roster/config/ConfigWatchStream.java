@@ -11,6 +11,7 @@ import io.roster.proto.v1.GoAway;
 import io.roster.proto.v1.WatchConfigsRequest;
 import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.configs.ConfigOperations;
+import io.roster.server.client.ClientHosts;
 import io.roster.server.client.CloseReason;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
@@ -24,6 +25,7 @@ import io.roster.server.protocol.roster.call.OpenStreams;
 import io.roster.server.protocol.roster.call.RosterContext;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import io.roster.server.text.Text;
 import io.roster.server.transport.grpc.CallerAttributes;
 import io.roster.server.transport.grpc.StreamCall;
 import java.util.Iterator;
@@ -73,6 +75,9 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     /** Those of the caller; set before it is subscribed. */
     private volatile Map<String, String> labels = Map.of();
 
+    private volatile ClientHosts hosts = ClientHosts.of(peer().host());
+    private volatile String process = "";
+
     /** The revision until which the caller has everything when {@link #changed} is empty. */
     private long revision;
 
@@ -120,7 +125,10 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         selected = new ConfigSelection(
                 wanted.getSelectorsList().stream().map(this::decode).toList());
         labels = NativeDecoder.labels(wanted.getLabelsMap());
+        hosts = ClientHosts.of(peer().host(), wanted.getClientIp());
+        process = Text.shown(wanted.getProcess());
         memory.add(Budget.bytes(labels)
+                + 2L * process.length()
                 + wanted.getSelectorsList().stream()
                         .mapToLong(each -> 2 * Budget.bytes(each.getNamespace(), each.getGroup(), each.getDataId()))
                         .sum());
@@ -195,18 +203,19 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     }
 
     @Override
-    public String address() {
-        return peer().host();
+    public ClientHosts hosts() {
+        return hosts;
     }
 
     @Override
     public ListeningClient describe(ConfigKey key, String md5) {
         ConfigEntry entry = configs.all().findOrInherit(key);
-        ConfigVersion wanted = entry == null ? null : entry.versionFor(peer().host(), labels);
+        ConfigVersion wanted = entry == null ? null : entry.versionFor(hosts, labels);
         boolean isCurrent = entry == null || entry.history().get(0).revision() <= sent;
         return new ListeningClient(
-                peer().host(),
+                hosts,
                 peer().port(),
+                process,
                 labels.getOrDefault("app", ""),
                 labels,
                 isCurrent && wanted != null ? wanted.revision() : 0,
@@ -271,7 +280,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         } else if ((isBehind || !inherits(key)) && isOutdated(entry.history().get(0))) {
             return;
         }
-        ConfigVersion version = entry.versionFor(peer().host(), labels);
+        ConfigVersion version = entry.versionFor(hosts, labels);
         if (version == null) {
             send(ConfigEvent.newBuilder()
                     .setConfig(ConfigEncoder.version(key, entry.history().get(0))));

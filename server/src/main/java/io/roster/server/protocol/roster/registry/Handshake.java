@@ -100,6 +100,7 @@ final class Handshake {
         NativeDecoder.label("app", hello.getApp(), LABEL_LENGTH);
         NativeDecoder.label("sdk_name", hello.getSdkName(), LABEL_LENGTH);
         NativeDecoder.label("sdk_version", hello.getSdkVersion(), LABEL_LENGTH);
+        NativeDecoder.label("process", hello.getProcess(), LABEL_LENGTH);
         NativeDecoder.labels(hello.getLabelsMap());
     }
 
@@ -225,13 +226,14 @@ final class Handshake {
     private ClientInfo info() {
         String sdk = (hello.getSdkName() + ' ' + hello.getSdkVersion()).trim();
         return new ClientInfo(
-                "native",
-                caller.from(),
-                caller.authenticatedName(),
-                hello.getApp(),
-                sdk,
-                hello.getLabelsMap(),
-                System.currentTimeMillis());
+                        "native",
+                        caller.from(),
+                        caller.authenticatedName(),
+                        hello.getApp(),
+                        sdk,
+                        hello.getLabelsMap(),
+                        System.currentTimeMillis())
+                .reporting(hello.getClientIp(), hello.getProcess());
     }
 
     /** Welcomes a new client. */

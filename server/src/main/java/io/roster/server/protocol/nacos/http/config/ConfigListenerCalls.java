@@ -43,7 +43,9 @@ final class ConfigListenerCalls extends NacosCalls {
                 configs.listening(exchange.caller(), reader.configKey(exchange.parameters()), exchange.action()),
                 (Map<String, List<ListeningClient>> byServer) -> {
                     Map<String, String> digests = new TreeMap<>();
-                    byServer.values().forEach(all -> all.forEach(each -> digests.put(each.address(), each.md5())));
+                    byServer.values()
+                            .forEach(all ->
+                                    all.forEach(each -> digests.put(each.hosts().own(), each.md5())));
                     answer(exchange, "config", digests);
                 });
     }

@@ -3,6 +3,7 @@
 package io.roster.server.protocol.nacos.http.config;
 
 import io.roster.server.admin.configs.ConfigOperations;
+import io.roster.server.client.ClientHosts;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigVersion;
@@ -155,8 +156,8 @@ final class ConfigPolls {
         }
 
         @Override
-        public String address() {
-            return address;
+        public ClientHosts hosts() {
+            return ClientHosts.of(address);
         }
 
         @Override
@@ -170,7 +171,7 @@ final class ConfigPolls {
             return isOver()
                     ? null
                     : ListeningClient.of(
-                            address,
+                            hosts(),
                             0,
                             "",
                             labels,
