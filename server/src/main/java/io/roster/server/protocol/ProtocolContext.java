@@ -13,9 +13,6 @@ import io.roster.server.client.PauseDetector;
 import io.roster.server.client.StartupGrace;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.model.Budget;
-import io.roster.server.core.model.Instance;
-import io.roster.server.core.model.InstanceKey;
-import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.RegistryException;
@@ -68,19 +65,6 @@ public record ProtocolContext(
     /** Executes a command if its caller may. */
     public <T extends @Nullable Object> void execute(Caller caller, RegistryCommand<T> command, Ack<T> ack) {
         commands.executeIfAuthorized(caller, command, ack);
-    }
-
-    /**
-     * An instance with the address that the rules give it. The registry corrects addresses itself, but a client that is named by its
-     * instance must be found by the corrected one: programs on two hosts may register the same wrong address.
-     */
-    public Instance corrected(Caller caller, ServiceName service, Instance instance) {
-        return registry().traffic().addresses().corrected(registry().settings(service), instance, caller.from());
-    }
-
-    /** The same for the key of an ephemeral instance. */
-    public InstanceKey corrected(Caller caller, ServiceName service, InstanceKey key) {
-        return registry().traffic().addresses().corrected(registry().settings(service), key, caller.from());
     }
 
     /** The server's monotonic clock. */

@@ -6,9 +6,11 @@ import io.roster.server.client.Client;
 import io.roster.server.client.CloseReason;
 import io.roster.server.client.PrincipalUsage;
 import io.roster.server.core.model.LargeValue;
+import io.roster.server.core.model.ListConsumer;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
+import io.roster.server.core.state.CallerLists;
 import io.roster.server.outcome.RegistryException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -58,6 +60,7 @@ public final class Outbox {
     private final Fanout fanout;
     private final int maxSubscriptions;
     private final Client client;
+    private final ListConsumer.Dialect dialect;
     private final Encoder encoder;
     private final OutboundStream stream;
     private final Map<Key, SubscriptionState> subscriptions = new HashMap<>(2);
@@ -84,6 +87,7 @@ public final class Outbox {
         this.fanout = fanout;
         this.maxSubscriptions = maxSubscriptions;
         this.client = client;
+        this.dialect = CallerLists.dialectOf(client);
         this.encoder = encoder;
         this.stream = stream;
     }
@@ -283,13 +287,17 @@ public final class Outbox {
         }
     }
 
-    /** The part of a list that the client gets in its zone. */
+    /** A list with the zone and the weights that the client gets. */
     ServiceSnapshot select(ServiceSnapshot whole, View view) {
-        if (whole.sameZone() == 0) {
-            return whole;
+        if (zone == null && whole.sameZone() > 0) {
+            zone = fanout.registry().lists().zoneOf(client);
         }
-        zone = zone == null ? fanout.registry().lists().zoneOf(client) : zone;
-        return fanout.registry().traffic().zones().select(whole, view, zone);
+        return whole.forConsumer(consumer(view), fanout.registry().traffic().zones());
+    }
+
+    /** The client as the consumer of a view. It has no zone until one of its services is zone-aware. */
+    ListConsumer consumer(View view) {
+        return new ListConsumer(zone == null ? "" : zone, view, dialect);
     }
 
     /** Sends the lists again that depend on the zone of the client, if it has another one now. */

@@ -25,6 +25,9 @@ final class SubscriptionState {
     private final View view;
     private long sentRevision;
 
+    /** The zone to which the last list sent was limited, or empty; null if that is not known. */
+    private @Nullable String sentZone = "";
+
     /** Whether the subscriber keeps its list of an earlier epoch in addition to new lists, until startup grace ends. */
     private boolean keepsEarlierList;
 
@@ -101,12 +104,14 @@ final class SubscriptionState {
         if (selected.digest() == digest && !selected.isProtected() && !latest.isSelfPreserving()) {
             sentRevision = latest.revision();
             sentProtected = false;
+            sentZone = latest.zone();
             sentSelfPreserving = false;
             return sentRevision;
         }
         long earlier = view.isAll() ? latest.earlierRevisionWith(digest) : -1;
         if (earlier >= 0) {
             sentRevision = earlier;
+            sentZone = "";
             sentProtected = null;
         }
         return earlier;
@@ -131,6 +136,7 @@ final class SubscriptionState {
     /** The last result of {@link #nextMessage} was not sent: the subscriber still has an earlier revision. */
     void notSent(long former) {
         sentRevision = former;
+        sentZone = feed.latest().sameZone() == 0 ? "" : null;
         sentProtected = null;
     }
 
@@ -148,10 +154,12 @@ final class SubscriptionState {
         ServiceSnapshot latest = outbox.select(feed.latest(), view);
         SelectedInstances selected = latest.select(view);
         boolean isSameProtection = sentProtected != null && sentProtected == selected.isProtected();
-        ServiceDiff diff = sentRevision == NOTHING || (view.healthyOnly() && !isSameProtection)
-                ? null
-                : latest.since(sentRevision, view);
+        ServiceDiff diff =
+                sentRevision == NOTHING || !latest.zone().equals(sentZone) || (view.healthyOnly() && !isSameProtection)
+                        ? null
+                        : latest.since(sentRevision, view);
         sentRevision = latest.revision();
+        sentZone = latest.zone();
         boolean hasSameFlags = isSameProtection && sentSelfPreserving == latest.isSelfPreserving();
         sentProtected = selected.isProtected();
         sentSelfPreserving = latest.isSelfPreserving();

@@ -10,12 +10,16 @@ import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Executes registry commands on behalf of callers: it authorizes each command and records in the audit log what
  * operators changed. Thread: any.
  */
 public final class AuthorizedRegistry {
+
+    private static final Logger log = LoggerFactory.getLogger(AuthorizedRegistry.class);
 
     private final Registry registry;
     private final CommandExecutor executor;
@@ -67,7 +71,23 @@ public final class AuthorizedRegistry {
                 return;
             }
         }
-        executor.execute(command, role == Role.OPERATE ? audited(caller, command, ack) : ack);
+        if (role != Role.OPERATE) {
+            executor.execute(command, ack);
+            return;
+        }
+        Ack<T> audited = audited(caller, command, ack);
+        var unused = registry.instanceNames()
+                .resolve(command)
+                .thenAccept(resolved -> executor.execute(resolved, audited))
+                .exceptionally(failure -> {
+                    if (failure.getCause() instanceof RegistryException refusal) {
+                        audited.done(Outcome.refused(refusal));
+                    } else {
+                        log.error("{} of {} failed", nameOf(command), command.service(), failure);
+                        audited.done(Outcome.refused(RegistryException.serverFailed()));
+                    }
+                    return null;
+                });
     }
 
     private <T extends @Nullable Object> Ack<T> audited(Caller caller, RegistryCommand<T> command, Ack<T> ack) {

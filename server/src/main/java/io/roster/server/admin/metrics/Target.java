@@ -5,6 +5,7 @@ package io.roster.server.admin.metrics;
 import io.roster.server.admin.api.AdminContext;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.text.Text;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;
@@ -60,11 +61,15 @@ public record Target(List<String> targets, Map<String, String> labels) {
         Predicate<ServiceName> readable = context.access().readable(exchange.caller());
         List<Target> targets = new ArrayList<>();
         int services = 0;
-        for (Iterator<ServiceName> names = context.registry().names(namespace, null, null); names.hasNext(); ) {
+        for (Iterator<ServiceName> names = context.registry().inheritance().names(namespace, null, null);
+                names.hasNext(); ) {
             ServiceName name = names.next();
             if ((service == null || name.name().equals(service)) && readable.test(name)) {
-                List<Instance> instances =
-                        context.registry().snapshot(name).all().instances();
+                ServiceSnapshot list = context.registry().snapshot(name);
+                // Among all namespaces, an instance is a target only where it is registered.
+                List<Instance> instances = namespace == null && list.origin() != null
+                        ? List.of()
+                        : list.all().instances();
                 if (++services > 1 && targets.size() + instances.size() > MAX_TARGETS) {
                     throw HttpError.illegal(
                             "serviceName",

@@ -109,7 +109,8 @@ public final class ClaimMapper {
                 stored.getSessionNumber(),
                 stored.getStamp(),
                 stored.getTimedOut(),
-                stored.getFailing());
+                stored.getFailing(),
+                null);
     }
 
     private static int checked(String what, int index, int size) {

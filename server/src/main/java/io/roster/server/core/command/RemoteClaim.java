@@ -4,6 +4,7 @@ package io.roster.server.core.command;
 
 import io.roster.server.client.ClientIdentity;
 import io.roster.server.core.model.Instance;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The registration of an instance with another server of the cluster.
@@ -12,7 +13,14 @@ import io.roster.server.core.model.Instance;
  * @param stamp see {@code StampClock}
  * @param isTimedOut whether heartbeats are missing, so that the instance counts as unhealthy
  * @param isFailing whether the other server's health check of the instance fails
+ * @param traffic null if the other server has sent none
  */
 public record RemoteClaim(
-        ClientIdentity client, Instance instance, int sessionNumber, long stamp, boolean isTimedOut, boolean isFailing)
+        ClientIdentity client,
+        Instance instance,
+        int sessionNumber,
+        long stamp,
+        boolean isTimedOut,
+        boolean isFailing,
+        @Nullable TrafficRecord traffic)
         implements ClientAction {}

@@ -30,7 +30,7 @@ public record AddressRules(NetworkMap ofServer) {
 
     /** Whether there is a rule for a service. */
     public boolean applyTo(ServiceSettings settings) {
-        return !ofServer.isEmpty() || !TrafficRules.addresses(settings).isEmpty();
+        return !ofServer.isEmpty() || !settings.policy().addresses().isEmpty();
     }
 
     /**
@@ -42,8 +42,7 @@ public record AddressRules(NetworkMap ofServer) {
         if (!applyTo(settings)) {
             return key;
         }
-        NetworkMap own = parse(TrafficRules.addresses(settings));
-        String value = own == null ? "" : own.valueOf(key.ip());
+        String value = settings.policy().addresses().valueOf(key.ip());
         value = value.isEmpty() ? ofServer.valueOf(key.ip()) : value;
         String ip = value.equals(CONNECTION) ? Text.host(from) : value;
         return ip.isEmpty() || ip.equals(key.ip()) ? key : new InstanceKey(ip, key.port(), key.cluster());
@@ -70,7 +69,7 @@ public record AddressRules(NetworkMap ofServer) {
     public static Instance registered(Instance instance) {
         String ip = instance.metadata().get(REGISTERED);
         // Clients can write this key, too.
-        if (ip == null || IpNetwork.literal(ip) == null) {
+        if (ip == null || instance.isPersistent() || Copies.isCopy(instance) || IpNetwork.literal(ip) == null) {
             return instance;
         }
         Map<String, String> metadata = new HashMap<>(instance.metadata());

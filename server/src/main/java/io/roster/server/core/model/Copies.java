@@ -3,6 +3,7 @@
 package io.roster.server.core.model;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -61,5 +62,12 @@ public final class Copies {
         Map<String, String> metadata = new HashMap<>(instance.metadata());
         metadata.keySet().removeAll(ADDED);
         return new Instance(instance.key(), instance.weight(), instance.isEnabled(), instance.isHealthy(), metadata);
+    }
+
+    /** Whether consumers see the reserve among these instances of a service. */
+    public static boolean needsReserve(List<InstanceFacts> all) {
+        return all.stream()
+                .noneMatch(
+                        each -> !isReserve(each.instance()) && each.effective().takesCalls());
     }
 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.model;
 
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -15,6 +16,7 @@ public final class Instance {
     private final boolean enabled;
     private final boolean healthy;
     private final boolean persistent;
+    private final byte startingPercent;
     private final Map<String, String> metadata;
     private final long digest;
 
@@ -25,7 +27,7 @@ public final class Instance {
      * @param metadata free properties that the application has registered
      */
     public Instance(InstanceKey key, double weight, boolean enabled, boolean healthy, Map<String, String> metadata) {
-        this(key, weight, enabled, healthy, false, SharedText.copyOf(metadata));
+        this(key, weight, enabled, healthy, false, 0, SharedText.copyOf(metadata));
     }
 
     /**
@@ -37,12 +39,14 @@ public final class Instance {
             boolean enabled,
             boolean healthy,
             boolean persistent,
+            int startingPercent,
             Map<String, String> metadata) {
         this.key = key;
         this.weight = weight;
         this.enabled = enabled;
         this.healthy = healthy;
         this.persistent = persistent;
+        this.startingPercent = (byte) startingPercent;
         this.metadata = metadata;
         this.digest = Digest.of(this);
     }
@@ -54,7 +58,8 @@ public final class Instance {
 
     /** Another instance with the same metadata, which both share. */
     public Instance like(InstanceKey otherKey, double otherWeight, boolean isOtherEnabled, boolean isOtherHealthy) {
-        return new Instance(otherKey, otherWeight, isOtherEnabled, isOtherHealthy, persistent, metadata);
+        return new Instance(
+                otherKey, otherWeight, isOtherEnabled, isOtherHealthy, persistent, startingPercent, metadata);
     }
 
     public InstanceKey key() {
@@ -93,26 +98,49 @@ public final class Instance {
     }
 
     public Instance withHealthy(boolean newHealthy) {
-        return newHealthy == healthy ? this : new Instance(key, weight, enabled, newHealthy, persistent, metadata);
+        return newHealthy == healthy
+                ? this
+                : new Instance(key, weight, enabled, newHealthy, persistent, startingPercent, metadata);
     }
 
     public Instance withWeight(double newWeight) {
-        return newWeight == weight ? this : new Instance(key, newWeight, enabled, healthy, persistent, metadata);
+        return newWeight == weight
+                ? this
+                : new Instance(key, newWeight, enabled, healthy, persistent, startingPercent, metadata);
     }
 
     public Instance withEnabled(boolean newEnabled) {
-        return newEnabled == enabled ? this : new Instance(key, weight, newEnabled, healthy, persistent, metadata);
+        return newEnabled == enabled
+                ? this
+                : new Instance(key, weight, newEnabled, healthy, persistent, startingPercent, metadata);
     }
 
     public Instance withMetadata(Map<String, String> newMetadata) {
         return newMetadata.equals(metadata)
                 ? this
-                : new Instance(key, weight, enabled, healthy, persistent, SharedText.copyOf(newMetadata));
+                : new Instance(
+                        key, weight, enabled, healthy, persistent, startingPercent, SharedText.copyOf(newMetadata));
+    }
+
+    /** The share of its weight in percent that a listed instance has during its slow start; else 0. */
+    public int startingPercent() {
+        return startingPercent;
+    }
+
+    /** This instance as it is listed with a share of its weight; 0 stands for the whole weight. */
+    public Instance starting(int percent) {
+        if (percent == 0) {
+            return this;
+        }
+        Map<String, String> marked = new HashMap<>(metadata);
+        marked.put(TrafficRules.STARTING, percent + "%");
+        return new Instance(
+                key, weight * percent / 100, enabled, healthy, persistent, percent, SharedText.copyOf(marked));
     }
 
     /** The same instance as a persistent one. */
     public Instance asPersistent() {
-        return persistent ? this : new Instance(key, weight, enabled, healthy, true, metadata);
+        return persistent ? this : new Instance(key, weight, enabled, healthy, true, startingPercent, metadata);
     }
 
     @Override

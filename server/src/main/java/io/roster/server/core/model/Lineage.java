@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -114,5 +115,13 @@ public final class Lineage {
                     + (children.size() > MAX_NAMED ? " and " + (children.size() - MAX_NAMED) + " more" : "")
                     + " (expected: none; delete them first)");
         }
+    }
+
+    /** The first service that a lookup finds in a namespace or its ancestors, under its name in this namespace. */
+    public @Nullable ServiceName nearest(String namespace, Function<String, @Nullable ServiceName> lookup) {
+        ServiceName own = lookup.apply(namespace);
+        String parent = own == null ? parents.get(namespace) : null;
+        ServiceName inherited = parent == null ? null : nearest(parent, lookup);
+        return inherited == null ? own : inherited.in(namespace);
     }
 }

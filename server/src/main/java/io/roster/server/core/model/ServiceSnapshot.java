@@ -28,6 +28,7 @@ public final class ServiceSnapshot {
     private final boolean isSelfPreserving;
     private final boolean isDeclared;
     private final int sameZone;
+    private final String zone;
     private final boolean hasLoss;
     private final @Nullable ServiceSnapshot origin;
     private final @Nullable ChangeLog changes;
@@ -64,9 +65,10 @@ public final class ServiceSnapshot {
         this.validAtMs = new AtomicLong(publishedAtMs);
         this.isSelfPreserving = isSelfPreserving;
         this.changes = changes;
-        this.sameZone = TrafficRules.sameZone(settings);
+        this.sameZone = settings.policy().sameZone();
         this.hasLoss = hasLoss;
         this.origin = null;
+        this.zone = "";
         this.all = new SelectedInstances(
                 instances,
                 healthy,
@@ -76,6 +78,7 @@ public final class ServiceSnapshot {
     }
 
     /** Some or all instances of another list, with its settings. */
+    @SuppressWarnings("ReferenceEquality") // Comparing the lists would take as long as counting again.
     private ServiceSnapshot(
             ServiceSnapshot other,
             ServiceName service,
@@ -83,8 +86,10 @@ public final class ServiceSnapshot {
             long publishedAtMs,
             AtomicLong validAtMs,
             InstanceList instances,
-            @Nullable ServiceSnapshot origin) {
-        boolean isWhole = instances.size() == other.instances.size();
+            @Nullable ServiceSnapshot origin,
+            String zone,
+            @Nullable ChangeLog changes) {
+        boolean isWhole = instances == other.instances;
         this.service = service;
         this.epoch = other.epoch;
         this.revision = revision;
@@ -103,7 +108,8 @@ public final class ServiceSnapshot {
         this.sameZone = other.sameZone;
         this.hasLoss = true;
         this.origin = origin;
-        this.changes = null;
+        this.changes = changes;
+        this.zone = zone;
         this.all = new SelectedInstances(
                 instances,
                 healthy,
@@ -126,6 +132,11 @@ public final class ServiceSnapshot {
                 false,
                 false,
                 null);
+    }
+
+    /** A list that is not published. */
+    static ServiceSnapshot of(ServiceName service, List<Instance> visible, ServiceSettings settings) {
+        return empty(service, 0, 0, 0).replacedBy(visible, settings, false);
     }
 
     public ServiceName service() {
@@ -170,19 +181,14 @@ public final class ServiceSnapshot {
         return Math.max(System.currentTimeMillis(), ~validAtMs.updateAndGet(last -> last < 0 ? last : ~last) + 1);
     }
 
-    /** Whether an operator has created the service. Only up to date while some instances are unhealthy. */
-    public boolean isDeclared() {
-        return isDeclared;
-    }
-
     /** Whether consumers would see this list differently with these settings. */
     public boolean differsWith(ServiceSettings settings) {
         return protectionThreshold != settings.protectionThreshold()
-                || sameZone != TrafficRules.sameZone(settings)
+                || sameZone != settings.policy().sameZone()
                 || (healthy < instances.size() && isDeclared != (settings.declared() != null));
     }
 
-    /** See {@link TrafficRules#sameZone}. */
+    /** See {@link TrafficPolicy#sameZone}. */
     public int sameZone() {
         return sameZone;
     }
@@ -230,7 +236,52 @@ public final class ServiceSnapshot {
 
     /** The list as a view shows it. */
     public SelectedInstances select(View view) {
-        return view.isAll() ? all : derived(view).get(view, () -> compute(view));
+        return view.isAll() ? all : derived(view).get(view, () -> compute(view, true));
+    }
+
+    /** The same with the protection threshold as a client library expects it. */
+    public SelectedInstances select(View view, ListConsumer.Dialect dialect) {
+        SelectedInstances selected = select(view);
+        if (!selected.isProtected() || dialect == ListConsumer.Dialect.ROSTER) {
+            return selected;
+        }
+        if (dialect != ListConsumer.Dialect.XDS && protectionThreshold == 0 && !isDeclared) {
+            return compute(view, false);
+        }
+        List<Instance> shown = selected.instances().stream()
+                .map(each -> each.withHealthy(true))
+                .toList();
+        return new SelectedInstances(
+                shown,
+                selected.healthy(),
+                selected.total(),
+                true,
+                shown.stream().mapToLong(Instance::digest).sum());
+    }
+
+    /** This revision with the zone and the weights that a consumer gets. Equal consumers share the result. */
+    public ServiceSnapshot forConsumer(ListConsumer consumer, Zones zones) {
+        View view = consumer.view();
+        ServiceSnapshot part = zones.select(this, view, consumer.zone());
+        return consumer.dialect() == ListConsumer.Dialect.NACOS_GO
+                ? part.derived(view).get(new ScaledKey(view), () -> part.scaled(view))
+                : part;
+    }
+
+    private record ScaledKey(View view) {}
+
+    private ServiceSnapshot scaled(View view) {
+        if (select(view).instances().stream().noneMatch(SlowStart::hasFraction)) {
+            return this;
+        }
+        InstanceList scaled =
+                InstanceList.of(instances.stream().map(SlowStart::scaled).toList());
+        return new ServiceSnapshot(this, service, revision, publishedAtMs, validAtMs, scaled, origin, zone, null);
+    }
+
+    /** The zone to which this list is limited, or empty. A diff applies only to an earlier list of the same zone. */
+    public String zone() {
+        return zone;
     }
 
     /** The newest of the latest revisions before this one whose list had this digest; -1 if there is none. */
@@ -277,7 +328,7 @@ public final class ServiceSnapshot {
         return new ServiceDiff(this, view, older, List.copyOf(upserted), List.copyOf(removed), new DerivedValues());
     }
 
-    private SelectedInstances compute(View view) {
+    private SelectedInstances compute(View view, boolean mayProtect) {
         int selected = 0;
         int selectedHealthy = 0;
         for (Instance instance : instances) {
@@ -286,7 +337,8 @@ public final class ServiceSnapshot {
                 selectedHealthy += instance.isHealthy() ? 1 : 0;
             }
         }
-        boolean isProtected = SelectedInstances.isProtected(selectedHealthy, selected, protectionThreshold);
+        boolean isProtected =
+                mayProtect && SelectedInstances.isProtected(selectedHealthy, selected, protectionThreshold);
         List<Instance> included = new ArrayList<>(view.healthyOnly() && !isProtected ? selectedHealthy : selected);
         long sum = 0;
         for (Instance instance : instances) {
@@ -327,9 +379,12 @@ public final class ServiceSnapshot {
                 digest + changed.digestGrowth(),
                 settings,
                 nowSelfPreserving,
-                changed.hasLoss(),
-                // The subscribers in a zone do not have the whole list, so a difference would be wrong for them.
-                keepLog && sameZone == 0 && TrafficRules.sameZone(settings) == 0
+                // A gain can end the protection of unhealthy instances, or let a zone serve itself.
+                changed.hasLoss()
+                        || healthy < instances.size()
+                        || settings.policy().sameZone() > 0,
+                // A subscriber that returns with an earlier revision may have had only its zone.
+                keepLog && sameZone == settings.policy().sameZone()
                         ? ChangeLog.of(revision + 1, changed.keys(), digest, changes)
                         : null);
     }
@@ -364,12 +419,15 @@ public final class ServiceSnapshot {
                 atMs,
                 new AtomicLong(atMs),
                 parent.instances,
-                parent.origin == null ? parent : parent.origin);
+                parent.origin == null ? parent : parent.origin,
+                "",
+                null);
     }
 
-    /** The same revision with only some of its instances. */
-    ServiceSnapshot part(List<Instance> some) {
-        return new ServiceSnapshot(this, service, revision, publishedAtMs, validAtMs, InstanceList.of(some), origin);
+    /** The same revision with only the instances of a zone. */
+    ServiceSnapshot part(String ofZone, List<Instance> some) {
+        return new ServiceSnapshot(
+                this, service, revision, publishedAtMs, validAtMs, InstanceList.of(some), origin, ofZone, changes);
     }
 
     @Override

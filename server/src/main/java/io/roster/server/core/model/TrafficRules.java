@@ -60,7 +60,9 @@ public final class TrafficRules {
     /** How long the weight of a new instance rises; 0 if it has its whole weight at once. */
     public static long slowStartMs(ServiceSettings settings, Instance instance) {
         long own = slowStartMs(instance.metadata());
-        return Math.min(MAX_SLOW_START_MS, Math.max(0, own >= 0 ? own : slowStartMs(of(settings))));
+        return Math.min(
+                MAX_SLOW_START_MS,
+                Math.max(0, own >= 0 ? own : settings.policy().slowStartMs()));
     }
 
     private static long slowStartMs(Map<String, String> metadata) {
@@ -77,23 +79,6 @@ public final class TrafficRules {
 
     /** The share of its weight in percent that a listed instance has during its slow start; else 0. */
     public static int startingPercent(@Nullable Instance listed) {
-        String share = listed == null ? "" : listed.metadata().getOrDefault(STARTING, "");
-        return share.matches("[0-9]{2}%") ? Integer.parseInt(share.substring(0, 2)) : 0;
-    }
-
-    /** The value of {@link #SAME_ZONE}; 0 if all callers get all instances. */
-    public static int sameZone(ServiceSettings settings) {
-        String count = settings.declared() == null ? null : of(settings).get(SAME_ZONE);
-        return count != null && COUNT.matcher(count).matches() ? Integer.parseInt(count) : 0;
-    }
-
-    /** The value of {@link #ADDRESSES}, or empty. */
-    public static String addresses(ServiceSettings settings) {
-        return settings.declared() == null ? "" : of(settings).getOrDefault(ADDRESSES, "");
-    }
-
-    private static Map<String, String> of(ServiceSettings settings) {
-        Map<String, String> declared = settings.declared();
-        return declared == null ? Map.of() : declared;
+        return listed == null ? 0 : listed.startingPercent();
     }
 }

@@ -44,7 +44,7 @@ public record Zones(NetworkMap networks) {
         whole.select(view).instances().stream()
                 .collect(Collectors.groupingBy(this::of))
                 .forEach((zone, instances) -> {
-                    ServiceSnapshot part = whole.part(instances);
+                    ServiceSnapshot part = whole.part(zone, instances);
                     if (countReady(instances) >= whole.sameZone() && !part.all().isProtected()) {
                         parts.put(zone, part);
                     }
@@ -55,7 +55,7 @@ public record Zones(NetworkMap networks) {
     /** How many instances can take their full share of calls. Those that start slowly cannot serve a zone yet. */
     public static long countReady(List<Instance> instances) {
         return instances.stream()
-                .filter(each -> each.takesCalls() && !each.metadata().containsKey(TrafficRules.STARTING))
+                .filter(each -> each.takesCalls() && each.startingPercent() == 0)
                 .count();
     }
 }

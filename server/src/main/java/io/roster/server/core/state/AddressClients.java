@@ -26,9 +26,8 @@ public final class AddressClients {
      *
      * @throws RegistryException RESOURCE_EXHAUSTED if there are too many clients
      */
-    public static IpPortBasedClient of(
-            ClientManager clients, ServiceName service, InstanceKey key, ClientInfo info, long nowMs) {
-        IpPortBasedClient client = of(clients, service, key.ip(), key.port(), info, nowMs);
+    public static IpPortBasedClient of(ClientManager clients, ClaimKey claim, ClientInfo info, long nowMs) {
+        IpPortBasedClient client = of(clients, claim.clientId(), info, nowMs);
         clients.usages().assign(client, info.principal());
         return client;
     }
@@ -36,7 +35,11 @@ public final class AddressClients {
     /** The client of an address in the namespace of a service, created if it does not exist. */
     public static IpPortBasedClient of(
             ClientManager clients, ServiceName service, String ip, int port, ClientInfo info, long nowMs) {
-        IpPortBasedClient client = clients.ipPort(id(service, ip, port), info, nowMs);
+        return of(clients, id(service, ip, port), info, nowMs);
+    }
+
+    private static IpPortBasedClient of(ClientManager clients, String id, ClientInfo info, long nowMs) {
+        IpPortBasedClient client = clients.ipPort(id, info, nowMs);
         if (client == null) {
             throw clients.tooMany(info.principal());
         }
@@ -49,8 +52,8 @@ public final class AddressClients {
      *
      * @param principal the name of the principal, or empty
      */
-    public static boolean mayRenew(ClientManager clients, ServiceName service, InstanceKey key, String principal) {
-        Client client = clients.find(id(service, key.ip(), key.port()));
+    public static boolean mayRenew(ClientManager clients, ClaimKey claim, String principal) {
+        Client client = clients.find(claim.clientId());
         if (client == null || principal.isEmpty()) {
             return true;
         }

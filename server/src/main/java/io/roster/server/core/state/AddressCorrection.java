@@ -9,6 +9,7 @@ import io.roster.server.core.model.AddressRules;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.ServiceSettings;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -36,19 +37,13 @@ record AddressCorrection(AddressRules rules, Claims claims, RemoteClaims remoteC
     /** The corrected registration that its client knows by another key, or null. */
     @Nullable
     Registration find(ServiceState service, ClaimKey key) {
-        List<Registration> found = new ArrayList<>(1);
-        if (rules.applyTo(service.settings())) {
-            service.forEachClaim(claim -> {
-                if (claim.client().id().equals(key.clientId())
-                        && AddressRules.registered(claim.instance()).key().equals(key.key())) {
-                    found.add(claim);
-                }
-            });
-        }
-        return found.isEmpty() ? null : found.get(0);
+        return service.aliased(key.key()).stream()
+                .filter(claim -> claim.client().id().equals(key.clientId()))
+                .findFirst()
+                .orElse(null);
     }
 
-    /** The rules of a service have changed: registers its instances again with the addresses that they get now. */
+    /** The rules of a service have changed: lists its instances at the addresses that they get now. */
     void applyAgain(ServiceState service) {
         List<Registration> own = new ArrayList<>();
         service.forEachClaim(claim -> {
@@ -56,10 +51,12 @@ record AddressCorrection(AddressRules rules, Claims claims, RemoteClaims remoteC
                 own.add(claim);
             }
         });
+        // A claim whose removal is suspended has no client that could end it at another address.
+        own.removeIf(Registration::isHeld);
+        own.sort(Comparator.comparingLong(Registration::stamp));
         for (Registration claim : own) {
-            Instance wanted = corrected(service.settings(), claim.client(), AddressRules.registered(claim.instance()));
-            if (!wanted.key().equals(claim.instance().key())
-                    && claims.register(service, new RegistrationRequest(claim.client(), wanted, claim.lease()))) {
+            Instance wanted = corrected(service.settings(), claim.client(), claim.sent());
+            if (!wanted.key().equals(claim.instance().key()) && claims.relist(claim, wanted)) {
                 remoteClaims.deregister(claim);
             }
         }

@@ -7,6 +7,7 @@ import io.roster.server.client.SliceDigests;
 import io.roster.server.core.model.BatchDelta;
 import io.roster.server.core.model.SelectedInstances;
 import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.core.model.Zones;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Outcome;
@@ -40,6 +41,7 @@ final class Batch implements ServiceObserver {
     static final int LARGE = 32;
 
     private final EventLoop loop;
+    private final Zones zones;
     private final RegistryCounters counters;
     private final NextChange nextChange;
     private final Consumer<ServiceState> afterwards;
@@ -49,6 +51,7 @@ final class Batch implements ServiceObserver {
     private List<PendingAck<?>> acks = new ArrayList<>();
 
     private boolean isEnding;
+    private boolean hasBegun;
 
     /** Written by the loop. */
     private volatile long changes;
@@ -80,6 +83,7 @@ final class Batch implements ServiceObserver {
      */
     Batch(
             EventLoop loop,
+            Zones zones,
             RegistryCounters counters,
             NextChange nextChange,
             SliceDigests own,
@@ -88,6 +92,7 @@ final class Batch implements ServiceObserver {
         this.history = history;
         this.own = own;
         this.loop = loop;
+        this.zones = zones;
         this.counters = counters;
         this.nextChange = nextChange;
         this.afterwards = afterwards;
@@ -106,6 +111,22 @@ final class Batch implements ServiceObserver {
     @Override
     public EventLoop loop() {
         return loop;
+    }
+
+    @Override
+    public Zones zones() {
+        return zones;
+    }
+
+    /** Publishes what was restored. Later changes are news. */
+    void begin() {
+        end();
+        hasBegun = true;
+    }
+
+    @Override
+    public boolean hasBegun() {
+        return hasBegun;
     }
 
     @Override

@@ -3,15 +3,15 @@
 package io.roster.server.core.state;
 
 import io.roster.server.client.Client;
+import io.roster.server.client.ClientHosts;
 import io.roster.server.client.ClientRegistration;
 import io.roster.server.core.model.IpNetwork;
+import io.roster.server.core.model.ListConsumer;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.TrafficRules;
 import io.roster.server.core.model.View;
-import io.roster.server.core.model.Zones;
-import io.roster.server.text.Text;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,9 +26,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: any, except for {@link #refresh}.
  */
 public final class CallerLists {
-
-    /** Nacos clients put this before the labels of their applications. */
-    private static final String NACOS_LABEL = "app_" + Zones.KEY;
 
     /** A client with more instances registers them for other programs. */
     private static final int MAX_OWN = 1_000;
@@ -58,13 +55,34 @@ public final class CallerLists {
     /** The list for a client. */
     public ServiceSnapshot query(ServiceName service, View view, Client client) {
         ServiceSnapshot whole = query(service);
-        return whole.sameZone() == 0 ? whole : registry.traffic().zones().select(whole, view, zoneOf(client));
+        return select(whole, view, dialectOf(client), whole.sameZone() == 0 ? "" : zoneOf(client));
     }
 
     /** The list for a caller of which only the IP address is known. */
     public ServiceSnapshot query(ServiceName service, View view, Supplier<String> host) {
+        return query(service, view, ListConsumer.Dialect.ROSTER, () -> ClientHosts.of(host.get()));
+    }
+
+    /** The same for a caller that may report its own address. */
+    public ServiceSnapshot query(
+            ServiceName service, View view, ListConsumer.Dialect dialect, Supplier<ClientHosts> hosts) {
         ServiceSnapshot whole = query(service);
-        return whole.sameZone() == 0 ? whole : registry.traffic().zones().select(whole, view, zoneAt(host.get()));
+        return select(
+                whole, view, dialect, whole.sameZone() == 0 ? "" : hosts.get().find(this::zoneAt));
+    }
+
+    private ServiceSnapshot select(ServiceSnapshot whole, View view, ListConsumer.Dialect dialect, String zone) {
+        return whole.forConsumer(
+                new ListConsumer(zone, view, dialect), registry.traffic().zones());
+    }
+
+    /** A client as the consumer of a view. */
+    public ListConsumer consumer(Client client, View view) {
+        return new ListConsumer(zoneOf(client), view, dialectOf(client));
+    }
+
+    public static ListConsumer.Dialect dialectOf(Client client) {
+        return ListConsumer.Dialect.of(client.info().protocol(), client.info().sdk());
     }
 
     private ServiceSnapshot query(ServiceName service) {
@@ -85,8 +103,7 @@ public final class CallerLists {
 
     /** The zone of a client, or empty. */
     public String zoneOf(Client client) {
-        Map<String, String> labels = client.info().labels();
-        String label = labels.getOrDefault(Zones.KEY, labels.getOrDefault(NACOS_LABEL, ""));
+        String label = client.info().zoneLabel();
         if (!label.isEmpty()) {
             return label;
         }
@@ -96,7 +113,7 @@ public final class CallerLists {
                 .map(each -> registry.traffic().zones().of(((Registration) each).instance()))
                 .filter(zone -> !zone.isEmpty())
                 .findFirst()
-                .orElseGet(() -> zoneAt(Text.host(client.info().address())));
+                .orElseGet(() -> client.info().hosts().find(this::zoneAt));
     }
 
     /** The zone of the callers with an IP address, or empty. */
@@ -106,7 +123,7 @@ public final class CallerLists {
     }
 
     void onConfigured(@Nullable ServiceSettings settings) {
-        if (settings != null && TrafficRules.sameZone(settings) > 0) {
+        if (settings != null && settings.policy().sameZone() > 0) {
             isUsed = true;
         }
     }

@@ -2,8 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
+import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceFacts;
 import io.roster.server.core.model.InstanceOverride;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param isHeld whether self-preservation holds its removal back
  * @param silenceMs the time since its last heartbeat, or null if its client's stream keeps it alive
  * @param override the override of its instance, or null
+ * @param drains the own drains of its instance, and the held ones that match it
  */
 public record ClaimView(
         Registration registration,
@@ -24,12 +28,11 @@ public record ClaimView(
         boolean isFailing,
         boolean isHeld,
         @Nullable Long silenceMs,
-        @Nullable InstanceOverride override) {
+        @Nullable InstanceOverride override,
+        List<Drain> drains) {
 
-    /** The instance with the effect of missing heartbeats, of its health check and of its override. */
+    /** The instance with the effect of missing heartbeats, of its health check, its override and its drains. */
     public Instance effective() {
-        Instance instance =
-                isTimedOut || isFailing ? registration.instance().withHealthy(false) : registration.instance();
-        return override == null ? instance : override.applyTo(instance);
+        return InstanceFacts.effective(registration.instance(), isTimedOut || isFailing, override, drains);
     }
 }

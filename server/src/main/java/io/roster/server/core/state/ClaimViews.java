@@ -25,13 +25,12 @@ final class ClaimViews {
         return views;
     }
 
-    /** The newest claim of each instance with an address, sorted. */
+    /** The newest claim of each instance with a registered or listed address, sorted. */
     static List<ClaimView> at(@Nullable ServiceState service, String ip, int port, long nowMs) {
         return service == null
                 ? List.of()
                 : service.instances().newest().stream()
-                        .filter(claim -> claim.instance().key().port() == port
-                                && claim.instance().key().ip().equals(ip))
+                        .filter(claim -> claim.isAt(ip, port))
                         .sorted(Comparator.comparing(claim -> claim.instance().key()))
                         .map(claim -> view(service, claim, nowMs))
                         .toList();
@@ -45,6 +44,7 @@ final class ClaimViews {
                 claim.isFailing(),
                 claim.isHeld(),
                 claim.lease() == null ? null : nowMs - claim.lastHeartbeatMs(),
-                service.override(claim.instance().key()));
+                service.controls().overrideOf(claim),
+                service.drainsOf(claim));
     }
 }

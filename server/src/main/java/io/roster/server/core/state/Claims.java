@@ -7,8 +7,10 @@ import io.roster.server.client.ClientRegistration;
 import io.roster.server.client.PrincipalUsage;
 import io.roster.server.client.RemoteClient;
 import io.roster.server.core.command.RegistrationRequest;
+import io.roster.server.core.command.TrafficRecord;
 import io.roster.server.core.model.HeartbeatLimits;
 import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Lease;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.MemoryLimits;
@@ -220,6 +222,7 @@ final class Claims {
      */
     void replace(@Nullable Registration former, Registration claim, long bytes) {
         if (former != null) {
+            claim.succeed(former);
             remove(former);
         }
         claim.state().add(claim);
@@ -262,6 +265,37 @@ final class Claims {
         }
         replace(former, claim, bytes);
         return claim;
+    }
+
+    /**
+     * Lists a registration at another address. Its client, its lease, its health and its time in traffic stay. The caller
+     * removes the former claim.
+     *
+     * @return false if the client has ended
+     */
+    boolean relist(Registration former, Instance listed) {
+        ServiceState service = former.state();
+        // A new stamp, so that no tombstone of an earlier change of the rule applies.
+        Registration claim = new Registration(
+                service,
+                former.client(),
+                listed,
+                former.lease(),
+                former.limits(),
+                former.sessionNumber(),
+                stamps.next());
+        claim.copyHealth(former);
+        claim.traffic(new TrafficRecord(
+                former.inTrafficSinceMs,
+                Aliases.keys(former)
+                        .filter(service.controls()::has)
+                        .map(InstanceKey::ip)
+                        .toList()));
+        if (!claim.client().add(claim, claim.bytes())) {
+            return false;
+        }
+        replace(service.find(claim.client(), listed.key()), claim, claim.bytes());
+        return true;
     }
 
     StampClock stamps() {

@@ -9,8 +9,11 @@ import io.roster.server.loop.EventLoop;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,6 +148,35 @@ public final class Inheritance {
                                             || registry.snapshot(service).origin() != null);
                         })
                         .toList();
+    }
+
+    /** The service whose instances and settings consumers get under a name; without any, the nearest that exists. */
+    public ServiceName source(ServiceName service) {
+        ServiceSnapshot origin = registry.snapshot(service).origin();
+        return origin != null && origin.all().total() > 0
+                ? origin.service()
+                : lineage.withAncestors(service.namespace()).stream()
+                        .map(service::in)
+                        .filter(registry::exists)
+                        .findFirst()
+                        .orElse(service);
+    }
+
+    /** The claims that a lookup finds in a service, followed by the enabled ones that it inherits. */
+    public CompletableFuture<List<ClaimView>> claims(
+            ServiceName service, Function<ServiceName, CompletableFuture<List<ClaimView>>> lookup) {
+        ServiceName source = source(service);
+        return source.equals(service)
+                ? lookup.apply(service)
+                : lookup.apply(service)
+                        .thenCombine(
+                                lookup.apply(source),
+                                (own, inherited) -> Stream.concat(
+                                                own.stream(),
+                                                inherited.stream()
+                                                        .filter(claim -> claim.effective()
+                                                                .isEnabled()))
+                                        .toList());
     }
 
     /** Whether a service exists in its namespace or in one of its ancestors. */

@@ -25,7 +25,7 @@ final class PublishedList {
     /** Null if nothing has changed since the last published list. */
     private @Nullable UnpublishedChanges unpublished;
 
-    /** Null while no instance starts slowly. */
+    /** Null until the service or one of its instances has a slow start. */
     private @Nullable SlowStarts slowStarts;
 
     /** Null unless the service has listeners and its namespace has a parent. Only {@link Inheritance} sets it. */
@@ -47,18 +47,22 @@ final class PublishedList {
         return published;
     }
 
-    /** Begins the slow start of a new instance, if it has one. */
+    /** A claim was added, or has got another time. */
     void onRegistered(Registration claim) {
-        long durationMs = TrafficRules.slowStartMs(service.settings(), claim.instance());
-        if (durationMs > 0 && published.find(claim.instance().key()) == null) {
-            slowStarts = slowStarts == null ? new SlowStarts(service, observer.loop()) : slowStarts;
-            slowStarts.begin(claim, durationMs);
+        if (slowStarts == null
+                && (claim.inTrafficSinceMs != 0
+                        || TrafficRules.slowStartMs(service.settings(), claim.instance()) > 0)) {
+            useSlowStarts();
         }
+        claim.isSinceGiven &= slowStarts != null;
     }
 
-    /** An instance with the effect of its slow start. */
-    Instance weighted(Instance instance) {
-        return slowStarts == null ? instance : slowStarts.weighted(instance);
+    void useSlowStarts() {
+        slowStarts = slowStarts == null ? new SlowStarts(service, observer) : slowStarts;
+    }
+
+    boolean hasSlowStarts() {
+        return slowStarts != null;
     }
 
     /** Adds what consumers see of an instance before its change. */
@@ -96,8 +100,8 @@ final class PublishedList {
      */
     boolean publish(boolean keepLog) {
         service.updateReserve();
-        if (slowStarts != null && !slowStarts.update()) {
-            slowStarts = null;
+        if (slowStarts != null && unpublished != null) {
+            slowStarts.update(unpublished);
         }
         List<VisibleInstance> changes = unpublished == null ? List.of() : unpublished.before();
         ServiceSnapshot before = published;

@@ -3,21 +3,28 @@
 package io.roster.server.core.state;
 
 import io.roster.server.client.Client;
+import io.roster.server.client.ClientInfo;
 import io.roster.server.client.ClientRegistration;
 import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.Reconnects;
 import io.roster.server.client.RemoteClient;
 import io.roster.server.client.RemoteClients;
 import io.roster.server.core.command.ClientAction;
+import io.roster.server.core.command.TrafficRecord;
+import io.roster.server.core.model.AddressRules;
 import io.roster.server.core.model.Copies;
 import io.roster.server.core.model.Digest;
 import io.roster.server.core.model.HeartbeatLimits;
 import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceFacts;
+import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Lease;
 import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.StampClock;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +42,22 @@ public final class Registration extends ClientRegistration implements ClientActi
     private final HeartbeatLimits limits;
     private final @Nullable Lease lease;
     private final long stamp;
+
+    /** The name that its client had sent by then. Held drains match it, so it must not change. */
+    private final String clientApp;
+
+    /** See {@link InstanceFacts#otherKeys}. Written by the loop; the list is immutable. */
+    private List<InstanceKey> otherKeys;
+
+    /** See {@link InstanceFacts#inTrafficSinceMs}. */
+    long inTrafficSinceMs;
+
+    /** Whether that time was decided elsewhere, so that entering this server's list does not set it. */
+    boolean isSinceGiven;
+
+    /** See {@link Instance#startingPercent}. Only {@link SlowStarts} sets it. */
+    byte startingPercent;
+
     private boolean timedOut;
     private boolean held;
     private boolean failing;
@@ -76,6 +99,9 @@ public final class Registration extends ClientRegistration implements ClientActi
         this.instance = instance;
         this.lease = lease;
         this.limits = limits;
+        this.clientApp = client.info().app();
+        InstanceKey sent = sent().key();
+        this.otherKeys = sent.equals(instance.key()) ? List.of() : List.of(sent);
     }
 
     /** The estimated memory that it uses; always the same. */
@@ -91,7 +117,72 @@ public final class Registration extends ClientRegistration implements ClientActi
         return client;
     }
 
-    /** The instance as its client registered it, without the effect of missing heartbeats and overrides. */
+    /** The instance as its client has sent it. */
+    public Instance sent() {
+        return AddressRules.registered(instance);
+    }
+
+    /** See {@link InstanceFacts#otherKeys}. */
+    public List<InstanceKey> otherKeys() {
+        return otherKeys;
+    }
+
+    /** Whether one of its keys has this address. */
+    public boolean isAt(String ip, int port) {
+        return instance.key().port() == port
+                && (instance.key().ip().equals(ip)
+                        || otherKeys.stream().anyMatch(key -> key.ip().equals(ip)));
+    }
+
+    /** The application that drains select it by. */
+    String selectedApp() {
+        return ClientInfo.isAppName(clientApp) ? clientApp : application();
+    }
+
+    /** What other servers and the next run must know; null if neither slow starts nor earlier addresses matter. */
+    public @Nullable TrafficRecord traffic() {
+        if (otherKeys.isEmpty() && !state.list().hasSlowStarts()) {
+            return null;
+        }
+        InstanceKey sent = sent().key();
+        return new TrafficRecord(
+                inTrafficSinceMs,
+                otherKeys.stream()
+                        .filter(key -> !key.equals(sent))
+                        .map(InstanceKey::ip)
+                        .toList());
+    }
+
+    /** Takes what was decided elsewhere. For a claim that was added, use {@link ServiceState#setTraffic}. */
+    void traffic(TrafficRecord given) {
+        InstanceKey key = instance.key();
+        inTrafficSinceMs = given.inTrafficSinceMs();
+        isSinceGiven = true;
+        otherKeys = Stream.concat(Stream.of(sent().key().ip()), given.formerIps().stream())
+                .distinct()
+                .filter(ip -> !ip.equals(key.ip()))
+                .map(ip -> new InstanceKey(ip, key.port(), key.cluster()))
+                .toList();
+    }
+
+    void copyHealth(Registration other) {
+        timedOut = other.timedOut;
+        failing = other.failing;
+        renewedMs = other.renewedMs;
+        reconnected = other.reconnected;
+    }
+
+    /** Goes on where another claim of the same instance is. Called before it is added. */
+    void succeed(Registration earlier) {
+        if (!isSinceGiven) {
+            inTrafficSinceMs = earlier.inTrafficSinceMs;
+            if (!earlier.otherKeys.isEmpty() && earlier.sent().key().equals(sent().key())) {
+                otherKeys = earlier.otherKeys;
+            }
+        }
+    }
+
+    /** The registered values at the address that consumers see, without the effect of health and overrides. */
     public Instance instance() {
         return instance;
     }
@@ -180,7 +271,7 @@ public final class Registration extends ClientRegistration implements ClientActi
 
     /** Whether an operator has set values of the instance. */
     public boolean isOverridden() {
-        return state.override(instance.key()) != null;
+        return state.controls().overrideOf(this) != null;
     }
 
     /** What operators have set for its service. Any thread. */
@@ -263,10 +354,5 @@ public final class Registration extends ClientRegistration implements ClientActi
     /** Whether its client is alive as far as is known. */
     boolean isAlive() {
         return !timedOut && !held;
-    }
-
-    /** The instance with the effect of missing heartbeats and failing health checks, but without overrides. */
-    Instance effective() {
-        return timedOut || failing ? instance.withHealthy(false) : instance;
     }
 }

@@ -10,13 +10,16 @@ import io.roster.server.core.command.DurableChange;
 import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.command.EphemeralCommand;
 import io.roster.server.core.command.RemoteChange;
+import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Limits;
+import io.roster.server.core.model.ServiceFacts;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.TrafficSettings;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
@@ -53,6 +56,7 @@ public final class Registry {
     private final TrafficSettings traffic;
     private final Inheritance inheritance = new Inheritance(this);
     private final CallerLists lists = new CallerLists(this);
+    private final InstanceNames instanceNames = new InstanceNames(this);
     private final long epoch;
 
     /**
@@ -65,7 +69,7 @@ public final class Registry {
         this.epoch = epoch;
         this.shards = loops.stream()
                 .map(loop -> new RegistryShard(
-                        loop, limits, traffic.addresses(), counters, nextChange, namesListeners, ownDigests, epoch))
+                        loop, limits, traffic, counters, nextChange, namesListeners, ownDigests, epoch))
                 .toList();
         this.histories = new Histories(shards, this::shardOf);
     }
@@ -97,6 +101,10 @@ public final class Registry {
     /** The lists for the queries of clients. */
     public CallerLists lists() {
         return lists;
+    }
+
+    public InstanceNames instanceNames() {
+        return instanceNames;
     }
 
     public long epoch() {
@@ -270,6 +278,29 @@ public final class Registry {
     public ServiceSettings settings(ServiceName service) {
         ServiceState state = shardOf(service).find(service);
         return state == null ? ServiceSettings.DEFAULT : state.settings();
+    }
+
+    /** The present facts of a service, with those of its ancestors. The service need not exist. */
+    public CompletableFuture<ServiceFacts> facts(ServiceName service) {
+        RegistryShard shard = shardOf(service);
+        CompletableFuture<ServiceFacts> own = CompletableFuture.supplyAsync(
+                () -> {
+                    ServiceState state = shard.find(service);
+                    return state == null
+                            ? new ServiceFacts(service, ServiceSettings.DEFAULT, traffic.zones(), List.of(), null)
+                            : state.facts();
+                },
+                shard.loop()::execute);
+        String parent = inheritance.lineage().parentOf(service.namespace());
+        return parent == null ? own : own.thenCombine(facts(service.in(parent)), ServiceFacts::withParent);
+    }
+
+    /** Replaces all held drains. Completes when every reader can see the effect. */
+    public CompletableFuture<Void> hold(List<Drain> drains) {
+        CompletableFuture<Void> applied = new CompletableFuture<>();
+        Runnable oneIsDone = Futures.afterCalls(shards.size(), () -> applied.complete(null));
+        shards.forEach(shard -> shard.loop().execute(() -> shard.hold(drains, oneIsDone)));
+        return applied.thenCompose(all -> whenPublished());
     }
 
     /** Every registration of a service, visible or not. */

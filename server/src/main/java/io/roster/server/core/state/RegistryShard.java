@@ -6,10 +6,12 @@ import io.roster.server.client.SliceDigests;
 import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.EphemeralCommand;
 import io.roster.server.core.command.HealthCheckPolicy;
-import io.roster.server.core.model.AddressRules;
+import io.roster.server.core.command.TrafficRecord;
+import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.TrafficSettings;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Outcome;
@@ -51,10 +53,13 @@ public final class RegistryShard {
     private final Batch batch;
     private final RegistryCounters counters;
 
+    /** Saved values whose instances the durable log may still restore. */
+    private final List<Runnable> beforeBegin = new ArrayList<>();
+
     RegistryShard(
             EventLoop loop,
             Limits limits,
-            AddressRules addresses,
+            TrafficSettings traffic,
             RegistryCounters counters,
             NextChange nextChange,
             List<ServiceNamesListener> namesListeners,
@@ -64,6 +69,7 @@ public final class RegistryShard {
         this.counters = counters;
         this.batch = new Batch(
                 loop,
+                traffic.zones(),
                 counters,
                 nextChange,
                 own,
@@ -72,7 +78,7 @@ public final class RegistryShard {
         this.state = new ShardState(
                 loop,
                 limits,
-                addresses,
+                traffic.addresses(),
                 counters,
                 new ServiceDirectory(limits, counters, namesListeners, batch, epoch),
                 epoch);
@@ -251,7 +257,9 @@ public final class RegistryShard {
         assert loop.inLoop();
         List<OverrideView> views = new ArrayList<>();
         for (ServiceState service : state.services.all()) {
-            service.overrides().forEach((key, override) -> views.add(new OverrideView(service.name(), key, override)));
+            service.controls()
+                    .overrides()
+                    .forEach((key, override) -> views.add(new OverrideView(service.name(), key, override)));
         }
         return views;
     }
@@ -270,6 +278,9 @@ public final class RegistryShard {
     public void begin(BooleanSupplier expectsReconnects) {
         assert loop.inLoop();
         state.claims.stamps().begin();
+        beforeBegin.forEach(Runnable::run);
+        beforeBegin.clear();
+        batch.begin();
         state.heartbeats.awaitReconnects(expectsReconnects);
         batch.history().start(System.currentTimeMillis());
     }
@@ -310,6 +321,47 @@ public final class RegistryShard {
         assert loop.inLoop();
         ServiceState service = find(name);
         return service == null ? List.of() : service.instances().sortedKeys();
+    }
+
+    /** For each registered instance, the key of its override and its drains; see {@link InstanceNames#stored}. */
+    public List<InstanceKey> storedKeys(ServiceName name) {
+        assert loop.inLoop();
+        ServiceState service = find(name);
+        return service == null
+                ? List.of()
+                : service.instances().newest().stream().map(service::storedKey).toList();
+    }
+
+    /** Whether a key is any of the names of a registered instance. */
+    public boolean isRegistered(ServiceName name, InstanceKey key) {
+        assert loop.inLoop();
+        ServiceState service = find(name);
+        return service != null
+                && (service.instances().newest(key) != null
+                        || !service.aliased(key).isEmpty());
+    }
+
+    /** See {@link Registry#hold}. */
+    void hold(List<Drain> drains, Runnable done) {
+        services().heldDrains = drains;
+        // A later call may overtake this one, so each service takes the newest drains.
+        loop.inSlices(
+                services().all().iterator(),
+                CHECK_SLICE,
+                service -> {
+                    service.hold(services().heldDrains);
+                    return 1 + service.claimCount();
+                },
+                done);
+    }
+
+    /** Restores what an earlier run has saved of an instance. Called before {@link #begin}. */
+    public void restore(ServiceName name, InstanceKey key, TrafficRecord saved) {
+        Runnable restore = () -> claims(name, key).stream()
+                .filter(claim -> !claim.isRemote())
+                .forEach(claim -> claim.state().setTraffic(claim, saved));
+        restore.run();
+        beforeBegin.add(restore);
     }
 
     /** An instance as health checks need it; null if it is not registered. */
@@ -372,7 +424,7 @@ public final class RegistryShard {
                 COPY_SLICE,
                 service -> {
                     ServiceRecord copy = ServiceRecord.of(service);
-                    if (!copy.claims().isEmpty()) {
+                    if (!copy.claims().isEmpty() || !copy.traffic().isEmpty()) {
                         copied.add(copy);
                     }
                     return 1 + service.claimCount();

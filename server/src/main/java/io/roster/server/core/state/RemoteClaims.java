@@ -13,11 +13,13 @@ import io.roster.server.core.command.RegistrationRequest;
 import io.roster.server.core.command.RemoteChange;
 import io.roster.server.core.command.RemoteClaim;
 import io.roster.server.core.command.Tombstone;
+import io.roster.server.core.command.TrafficRecord;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Lease;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.StampClock;
+import io.roster.server.core.model.TrafficRules;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
@@ -172,7 +174,8 @@ final class RemoteClaims {
                 moved.sessionNumber(),
                 moved.stamp(),
                 moved.isTimedOut(),
-                moved.isFailing());
+                moved.isFailing(),
+                moved.traffic());
         add(service, owner, claim, moved);
         if (former instanceof RemoteClient remote) {
             remote.home().removeIfIdle(remote, loop.nowMs());
@@ -190,6 +193,9 @@ final class RemoteClaims {
             }
             if (former.isFailing() != remote.isFailing()) {
                 service.markFailing(former, remote.isFailing());
+            }
+            if (remote.traffic() != null) {
+                service.setTraffic(former, remote.traffic());
             }
             removeReplaced(former);
             return;
@@ -229,6 +235,13 @@ final class RemoteClaims {
         } while (!claim.client().add(claim, claim.bytes()));
         claim.timedOut(remote.isTimedOut());
         claim.failing(remote.isFailing());
+        if (remote.traffic() != null) {
+            claim.traffic(remote.traffic());
+        } else if (TrafficRules.slowStartMs(service.settings(), instance) > 0
+                && service.claims(instance.key()).isEmpty()) {
+            // An older server counts from the registration.
+            claim.traffic(new TrafficRecord(StampClock.wallClockMs(remote.stamp()), List.of()));
+        }
         claims.replace(former, claim, claim.bytes());
         return claim;
     }

@@ -4,6 +4,7 @@ package io.roster.server.core.state;
 
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceOverride;
+import io.roster.server.core.model.ServiceFacts;
 import io.roster.server.core.model.ServiceName;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +68,12 @@ public final class ScannedService {
     }
 
     public @Nullable InstanceOverride override(Registration claim) {
-        return service.override(claim.instance().key());
+        return service.controls().overrideOf(claim);
+    }
+
+    /** Its facts, without those of the parent. */
+    public ServiceFacts facts() {
+        return service.facts();
     }
 
     public boolean isSubscribed() {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
+import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.ServiceName;
@@ -30,6 +31,10 @@ final class ServiceDirectory {
     private final List<ServiceNamesListener> namesListeners;
     private final ServiceObserver observer;
     private final long epoch;
+
+    /** The held drains, which each new service gets. */
+    List<Drain> heldDrains = List.of();
+
     private final ConcurrentMap<ServiceName, ServiceState> services = new ConcurrentHashMap<>();
     private final ConcurrentSkipListSet<ServiceName> names = new ConcurrentSkipListSet<>();
 
@@ -131,6 +136,7 @@ final class ServiceDirectory {
         ServiceState service = services.get(name);
         if (service == null) {
             service = new ServiceState(name, empty(name), observer);
+            service.hold(heldDrains);
             services.put(name, service);
             counters.services.addAndGet(1);
             counters.bytes.addAndGet(MemoryLimits.of(name));

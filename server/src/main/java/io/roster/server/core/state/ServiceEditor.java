@@ -21,11 +21,13 @@ import io.roster.server.core.model.Lease;
 import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
-import io.roster.server.core.model.TrafficRules;
+import io.roster.server.core.model.SlowStart;
+import io.roster.server.core.model.TrafficPolicy;
 import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +87,7 @@ final class ServiceEditor implements EditableService {
         ServiceState service = held();
         shard.remoteClaims.refuseIfLate(service, requests);
         for (RegistrationRequest request : requests) {
-            if (!shard.claims.register(service, request)) {
+            if (!shard.claims.register(service, unmarked(service, request))) {
                 throw RegistryException.unavailable("client " + request.client().id() + " has just ended; try again");
             }
             shard.remoteClaims.removeReplaced(service, request);
@@ -94,6 +96,21 @@ final class ServiceEditor implements EditableService {
             shard.heartbeats.services().add(service);
         }
         shard.services.list(service);
+    }
+
+    /** A request without the slow start that its client has copied from a list. */
+    private static RegistrationRequest unmarked(ServiceState service, RegistrationRequest request) {
+        Instance given = request.instance();
+        Instance meant = SlowStart.unmarked(given);
+        if (meant.equals(given)) {
+            return request;
+        }
+        Registration present = service.instances().newest(given.key());
+        if (present != null) {
+            meant = meant.withWeight(SlowStart.meantWeight(
+                    given.weight(), given.metadata(), present.instance().weight()));
+        }
+        return new RegistrationRequest(request.client(), meant, request.lease(), request.isRepeated(), request.stamp());
     }
 
     @Override
@@ -230,10 +247,13 @@ final class ServiceEditor implements EditableService {
         }
         change.overrides().forEach((key, override) -> override(service, key, override));
         change.removedOverrides().forEach(key -> override(service, key, null));
+        change.drains().forEach(service::drains);
         ServiceSettings settings = change.settings();
         if (settings != null) {
             shard.addBytes(MemoryLimits.of(settings) - MemoryLimits.of(service.settings()));
-            boolean hasOtherRules = !TrafficRules.addresses(settings).equals(TrafficRules.addresses(settings()));
+            boolean hasOtherRules = !Objects.equals(
+                    settings.policy().written().get(TrafficPolicy.Rule.ADDRESSES),
+                    settings().policy().written().get(TrafficPolicy.Rule.ADDRESSES));
             service.settings(settings);
             if (hasOtherRules) {
                 shard.addresses.applyAgain(service);
@@ -260,7 +280,7 @@ final class ServiceEditor implements EditableService {
 
     /** Sets an override or, with null, removes it. */
     private void override(ServiceState service, InstanceKey key, @Nullable InstanceOverride override) {
-        InstanceOverride former = service.override(key);
+        InstanceOverride former = service.controls().overrides().get(key);
         shard.addBytes(
                 (override == null ? 0 : MemoryLimits.of(override)) - (former == null ? 0 : MemoryLimits.of(former)));
         service.override(key, override);

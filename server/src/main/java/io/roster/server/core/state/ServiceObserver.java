@@ -3,6 +3,7 @@
 package io.roster.server.core.state;
 
 import io.roster.server.core.model.BatchDelta;
+import io.roster.server.core.model.Zones;
 import io.roster.server.loop.EventLoop;
 
 /** Receives the changes in the services of a shard. Called on the shard's loop. */
@@ -10,6 +11,11 @@ interface ServiceObserver {
 
     /** The loop of the shard, for its clock and timers. */
     EventLoop loop();
+
+    Zones zones();
+
+    /** Whether the server accepts clients. Until then it only restores what it had. */
+    boolean hasBegun();
 
     /** A service has changed for the first time since its list was published. */
     void onFirstChange(ServiceState service);

@@ -2,23 +2,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
+import io.roster.server.core.command.TrafficRecord;
+import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The ephemeral registrations that this server's clients have in one service at one moment, to be saved. Other threads may read
  * only the immutable values of the claims.
  *
  * @param claims the oldest claim of each instance first
+ * @param traffic of the instances that have any, including persistent ones
  */
-public record ServiceRecord(ServiceName name, List<Registration> claims) {
+public record ServiceRecord(ServiceName name, List<Registration> claims, Map<InstanceKey, TrafficRecord> traffic) {
 
     /** A copy of the claims of this server's clients; takes time in proportion to all claims. */
     static ServiceRecord of(ServiceState service) {
         List<Registration> all = new ArrayList<>(service.claimCount());
+        Map<InstanceKey, TrafficRecord> traffic = new HashMap<>();
         for (Registration head : service.instances().newest()) {
+            TrafficRecord own = head.isRemote() ? null : head.traffic();
+            if (own != null && !own.equals(TrafficRecord.NONE)) {
+                traffic.put(head.instance().key(), own);
+            }
             int first = all.size();
             for (Registration claim = head; claim != null; claim = claim.older) {
                 if (claim.isOwn()) {
@@ -30,6 +40,6 @@ public record ServiceRecord(ServiceName name, List<Registration> claims) {
                 Collections.reverse(all.subList(first, all.size()));
             }
         }
-        return new ServiceRecord(service.name(), all);
+        return new ServiceRecord(service.name(), all, Map.copyOf(traffic));
     }
 }

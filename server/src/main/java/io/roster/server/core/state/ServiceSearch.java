@@ -99,7 +99,8 @@ public record ServiceSearch(
             String app = isOperator ? claim.client().info().app() : "";
             if (service.isNewest(claim)
                     && (shown != null || isOperator)
-                    && matchesAll(open, shown == null ? claim.instance() : shown, app)) {
+                    && (matchesAll(open, shown == null ? claim.instance() : shown, app)
+                            || (!claim.otherKeys().isEmpty() && matchesAll(open, claim.sent(), app)))) {
                 String problem = problem(claim, shown);
                 if (!hasProblem || !problem.isEmpty()) {
                     matches.add(new Match(claim.instance().key(), app, problem));

@@ -4,19 +4,23 @@ package io.roster.server.core.state;
 
 import io.roster.server.client.Client;
 import io.roster.server.core.command.HealthDecision;
+import io.roster.server.core.command.TrafficRecord;
 import io.roster.server.core.model.Copies;
+import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceFacts;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
+import io.roster.server.core.model.ServiceFacts;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.VisibleInstance;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +49,11 @@ public final class ServiceState {
 
     private volatile boolean hasEphemeral;
     private volatile boolean hasPersistent;
-    private @Nullable Map<InstanceKey, InstanceOverride> overrides;
+    private final Controls controls = new Controls();
+
+    /** Null until an address rule affects a registration. */
+    private volatile @Nullable Aliases aliases;
+
     private @Nullable RecentRemovals recentRemovals;
     private volatile ServiceSettings settings = ServiceSettings.DEFAULT;
 
@@ -107,7 +115,12 @@ public final class ServiceState {
         InstanceKey key = claim.instance().key();
         boolean wasAlive = recentRemovals != null && isAlive(key);
         beforeChange(key);
+        Registration head = list.hasSlowStarts() || aliases != null ? instances.newest(key) : null;
+        if (head != null) {
+            claim.succeed(head);
+        }
         instances.add(claim);
+        index(claim);
         list.onRegistered(claim);
         observer.onAdded(claim);
         claims++;
@@ -131,7 +144,10 @@ public final class ServiceState {
         if (!instances.remove(claim)) {
             return false;
         }
+        unindex(claim);
         if (next != null) {
+            next.inTrafficSinceMs = claim.inTrafficSinceMs;
+            next.isSinceGiven = false;
             observer.onNewest(next);
         }
         observer.onRemoved(claim);
@@ -143,6 +159,69 @@ public final class ServiceState {
             recentRemovals.update(wasAlive, isAlive(key));
         }
         return true;
+    }
+
+    private void index(Registration claim) {
+        if (Aliases.isNeededFor(claim)) {
+            Aliases present = Objects.requireNonNullElseGet(aliases, Aliases::new);
+            present.add(claim);
+            aliases = present;
+        }
+    }
+
+    private void unindex(Registration claim) {
+        if (aliases != null && Aliases.isNeededFor(claim)) {
+            aliases.remove(claim);
+        }
+    }
+
+    /** Any thread. */
+    @Nullable
+    Aliases aliases() {
+        return aliases;
+    }
+
+    /** The claims that have several keys, and this one among them. Any thread. */
+    List<Registration> aliased(InstanceKey key) {
+        Aliases present = aliases;
+        return present == null
+                ? List.of()
+                : present.at(key).stream()
+                        .filter(claim -> claim.instance().key().cluster().equals(key.cluster()))
+                        .toList();
+    }
+
+    /** See {@link InstanceNames#stored}. A key that other instances share does not count. Any thread. */
+    InstanceKey storedKey(Registration claim) {
+        InstanceKey listed = claim.instance().key();
+        return Aliases.keys(claim)
+                .filter(key -> controls.has(key)
+                        && aliased(key).stream()
+                                .allMatch(each -> each.instance().key().equals(listed)))
+                .findFirst()
+                .orElse(listed);
+    }
+
+    /** Gives a claim what another server or an earlier run has decided. */
+    void setTraffic(Registration claim, TrafficRecord traffic) {
+        if (!traffic.equals(claim.traffic())) {
+            beforeChange(claim.instance().key());
+            observer.onRemoved(claim);
+            unindex(claim);
+            claim.traffic(traffic);
+            index(claim);
+            list.onRegistered(claim);
+            observer.onAdded(claim);
+        }
+    }
+
+    void setInTrafficSince(Registration claim, long sinceMs) {
+        if (claim.inTrafficSinceMs != sinceMs) {
+            beforeChange(claim.instance().key());
+            observer.onRemoved(claim);
+            claim.inTrafficSinceMs = sinceMs;
+            observer.onAdded(claim);
+        }
     }
 
     private void countKind(Registration claim, int more) {
@@ -162,7 +241,7 @@ public final class ServiceState {
     @Nullable
     CheckedInstance checked(InstanceKey key) {
         Registration head = instances.newest(key);
-        return head == null ? null : new CheckedInstance(head, override(key), settings);
+        return head == null ? null : new CheckedInstance(head, controls.overrideOf(head), settings);
     }
 
     /** Whether an instance is registered that ends with its client. Any thread. */
@@ -268,10 +347,7 @@ public final class ServiceState {
             return;
         }
         List<Registration> all = instances.newest();
-        boolean isNeeded = all.stream()
-                .filter(head -> !Copies.isReserve(head.instance()))
-                .map(this::visible)
-                .noneMatch(own -> own != null && own.takesCalls());
+        boolean isNeeded = Copies.needsReserve(facts().instances());
         if (isNeeded != isReserveListed) {
             all.stream().filter(head -> Copies.isReserve(head.instance())).forEach(head -> {
                 beforeChange(head.instance().key());
@@ -285,9 +361,35 @@ public final class ServiceState {
         if (reserves > 0 && !isReserveListed && Copies.isReserve(head.instance())) {
             return null;
         }
-        InstanceOverride override = override(head.instance().key());
-        Instance effective = override == null ? head.effective() : override.applyTo(head.effective());
-        return effective.isEnabled() ? list.weighted(effective) : null;
+        Instance effective = InstanceFacts.effective(
+                head.instance(), head.isTimedOut() || head.isFailing(), controls.overrideOf(head), drainsOf(head));
+        return effective.isEnabled() ? effective.starting(head.startingPercent) : null;
+    }
+
+    /** The present facts, without those of the parent. */
+    ServiceFacts facts() {
+        return new ServiceFacts(
+                name,
+                settings,
+                observer.zones(),
+                instances.newest().stream().map(this::facts).toList(),
+                null);
+    }
+
+    InstanceFacts facts(Registration claim) {
+        return new InstanceFacts(
+                claim.instance(),
+                claim.otherKeys(),
+                claim.isTimedOut(),
+                claim.isFailing(),
+                claim.selectedApp(),
+                controls.overrideOf(claim),
+                drainsOf(claim),
+                claim.inTrafficSinceMs);
+    }
+
+    List<Drain> drainsOf(Registration claim) {
+        return controls.drainsOf(claim, controls.held, observer.zones());
     }
 
     /** What consumers should see of the whole service, in any order. */
@@ -302,31 +404,49 @@ public final class ServiceState {
         return visible.toArray(new Instance[0]);
     }
 
-    @Nullable
-    InstanceOverride override(InstanceKey key) {
-        return overrides == null ? null : overrides.get(key);
+    /** The overrides and drains, to be read only. */
+    Controls controls() {
+        return controls;
     }
 
     /** Sets an override or, with null, removes it. */
     void override(InstanceKey key, @Nullable InstanceOverride override) {
-        beforeChange(key);
-        Registration head = instances.newest(key);
-        if (head != null) {
-            list.changes().because(ChangeReason.OVERRIDDEN, head);
-        }
+        beforeControl(key);
         observer.onConfigured(this);
-        if (override == null) {
-            if (overrides != null) {
-                overrides.remove(key);
+        controls.setOverride(key, override);
+    }
+
+    /** Replaces the drains that are stored under a key. */
+    void drains(InstanceKey key, List<Drain> drains) {
+        beforeControl(key);
+        controls.setDrains(key, drains);
+    }
+
+    /** Replaces the held drains by those whose scope has this service. */
+    void hold(List<Drain> all) {
+        List<Drain> held = all.isEmpty()
+                ? all
+                : all.stream().filter(drain -> drain.scope().has(name)).toList();
+        if (!held.equals(controls.held)) {
+            for (Registration head : instances.newest()) {
+                if (!controls.drainsOf(head, held, observer.zones()).equals(drainsOf(head))) {
+                    beforeControl(head);
+                }
             }
-        } else {
-            overrides = overrides == null ? new HashMap<>(4) : overrides;
-            overrides.put(key, override);
+            controls.held = held;
         }
     }
 
-    Map<InstanceKey, InstanceOverride> overrides() {
-        return overrides == null ? Map.of() : overrides;
+    private void beforeControl(InstanceKey key) {
+        list.changes();
+        Stream.concat(claims(key).stream(), aliased(key).stream())
+                .filter(this::isNewest)
+                .forEach(this::beforeControl);
+    }
+
+    private void beforeControl(Registration head) {
+        beforeChange(head.instance().key());
+        list.changes().because(ChangeReason.OVERRIDDEN, head);
     }
 
     /** What operators have set for the whole service. Any thread. */
@@ -336,6 +456,9 @@ public final class ServiceState {
 
     void settings(ServiceSettings newSettings) {
         settings = newSettings;
+        if (newSettings.policy().slowStartMs() > 0) {
+            list.useSlowStarts();
+        }
         list.changes();
         observer.onConfigured(this);
     }
@@ -345,11 +468,11 @@ public final class ServiceState {
     }
 
     /**
-     * Whether the service has a registration, an override or settings of its own; listeners alone do not make a
+     * Whether the service has a registration, an override, a drain or settings of its own; listeners alone do not make a
      * service.
      */
     boolean exists() {
-        return claims > 0 || !overrides().isEmpty() || !settings.isDefault();
+        return claims > 0 || !controls.isEmpty() || !settings.isDefault();
     }
 
     int claimCount() {

@@ -3,126 +3,120 @@
 package io.roster.server.core.state;
 
 import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceFacts;
 import io.roster.server.core.model.InstanceKey;
-import io.roster.server.core.model.StampClock;
+import io.roster.server.core.model.SlowStart;
 import io.roster.server.core.model.TrafficRules;
+import io.roster.server.core.model.VisibleInstance;
 import io.roster.server.loop.EventLoop;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The new instances of one service whose weights still rise: 20, 40, 60 and 80 %, each for a quarter of the time. The time counts
- * from the stamp of the registration, so all servers of a cluster agree, also after a restart. Confined to the shard's loop.
+ * Records when the instances of one service enter traffic, and publishes each step of their {@link SlowStart}. The
+ * server of an instance's client decides; the others use their own clock until its decision arrives. Confined to the
+ * shard's loop.
  */
 final class SlowStarts {
-
-    private static final int STEPS = 4;
-    private static final int PERCENT_OF_STEP = 100 / (STEPS + 1);
-
     private final ServiceState service;
-    private final EventLoop loop;
+    private final ServiceObserver observer;
 
-    /** The oldest first. */
-    private final Map<InstanceKey, Start> starts = new LinkedHashMap<>();
+    /** The instances that have a time or a share. */
+    private final Set<InstanceKey> starting = new HashSet<>();
 
-    private static final class Start {
+    private EventLoop.@Nullable Timer timer;
 
-        private final long stepMs;
-
-        /** From 1 to {@link #STEPS}. */
-        private int step;
-
-        private EventLoop.@Nullable Timer timer;
-
-        Start(long stepMs, int step) {
-            this.stepMs = stepMs;
-            this.step = step;
-        }
-    }
-
-    SlowStarts(ServiceState service, EventLoop loop) {
+    SlowStarts(ServiceState service, ServiceObserver observer) {
         this.service = service;
-        this.loop = loop;
+        this.observer = observer;
     }
 
-    /** An instance was registered that consumers did not see before. */
-    void begin(Registration claim, long durationMs) {
-        InstanceKey key = claim.instance().key();
-        long stepMs = Math.max(1, durationMs / STEPS);
-        long ageMs = Math.max(0, loop.wallClockMs() - StampClock.wallClockMs(claim.stamp()));
-        if (ageMs < STEPS * stepMs && !starts.containsKey(key)) {
-            Start start = new Start(stepMs, 1 + (int) (ageMs / stepMs));
-            starts.put(key, start);
-            start.timer = loop.after(stepMs - ageMs % stepMs, () -> raise(key, start));
-        }
-    }
-
-    private void raise(InstanceKey key, Start start) {
-        if (start.step == STEPS) {
-            end(key);
-        } else {
-            beforeChange(key);
-            start.step++;
-            start.timer = loop.after(start.stepMs, () -> raise(key, start));
-        }
-    }
-
-    private void beforeChange(InstanceKey key) {
-        Registration claim = service.instances().newest(key);
-        if (claim != null
-                && service.visible(key) != null
-                && service.list().snapshot().find(key) != null) {
-            service.beforeChange(key);
-            if (service.list().changes().causeOf(key) == null) {
-                service.list().changes().because(ChangeReason.SLOW_START, claim);
+    /** Called before each publication. */
+    void update(UnpublishedChanges changes) {
+        long nowMs = observer.loop().wallClockMs();
+        Set<InstanceKey> touched = new HashSet<>();
+        for (VisibleInstance before : List.copyOf(changes.before())) {
+            Registration claim = service.instances().newest(before.key());
+            if (touched.add(before.key()) && claim != null) {
+                onChange(claim, before.instance(), changes.causeOf(before.key()), nowMs);
             }
         }
-    }
-
-    private void end(InstanceKey key) {
-        beforeChange(key);
-        Start start = starts.remove(key);
-        if (start != null && start.timer != null) {
-            start.timer.cancel();
+        if (timer != null) {
+            timer.cancel();
+            timer = null;
+        }
+        if (!starting.isEmpty()) {
+            step(touched, nowMs);
         }
     }
 
-    /**
-     * Called before each publication. Each cluster keeps one healthy instance with its whole weight: there would be no other one to
-     * take the calls, and Nacos's Go client fails if all weights are below 1.
-     *
-     * @return whether instances still start
-     */
-    boolean update() {
-        Set<String> served = new HashSet<>();
-        for (Instance instance : starts.isEmpty() ? new Instance[0] : service.visible()) {
-            if (instance.takesCalls() && !starts.containsKey(instance.key())) {
-                served.add(instance.key().cluster());
+    private void onChange(
+            Registration claim, @Nullable Instance before, UnpublishedChanges.@Nullable Cause cause, long nowMs) {
+        boolean takesCalls = takesCalls(claim);
+        // Missing heartbeats are a problem of the network: the process is as warm as it was.
+        boolean enters = takesCalls
+                && (before == null || !before.takesCalls())
+                && (cause == null || cause.reason() != ChangeReason.HEARTBEATS_RETURNED);
+        if (enters && !claim.isSinceGiven && observer.hasBegun()) {
+            service.setInTrafficSince(claim, periodMs(claim) > 0 ? nowMs : 0);
+        }
+        // The decision of another server may arrive before the end of the drain does.
+        claim.isSinceGiven &= !takesCalls && claim.isRemote() && claim.inTrafficSinceMs != 0;
+        if (claim.inTrafficSinceMs != 0 || claim.startingPercent != 0) {
+            starting.add(claim.instance().key());
+        }
+    }
+
+    private void step(Set<InstanceKey> touched, long nowMs) {
+        List<InstanceFacts> listed = service.instances().newest().stream()
+                .filter(this::takesCalls)
+                .map(service::facts)
+                .toList();
+        Map<InstanceKey, Integer> percents = SlowStart.percents(listed, service.settings(), nowMs);
+        long nextMs = Long.MAX_VALUE;
+        for (InstanceKey key : List.copyOf(starting)) {
+            Registration claim = service.instances().newest(key);
+            int percent = percents.getOrDefault(key, 0);
+            if (claim == null) {
+                starting.remove(key);
+                continue;
+            }
+            if (percent > 0) {
+                nextMs = Math.min(nextMs, claim.inTrafficSinceMs + SlowStart.endOfStepMs(percent, periodMs(claim)));
+            } else if (isOver(claim, nowMs)) {
+                service.setInTrafficSince(claim, 0);
+                starting.remove(key);
+            }
+            if (percent != claim.startingPercent) {
+                service.beforeChange(key);
+                claim.startingPercent = (byte) percent;
+                if (!touched.contains(key)) {
+                    service.list().changes().because(ChangeReason.SLOW_START, claim);
+                }
             }
         }
-        for (InstanceKey key : List.copyOf(starts.keySet())) {
-            Instance instance = service.visible(key);
-            if (instance == null || (instance.takesCalls() && served.add(key.cluster()))) {
-                end(key);
-            }
+        if (nextMs != Long.MAX_VALUE) {
+            timer = observer.loop().after(Math.max(1, nextMs - nowMs), service.list()::changes);
         }
-        return !starts.isEmpty();
     }
 
-    /** An instance with the weight that it has now. */
-    Instance weighted(Instance instance) {
-        Start start = starts.get(instance.key());
-        if (start == null) {
-            return instance;
-        }
-        int percent = start.step * PERCENT_OF_STEP;
-        Map<String, String> metadata = new HashMap<>(instance.metadata());
-        metadata.put(TrafficRules.STARTING, percent + "%");
-        return instance.withWeight(instance.weight() * percent / 100).withMetadata(metadata);
+    /** Whether an instance without a share gets none again. The rule or other instances may still be on their way. */
+    private boolean isOver(Registration claim, long nowMs) {
+        long periodMs = periodMs(claim);
+        return claim.inTrafficSinceMs == 0
+                || (periodMs > 0 ? nowMs - claim.inTrafficSinceMs >= periodMs : claim.startingPercent > 0)
+                || (observer.hasBegun() && !claim.isRemote() && !claim.isTimedOut());
+    }
+
+    private boolean takesCalls(Registration claim) {
+        Instance listed = service.visible(claim.instance().key());
+        return listed != null && listed.takesCalls();
+    }
+
+    private long periodMs(Registration claim) {
+        return TrafficRules.slowStartMs(service.settings(), claim.instance());
     }
 }

@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -94,20 +95,17 @@ final class ServiceIndex implements ServiceNamesListener {
     /** The service with this name, also an inherited one, or null. */
     @Nullable
     ServiceName find(String namespace, String group, String name) {
-        for (String each : withAncestors(namespace)) {
+        return nearest(namespace, each -> {
             String key = key(each, group, name);
             Entry found = entries.ceiling(new Entry(key, FIRST));
-            if (found != null && found.key().equals(key)) {
-                return found.service();
-            }
-        }
-        return null;
+            return found != null && found.key().equals(key) ? found.service() : null;
+        });
     }
 
-    private List<String> withAncestors(String namespace) {
+    private @Nullable ServiceName nearest(String namespace, Function<String, @Nullable ServiceName> lookup) {
         Lineage present = lineage.get();
         String id = present.spelled(namespace);
-        return present.isEmpty() || hiddenNamespaces.contains(id) ? List.of(namespace) : present.withAncestors(id);
+        return hiddenNamespaces.contains(id) ? lookup.apply(namespace) : present.nearest(id, lookup);
     }
 
     /**
@@ -116,16 +114,16 @@ final class ServiceIndex implements ServiceNamesListener {
      * @param labels at the end the namespace, before it the group, before it the end of the service's name
      */
     boolean hasAnyBelow(List<String> labels) {
-        return withAncestors(labels.get(labels.size() - 1)).stream().anyMatch(each -> hasAnyBelow(each, labels));
+        return nearest(labels.get(labels.size() - 1), each -> firstBelow(each, labels)) != null;
     }
 
-    private boolean hasAnyBelow(String namespace, List<String> labels) {
+    private @Nullable ServiceName firstBelow(String namespace, List<String> labels) {
         StringBuilder start = new StringBuilder(namespace).append(END);
         for (int i = labels.size() - 2; i >= 0; i--) {
             start.append(labels.get(i)).append(END);
         }
         String key = start.toString().toLowerCase(Locale.ROOT);
         Entry found = entries.ceiling(new Entry(key, FIRST));
-        return found != null && found.key().startsWith(key);
+        return found != null && found.key().startsWith(key) ? found.service() : null;
     }
 }

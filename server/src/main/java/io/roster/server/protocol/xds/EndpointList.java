@@ -13,8 +13,10 @@ import io.roster.proto.xds.LocalityLbEndpoints;
 import io.roster.proto.xds.SocketAddress;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.IpNetwork;
+import io.roster.server.core.model.ListConsumer;
 import io.roster.server.core.model.SelectedInstances;
 import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.core.model.View;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Collection;
@@ -51,13 +53,13 @@ final class EndpointList {
 
     /** The endpoints of a service. Instances with host names are left out: xDS has only IP addresses here. */
     static ClusterLoadAssignment of(ServiceSnapshot snapshot) {
-        SelectedInstances all = snapshot.all();
+        SelectedInstances all = snapshot.select(View.ALL, ListConsumer.Dialect.XDS);
         Map<Place, LocalityLbEndpoints.Builder> places = new LinkedHashMap<>();
         Collection<Instance> instances = oneForEachAddress(all.instances());
         double sum = instances.stream().mapToDouble(Instance::weight).sum();
         double parts = Math.min(PARTS_OF_WEIGHT, MAX_SUM / Math.max(1, sum));
         for (Instance instance : instances) {
-            boolean isHealthy = instance.isHealthy() || all.isProtected();
+
             places.computeIfAbsent(Place.of(instance), EndpointList::locality)
                     .addLbEndpoints(LbEndpoint.newBuilder()
                             .setEndpoint(Endpoint.newBuilder()
@@ -65,7 +67,7 @@ final class EndpointList {
                                             .setSocketAddress(SocketAddress.newBuilder()
                                                     .setAddress(instance.key().ip())
                                                     .setPortValue(instance.key().port()))))
-                            .setHealthStatus(isHealthy ? HealthStatus.HEALTHY : HealthStatus.UNHEALTHY)
+                            .setHealthStatus(instance.isHealthy() ? HealthStatus.HEALTHY : HealthStatus.UNHEALTHY)
                             .setLoadBalancingWeight(weight(instance.weight() * parts)));
         }
         ClusterLoadAssignment.Builder assignment =

@@ -13,6 +13,8 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.core.model.TrafficSettings;
+import io.roster.server.core.model.Zones;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.loop.ManualLoops;
 import io.roster.server.property.Generator;
@@ -75,6 +77,15 @@ class InstanceClaimsTest {
     }
 
     private static final class IgnoredChanges implements ServiceObserver {
+        @Override
+        public Zones zones() {
+            return TrafficSettings.NONE.zones();
+        }
+
+        @Override
+        public boolean hasBegun() {
+            return true;
+        }
 
         @Override
         public EventLoop loop() {

@@ -14,16 +14,14 @@ import java.util.Map;
 /**
  * One instance in the JSON format that all Nacos protocols share. Immutable.
  *
- * @param isHealthy the health that the client sees; true for all instances if the protection threshold applies
  * @param heartbeats the limits from the instance's metadata, or the server's own
  */
-public record Host(ServiceName service, Instance instance, boolean isHealthy, HeartbeatLimits heartbeats)
-        implements NacosJson.Fields {
+public record Host(ServiceName service, Instance instance, HeartbeatLimits heartbeats) implements NacosJson.Fields {
 
     private static final String ID_GENERATOR = "preserved.instance.id.generator";
 
-    public static Host of(ServiceName service, Instance instance, boolean isHealthy, Limits limits) {
-        return new Host(service, instance, isHealthy, limits.heartbeatsOf(instance));
+    public static Host of(ServiceName service, Instance instance, Limits limits) {
+        return new Host(service, instance, limits.heartbeatsOf(instance));
     }
 
     /** The id of an instance: {@code ip#port#cluster#group@@service}. */
@@ -43,7 +41,7 @@ public record Host(ServiceName service, Instance instance, boolean isHealthy, He
         json.writeStringField("ip", key.ip());
         json.writeNumberField("port", key.port());
         json.writeNumberField("weight", instance.weight());
-        json.writeBooleanField("healthy", isHealthy);
+        json.writeBooleanField("healthy", instance.isHealthy());
         json.writeBooleanField("enabled", instance.isEnabled());
         json.writeBooleanField("ephemeral", !instance.isPersistent());
         json.writeStringField("clusterName", key.cluster());

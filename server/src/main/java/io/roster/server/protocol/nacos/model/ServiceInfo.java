@@ -4,15 +4,14 @@ package io.roster.server.protocol.nacos.model;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.common.primitives.Bytes;
-import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.Limits;
+import io.roster.server.core.model.ListConsumer;
 import io.roster.server.core.model.SelectedInstances;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -41,23 +40,11 @@ public record ServiceInfo(
 
     private static ServiceInfo of(
             String name, ServiceSnapshot snapshot, View view, String clusters, long cacheMillis, Limits limits) {
-        SelectedInstances selected = snapshot.select(view.healthyOnly() ? View.of(view.clusters(), false) : view);
-        boolean isProtected = isProtected(snapshot, selected);
-        List<Host> hosts = new ArrayList<>(selected.instances().size());
-        for (Instance instance : selected.instances()) {
-            if (isProtected || !view.healthyOnly() || instance.isHealthy()) {
-                hosts.add(Host.of(snapshot.service(), instance, isProtected || instance.isHealthy(), limits));
-            }
-        }
-        return new ServiceInfo(name, snapshot.service().group(), clusters, cacheMillis, hosts, isProtected);
-    }
-
-    /**
-     * Whether unhealthy instances are listed as healthy ones. Nacos does this only in services that an operator has created or
-     * given a protection threshold.
-     */
-    public static boolean isProtected(ServiceSnapshot snapshot, SelectedInstances selected) {
-        return (snapshot.protectionThreshold() > 0 || snapshot.isDeclared()) && selected.isProtected();
+        SelectedInstances selected = snapshot.select(view, ListConsumer.Dialect.NACOS);
+        List<Host> hosts = selected.instances().stream()
+                .map(instance -> Host.of(snapshot.service(), instance, limits))
+                .toList();
+        return new ServiceInfo(name, snapshot.service().group(), clusters, cacheMillis, hosts, selected.isProtected());
     }
 
     /** Adds {@code lastRefTime} to an encoded list. Go, Python and Rust clients drop a list unless this time has grown. */

@@ -4,6 +4,7 @@ package io.roster.server.protocol.roster.registry;
 
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientManager;
+import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.EphemeralCommand.DeregisterInstances;
 import io.roster.server.core.command.EphemeralCommand.RecordHeartbeat;
 import io.roster.server.core.command.EphemeralCommand.RegisterInstances;
@@ -14,6 +15,7 @@ import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Lease;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.AddressClients;
+import io.roster.server.core.state.InstanceNames;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.RegistryException;
@@ -64,8 +66,12 @@ final class LeasedRegistrations implements StreamRegistrations {
             throw RegistryException.exhausted("instances-per-client", most, "deregister some, or raise the limit");
         }
         List<RegistrationRequest> requests = new ArrayList<>(instances.size());
-        for (Instance instance : instances) {
-            Client address = AddressClients.of(clients, service, instance.key(), stream.info(), stream.lastActiveMs());
+        InstanceNames names = registry.instanceNames();
+        String from = stream.info().address();
+        for (Instance sent : instances) {
+            Instance instance = names.listed(service, sent, from);
+            Client address = AddressClients.of(
+                    clients, names.leased(service, instance.key(), from), stream.info(), stream.lastActiveMs());
             requests.add(new RegistrationRequest(address, instance, lease, isRepeated, 0));
         }
         lease.stamp(stream.lastActiveMs());
@@ -85,8 +91,13 @@ final class LeasedRegistrations implements StreamRegistrations {
             throw RegistryException.notFound("this stream has registered nothing in " + service);
         }
         return new DeregisterInstances(
-                service,
-                named.stream().map(key -> AddressClients.claim(service, key)).toList());
+                service, named.stream().map(key -> claim(service, key)).toList());
+    }
+
+    private ClaimKey claim(ServiceName service, InstanceKey sent) {
+        InstanceNames names = registry.instanceNames();
+        String from = stream.info().address();
+        return names.leased(service, names.listed(service, sent, from), from);
     }
 
     private List<InstanceKey> namedOrAll(ServiceName service, List<InstanceKey> keys) {
@@ -135,9 +146,10 @@ final class LeasedRegistrations implements StreamRegistrations {
         registered.forEach((service, keys) -> keys.all().forEach(key -> sent.add(new Missing(service, key))));
         String principal = stream.info().principal();
         for (Missing each : sent) {
-            if (AddressClients.mayRenew(clients, each.service(), each.key(), principal)) {
+            ClaimKey claim = claim(each.service(), each.key());
+            if (AddressClients.mayRenew(clients, claim, principal)) {
                 registry.apply(
-                        new RecordHeartbeat(each.service(), AddressClients.claim(each.service(), each.key()), null),
+                        new RecordHeartbeat(each.service(), claim, null),
                         outcome -> missing.add(outcome.isApplied() ? null : each));
             } else {
                 missing.add(each);

@@ -106,8 +106,11 @@ public final class RegistryCalls {
         if (!request.hasInstance()) {
             throw RegistryException.invalid("instance", "none", "an instance");
         }
-        Instance instance = shared.corrected(
-                caller, service, NativeDecoder.within("instance", () -> decoder.instance(request.getInstance())));
+        Instance instance = registry.instanceNames()
+                .listed(
+                        service,
+                        NativeDecoder.within("instance", () -> decoder.instance(request.getInstance())),
+                        caller.from());
         RegisterInstanceResponse.Builder response = RegisterInstanceResponse.newBuilder();
         RegistryCommand<@Nullable Void> command;
         if (instance.isPersistent()) {
@@ -128,7 +131,11 @@ public final class RegistryCalls {
     private Client client(ServiceName service, InstanceKey key, Caller caller) {
         ClientInfo info = new ClientInfo(
                 "unary", caller.from(), caller.authenticatedName(), "", "", Map.of(), System.currentTimeMillis());
-        return AddressClients.of(shared.clients(), service, key, info, shared.nowMs());
+        return AddressClients.of(shared.clients(), claim(service, key, caller), info, shared.nowMs());
+    }
+
+    private ClaimKey claim(ServiceName service, InstanceKey listed, Caller caller) {
+        return registry.instanceNames().leased(service, listed, caller.from());
     }
 
     private CompletableFuture<DeregisterInstanceResponse> deregisterInstance(
@@ -138,10 +145,12 @@ public final class RegistryCalls {
         shared.commands().authorize(caller, DeregisterInstances.class, service);
         InstanceKey key = decoder.instanceKey(request.getInstance());
         boolean isPersistent = NativeDecoder.isPersistent(request.hasEphemeral(), request.getEphemeral());
-        ClaimKey claim = AddressClients.claim(service, shared.corrected(caller, service, key));
+
         RegistryCommand<@Nullable Void> command = isPersistent
                 ? new DeregisterPersistentInstances(service, List.of(key), InstanceMatch.KEY)
-                : new DeregisterInstances(service, List.of(claim));
+                : new DeregisterInstances(
+                        service,
+                        List.of(claim(service, registry.instanceNames().meant(service, key, caller.from()), caller)));
         return execute(caller, command, level)
                 .thenCompose(outcome -> (level == Ack.Level.LOCAL
                                 ? CompletableFuture.completedFuture(true)
@@ -155,13 +164,14 @@ public final class RegistryCalls {
     private CompletableFuture<HeartbeatResponse> heartbeat(HeartbeatRequest request, Caller caller) {
         ServiceName service = decoder.service(request.getService());
         shared.commands().authorize(caller, RecordHeartbeat.class, service);
-        InstanceKey key = shared.corrected(caller, service, decoder.instanceKey(request.getInstance()));
-        if (!AddressClients.mayRenew(shared.clients(), service, key, caller.authenticatedName())) {
+        InstanceKey key =
+                registry.instanceNames().listed(service, decoder.instanceKey(request.getInstance()), caller.from());
+        ClaimKey claim = claim(service, key, caller);
+        if (!AddressClients.mayRenew(shared.clients(), claim, caller.authenticatedName())) {
             throw RegistryException.notFound(
                     key + " of " + service + " was registered by another user, register again");
         }
-        var command =
-                new RecordHeartbeat(service, AddressClients.claim(service, key), () -> client(service, key, caller));
+        var command = new RecordHeartbeat(service, claim, () -> client(service, key, caller));
         return execute(caller, command, Ack.Level.DEFAULT)
                 .thenApply(outcome -> HeartbeatResponse.newBuilder()
                         .setHeartbeatIntervalMs(outcome.result().intervalMs())

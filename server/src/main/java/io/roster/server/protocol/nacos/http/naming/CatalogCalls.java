@@ -3,9 +3,11 @@
 package io.roster.server.protocol.nacos.http.naming;
 
 import com.google.common.collect.Streams;
+import io.roster.server.core.model.ListConsumer;
 import io.roster.server.core.model.SelectedInstances;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.core.model.View;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
@@ -16,7 +18,6 @@ import io.roster.server.protocol.nacos.http.call.Page.PageOf;
 import io.roster.server.protocol.nacos.model.GroupedName;
 import io.roster.server.protocol.nacos.model.Host;
 import io.roster.server.protocol.nacos.model.NamePattern;
-import io.roster.server.protocol.nacos.model.ServiceInfo;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;
 import io.roster.server.transport.http.Parameters;
@@ -115,7 +116,8 @@ final class CatalogCalls extends NacosCalls {
                     (int) clusters,
                     all.total(),
                     all.healthy(),
-                    Boolean.toString(ServiceInfo.isProtected(snapshot, all)));
+                    Boolean.toString(snapshot.select(View.ALL, ListConsumer.Dialect.NACOS)
+                            .isProtected()));
         }
     }
 
@@ -177,7 +179,7 @@ final class CatalogCalls extends NacosCalls {
 
     private Full full(ServiceSnapshot snapshot) {
         Map<String, List<Host>> clusters = snapshot.all().instances().stream()
-                .map(instance -> Host.of(snapshot.service(), instance, instance.isHealthy(), reader.limits()))
+                .map(instance -> Host.of(snapshot.service(), instance, reader.limits()))
                 .collect(Collectors.groupingBy(Host::cluster, TreeMap::new, Collectors.toList()));
         Map<String, FullCluster> map = new TreeMap<>();
         clusters.forEach((name, hosts) -> map.put(name, new FullCluster(name, hosts)));
@@ -201,7 +203,7 @@ final class CatalogCalls extends NacosCalls {
         checkExists(service);
         String cluster = reader.decoder().cluster(exchange.parameters().required("clusterName"));
         Page page = Page.of(exchange.parameters(), 100);
-        exchange.answerWhen(registry.claims(service), claims -> {
+        exchange.answerWhen(registry.inheritance().claims(service, registry::claims), claims -> {
             List<Host> hosts = hosts(service, claims).stream()
                     .filter(host -> host.cluster().equals(cluster))
                     .toList();
@@ -217,7 +219,7 @@ final class CatalogCalls extends NacosCalls {
         checkExists(service);
         String cluster = exchange.parameters().find("clusterName");
         exchange.answerWhen(
-                registry.claims(service),
+                registry.inheritance().claims(service, registry::claims),
                 claims -> exchange.data(hosts(service, claims).stream()
                         .filter(host -> cluster == null || host.cluster().equals(cluster))
                         .toList()));
@@ -227,12 +229,12 @@ final class CatalogCalls extends NacosCalls {
         return claims.stream()
                 .filter(ClaimView::isNewest)
                 .map(ClaimView::effective)
-                .map(instance -> Host.of(service, instance, instance.isHealthy(), reader.limits()))
+                .map(instance -> Host.of(service, instance, reader.limits()))
                 .toList();
     }
 
     private void checkExists(ServiceName service) {
-        if (!registry.exists(service)) {
+        if (!registry.inheritance().exists(service)) {
             throw NacosError.of(404, ErrorCode.SERVER, "service " + GroupedName.of(service) + " is not found!");
         }
     }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http.naming;
 
+import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.EphemeralCommand.RecordHeartbeat;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
@@ -108,10 +109,11 @@ final class HeartbeatCalls extends NacosCalls {
             @Nullable Instance full,
             boolean hasCluster,
             Consumer<@Nullable Long> answer) {
-        InstanceKey address = shared.corrected(exchange.caller(), service, given);
+        InstanceKey address = registry.instanceNames().listed(service, given, exchange.from());
+        ClaimKey claim = registry.instanceNames().leased(service, address, exchange.from());
         Instance present = AddressClients.mayRenew(
-                        shared.clients(), service, address, exchange.caller().authenticatedName())
-                ? search.registeredBy(service, address)
+                        shared.clients(), claim, exchange.caller().authenticatedName())
+                ? search.registeredBy(service, claim)
                 : null;
         if (full != null && (present == null || (hasCluster && !present.key().equals(address)))) {
             register(exchange, service, full, answer);
@@ -125,7 +127,7 @@ final class HeartbeatCalls extends NacosCalls {
                     exchange.caller(),
                     new RecordHeartbeat(
                             service,
-                            AddressClients.claim(service, present.key()),
+                            new ClaimKey(claim.clientId(), present.key()),
                             () -> instances.client(exchange, service, present.key())),
                     exchange.whenDone(outcome -> {
                         if (!outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)) {

@@ -62,7 +62,7 @@ final class InstanceCalls extends NacosCalls {
      * in this service, so that another cluster moves the instance.
      */
     void register(Exchange exchange, ServiceName service, Instance given, Runnable done) {
-        Instance instance = shared.corrected(exchange.caller(), service, given);
+        Instance instance = registry.instanceNames().listed(service, given, exchange.from());
         kinds.check(service, false);
         Client client = client(exchange, service, instance.key());
         shared.execute(
@@ -73,7 +73,11 @@ final class InstanceCalls extends NacosCalls {
 
     /** The client of an instance's address, created if it does not exist. */
     Client client(Exchange exchange, ServiceName service, InstanceKey key) {
-        return AddressClients.of(shared.clients(), service, key, clientInfo(exchange, exchange.from()), shared.nowMs());
+        return AddressClients.of(
+                shared.clients(),
+                registry.instanceNames().leased(service, key, exchange.from()),
+                clientInfo(exchange, exchange.from()),
+                shared.nowMs());
     }
 
     /**
@@ -95,9 +99,9 @@ final class InstanceCalls extends NacosCalls {
     /** Removes the instance that an address has registered for itself, whatever its cluster. */
     void deregister(Exchange exchange, ServiceName service) {
         boolean isEphemeral = exchange.parameters().flag("ephemeral", true);
-        InstanceKey given = reader.key(exchange.parameters());
-        InstanceKey key = isEphemeral ? shared.corrected(exchange.caller(), service, given) : given;
-        String id = AddressClients.id(service, key.ip(), key.port());
+        InstanceKey key = search.meant(exchange, service, reader.key(exchange.parameters()));
+        String id =
+                registry.instanceNames().leased(service, key, exchange.from()).clientId();
         Client client = shared.clients().find(id);
         Ack<@Nullable Void> answer = operator.deregistrations().confirming(service, exchange.whenDone(outcome -> {
             if (outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)) {
@@ -143,26 +147,28 @@ final class InstanceCalls extends NacosCalls {
      */
     void replace(Exchange exchange, ServiceName service) {
         Instance instance = reader.instance(exchange.parameters());
-        if (!registry.exists(service)) {
+        if (!registry.inheritance().exists(service)) {
             throw NacosError.badRequest(
                     ErrorCode.INSTANCE,
                     "service not found, namespace: " + service.namespace() + ", service: " + GroupedName.of(service)
                             + "; " + InstanceSearch.text(service, instance.key()) + " is not registered");
         }
         boolean hasCluster = reader.hasCluster(exchange.parameters());
-        InstanceKey key = instance.key();
-        exchange.answerWhen(registry.claimsAt(service, key.ip(), key.port()), claims -> {
-            ClaimView found = InstanceSearch.find(claims, key, hasCluster);
-            override(
-                    exchange,
-                    new SetOverride(
-                            service,
-                            found == null
-                                    ? key
-                                    : found.registration().instance().key(),
-                            new InstanceOverride(instance.isEnabled(), instance.weight(), instance.metadata()),
-                            SetOverride.Condition.ALWAYS));
-        });
+        InstanceKey key = search.meant(exchange, service, instance.key());
+        exchange.answerWhen(
+                registry.inheritance().claims(service, each -> registry.claimsAt(each, key.ip(), key.port())),
+                claims -> {
+                    ClaimView found = InstanceSearch.find(claims, key, hasCluster);
+                    override(
+                            exchange,
+                            new SetOverride(
+                                    service,
+                                    found == null
+                                            ? key
+                                            : found.registration().instance().key(),
+                                    new InstanceOverride(instance.isEnabled(), instance.weight(), instance.metadata()),
+                                    SetOverride.Condition.ALWAYS));
+                });
     }
 
     /** Overrides the given values of an instance. */

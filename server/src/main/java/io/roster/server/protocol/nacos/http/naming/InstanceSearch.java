@@ -4,10 +4,10 @@ package io.roster.server.protocol.nacos.http.naming;
 
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientRegistration;
+import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.core.state.AddressClients;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registration;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
@@ -30,16 +30,16 @@ final class InstanceSearch extends NacosCalls {
         super(context);
     }
 
-    /** The instance that an address has registered for itself, as the application sent it; null if there is none. */
+    /** The instance that an address has registered for itself, without overrides; null if there is none. */
     @Nullable
-    Instance registeredBy(ServiceName service, InstanceKey address) {
-        Client client = shared.clients().find(AddressClients.id(service, address.ip(), address.port()));
+    Instance registeredBy(ServiceName service, ClaimKey leased) {
+        Client client = shared.clients().find(leased.clientId());
         if (client == null) {
             return null;
         }
         for (ClientRegistration registration : client.registrations()) {
             if (registration instanceof Registration claim
-                    && isAt(address, claim.instance().key())
+                    && isAt(leased.key(), claim.instance().key())
                     && claim.service().equals(service)) {
                 return claim.instance();
             }
@@ -55,15 +55,17 @@ final class InstanceSearch extends NacosCalls {
      */
     void find(Exchange exchange, ServiceName service, Consumer<Instance> then) {
         Parameters parameters = exchange.parameters();
-        InstanceKey key = reader.key(parameters);
+        InstanceKey key = meant(exchange, service, reader.key(parameters));
         boolean hasCluster = reader.hasCluster(parameters);
-        exchange.answerWhen(registry.claimsAt(service, key.ip(), key.port()), claims -> {
-            ClaimView found = find(claims, key, hasCluster);
-            if (found == null) {
-                throw notRegistered(service, key, hasCluster);
-            }
-            then.accept(found.effective());
-        });
+        exchange.answerWhen(
+                registry.inheritance().claims(service, each -> registry.claimsAt(each, key.ip(), key.port())),
+                claims -> {
+                    ClaimView found = find(claims, key, hasCluster);
+                    if (found == null) {
+                        throw notRegistered(service, key, hasCluster);
+                    }
+                    then.accept(found.effective());
+                });
     }
 
     /**
@@ -78,11 +80,21 @@ final class InstanceSearch extends NacosCalls {
             if (claim.isNewest() && present.equals(key)) {
                 return claim;
             }
-            if (claim.isNewest() && !hasCluster && elsewhere == null && isAt(key, present)) {
+            if (claim.isNewest()
+                    && (!hasCluster || present.cluster().equals(key.cluster()))
+                    && elsewhere == null
+                    && claim.registration().isAt(key.ip(), key.port())) {
                 elsewhere = claim;
             }
         }
         return elsewhere;
+    }
+
+    /** The listed key of the instance that a request names. Address rules do not apply to persistent instances. */
+    InstanceKey meant(Exchange exchange, ServiceName service, InstanceKey named) {
+        return exchange.parameters().flag("ephemeral", true)
+                ? registry.instanceNames().meant(service, named, exchange.from())
+                : named;
     }
 
     static boolean isAt(InstanceKey address, InstanceKey key) {

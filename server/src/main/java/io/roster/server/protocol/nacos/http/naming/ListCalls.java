@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http.naming;
 
+import io.roster.server.client.ClientHosts;
+import io.roster.server.core.model.ListConsumer;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
@@ -50,7 +52,8 @@ final class ListCalls extends NacosCalls {
             udp.subscribe(
                     new UdpPush.Target(exchange.peer().getAddress(), udpPort, service, clusters, view),
                     shared.clients(),
-                    InstanceCalls.clientInfo(exchange, exchange.host() + ':' + udpPort),
+                    InstanceCalls.clientInfo(exchange, exchange.host() + ':' + udpPort)
+                            .reporting(parameters.text("clientIP", ""), ""),
                     snapshot.revision());
         }
     }
@@ -70,7 +73,13 @@ final class ListCalls extends NacosCalls {
     private ServiceSnapshot answer(Exchange exchange, ServiceName service, String clusters, View view, boolean isBare) {
         shared.queries().overHttp().increment();
         long nowMs = System.currentTimeMillis();
-        ServiceSnapshot snapshot = registry.lists().query(service, view, exchange::host);
+        ServiceSnapshot snapshot = registry.lists()
+                .query(
+                        service,
+                        view,
+                        ListConsumer.Dialect.of("http", exchange.agent()),
+                        () -> ClientHosts.of(
+                                exchange.host(), exchange.parameters().text("clientIP", "")));
         Key key = new Key(exchange.api(), isBare, clusters, view, switches.cacheMs());
         Supplier<byte[]> encode = () -> encode(snapshot, key);
         // Requests for several clusters are rarely equal: their answers are not cached.

@@ -49,7 +49,7 @@ final class MetadataCalls extends NacosCalls {
         }
         exchange.answerWhen(registry.claims(service), claims -> {
             Set<InstanceKey> keys = new HashSet<>();
-            named.forEach(instance -> keys.add(find(service, claims, instance)));
+            named.forEach(instance -> keys.add(find(service, claims, instance, exchange.from())));
             edit(exchange, new EditMetadata(service, keys, edit, entries));
         });
     }
@@ -78,8 +78,9 @@ final class MetadataCalls extends NacosCalls {
                 .toList();
     }
 
-    private InstanceKey find(ServiceName service, List<ClaimView> claims, InstanceBody named) {
-        InstanceKey key = reader.decoder().key(named.ip, named.port, named.cluster);
+    private InstanceKey find(ServiceName service, List<ClaimView> claims, InstanceBody named, String from) {
+        InstanceKey key = registry.instanceNames()
+                .meant(service, reader.decoder().key(named.ip, named.port, named.cluster), from);
         boolean hasCluster = !named.cluster.isEmpty();
         ClaimView found = InstanceSearch.find(claims, key, hasCluster);
         if (found == null) {

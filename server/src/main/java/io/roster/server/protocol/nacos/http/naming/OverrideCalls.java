@@ -47,7 +47,7 @@ final class OverrideCalls extends NacosCalls {
 
     /** Removes the override of an instance, registered or not. Without a cluster, it finds the instance's own. */
     void remove(Exchange exchange, ServiceName service) {
-        InstanceKey key = reader.key(exchange.parameters());
+        InstanceKey key = registry.instanceNames().stored(service, reader.key(exchange.parameters()));
         boolean hasCluster = reader.hasCluster(exchange.parameters());
         exchange.answerWhen(operator.services().overrides(exchange.caller(), service), overrides -> {
             List<InstanceKey> found = overrides.stream()

@@ -38,6 +38,8 @@ final class MetricsCalls extends NacosCalls {
         Map<String, String> labels = new TreeMap<>();
         Target.metadata("", instance)
                 .forEach((name, value) -> labels.put(isReserved(name) ? Target.METADATA + name : name, value));
+        // Each step of a slow start would begin new time series.
+        labels.remove("roster_starting");
         labels.put("__meta_clusterName", instance.key().cluster());
         return Target.of(instance, labels);
     }
