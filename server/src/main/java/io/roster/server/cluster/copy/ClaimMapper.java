@@ -13,6 +13,7 @@ import io.roster.server.client.SessionHash;
 import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.RemoteClaim;
 import io.roster.server.core.command.Tombstone;
+import io.roster.server.core.command.TrafficRecord;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.state.Registration;
@@ -110,7 +111,9 @@ public final class ClaimMapper {
                 stored.getStamp(),
                 stored.getTimedOut(),
                 stored.getFailing(),
-                null);
+                stored.hasInTrafficSinceMs()
+                        ? new TrafficRecord(stored.getInTrafficSinceMs(), stored.getFormerIpsList())
+                        : null);
     }
 
     private static int checked(String what, int index, int size) {

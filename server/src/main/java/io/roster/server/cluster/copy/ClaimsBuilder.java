@@ -7,6 +7,7 @@ import io.roster.proto.cluster.v1.ReplicatedClaim;
 import io.roster.proto.cluster.v1.ServiceClaims;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientIdentity;
+import io.roster.server.core.command.TrafficRecord;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.state.Registration;
@@ -72,6 +73,10 @@ final class ClaimsBuilder {
         }
         if (instance.weight() != 1) {
             added.setWeight(instance.weight());
+        }
+        TrafficRecord traffic = claim.traffic();
+        if (traffic != null) {
+            added.setInTrafficSinceMs(traffic.inTrafficSinceMs()).addAllFormerIps(traffic.formerIps());
         }
         message.addClaims(added.build());
     }
