@@ -460,6 +460,7 @@ export const phrases = [
   [/^a rule has replaced the registered address (.*) by (.*)/, '规则已将注册的地址 $1 替换为 $2'],
   [/^the service has no instance in this namespace, so it inherits those of (.*)/, '此命名空间中没有该服务的实例，因此继承 $1 的实例'],
   [/^its client connects from (.*); if callers cannot reach (.*), that is the likely address/, '其客户端从 $1 连接；如果调用方无法访问 $2，前者很可能是正确的地址'],
+  [/^(.*) instances are registered through (.*), probably a proxy or NAT; they need no correction if consumers can reach them/, '$1 个实例经由 $2 注册，该地址很可能是代理或 NAT；只要调用方能访问这些实例，就无需更正'],
   [/it accepts no connection/, '它不接受连接'],
   [/, but (.*) does, from where its client connects/, '，但其客户端的连接来源 $1 接受连接'],
   [/^it is not registered in this cluster, but in cluster (.*)/, '它未注册在此集群，而是在集群 $1'],

@@ -51,8 +51,8 @@ function Addresses() {
   };
   return html`<${Answer} title=${t('Addresses that may be wrong')} state=${state}>
     ${state.data && html`<${Table} caption=${t('Addresses that may be wrong')} rows=${rows} empty=${t('None.')} columns=${[
-      [t('Service'), (row) => html`<${ServiceLink} service=${row.service} />`],
-      [t('Instance'), (row) => html`<span class="mono">${address(row.instance)}</span>`],
+      [t('Service'), (row) => !row.sharedBy && html`<${ServiceLink} service=${row.service} />`],
+      [t('Instance'), (row) => !row.sharedBy && html`<span class="mono">${address(row.instance)}</span>`],
       [t('Problem'), (row) => html`<span class=${row.unreachable ? 'bad' : ''}>${fromServer(row.text)}</span>`],
       ['', (row) => row.likelyIp && html`<${Action} label=${t('Correct {0}', address(row.instance))} run=${correct(row)}
         question=${t('A rule of this service replaces {0} by the address from which its client connects, now {1}.', row.instance.ip, row.likelyIp)}>${t('Correct')}<//>`, 'actions'],

@@ -12,7 +12,6 @@ import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.health.probe.AddressProblem;
 import io.roster.server.security.Role;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -49,10 +48,8 @@ public final class DiagnosisCalls {
             return addresses
                     .askAll(request)
                     .thenApply(answers -> CheckAddressesResponse.newBuilder()
-                            .addAllAddresses(answers.byServer().values().stream()
-                                    .flatMap(answer -> answer.getAddressesList().stream())
-                                    .sorted(Comparator.comparing(each -> !each.getUnreachable()))
-                                    .toList())
+                            .addAllAddresses(SharedAddresses.merge(answers.byServer().values().stream()
+                                    .flatMap(answer -> answer.getAddressesList().stream())))
                             .setProblem(answers.problem())
                             .build());
         });

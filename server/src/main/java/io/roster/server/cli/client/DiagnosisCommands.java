@@ -238,12 +238,12 @@ final class DiagnosisCommands {
             Table table = new Table("SERVICE", "INSTANCE", "PROBLEM");
             answer.getAddressesList()
                     .forEach(each -> table.row(
-                            ServiceArgument.text(each.getService()),
-                            Table.address(each.getInstance()),
+                            each.getSharedBy() > 0 ? "-" : ServiceArgument.text(each.getService()),
+                            each.getSharedBy() > 0 ? "-" : Table.address(each.getInstance()),
                             each.getText()));
             print(answer, table, out);
             requireComplete(answer.getProblem());
-            if (answer.getAddressesCount() > 0) {
+            if (answer.getAddressesList().stream().anyMatch(each -> each.getSharedBy() == 0)) {
                 throw CommandException.found(
                         "to correct an address: roster service set SERVICE --addresses IP=connection");
             }

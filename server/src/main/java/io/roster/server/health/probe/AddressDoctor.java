@@ -52,7 +52,9 @@ public final class AddressDoctor {
     /** For each client its unreachable addresses, and whether their ports answer at the address of the client. */
     private final Map<Client, Map<Address, Boolean>> unreachable = new ConcurrentHashMap<>();
 
-    private final Map<Client, Boolean> different = new ConcurrentHashMap<>();
+    /** For each client the first of its addresses that differ from that of its connection. */
+    private final Map<Client, AddressProblem> different = new ConcurrentHashMap<>();
+
     private final AtomicInteger refusals = new AtomicInteger();
     private volatile @Nullable CheckContext context;
 
@@ -67,7 +69,10 @@ public final class AddressDoctor {
     /** Compares the addresses of a new client. */
     void compare(Client client) {
         List<AddressProblem> found = of(client);
-        if (!found.isEmpty() && hasRoom(different) && different.put(client, true) == null) {
+        if (!found.isEmpty()
+                && hasRoom(different)
+                && different.put(client, found.get(0)) == null
+                && !isShared(found.get(0))) {
             log(client, found.get(0), Level.INFO);
         }
     }
@@ -155,13 +160,35 @@ public final class AddressDoctor {
         return client.registrationCount() > MAX_OWN
                 ? List.of()
                 : client.registrations().stream()
-                        .map(each -> of((Registration) each))
+                        .map(each -> find((Registration) each))
                         .filter(Objects::nonNull)
                         .toList();
     }
 
     /** The problem of a registration of this server, or null. */
     public @Nullable AddressProblem of(Registration claim) {
+        AddressProblem problem = find(claim);
+        if (problem == null || !isShared(problem)) {
+            return problem;
+        }
+        return problem.isUnreachable()
+                ? new AddressProblem(problem.service(), problem.instance(), true, problem.connectedFrom(), "")
+                : null;
+    }
+
+    /** Whether the client of another working address connects from the same one, as behind a proxy. */
+    private boolean isShared(AddressProblem problem) {
+        return different.entrySet().stream()
+                .anyMatch(other -> other.getValue().connectedFrom().equals(problem.connectedFrom())
+                        && !other.getValue()
+                                .instance()
+                                .ip()
+                                .equals(problem.instance().ip())
+                        && other.getKey().registrationCount() > 0
+                        && !unreachable.containsKey(other.getKey()));
+    }
+
+    private @Nullable AddressProblem find(Registration claim) {
         InstanceKey key = claim.instance().key();
         // Consumers of Dubbo register the port 0.
         if (!claim.isOwn() || key.port() == 0 || Copies.isCopy(claim.instance())) {

@@ -16,13 +16,21 @@ import io.roster.server.text.Text;
 public record AddressProblem(
         ServiceName service, InstanceKey instance, boolean isUnreachable, String connectedFrom, String likely) {
 
+    public static final String UNREACHABLE = "it accepts no connection";
+
+    /** The sentence for an address from which the clients of several hosts connect. */
+    public static String sharedText(int instances, String connectedFrom) {
+        return instances + " instances are registered through " + connectedFrom
+                + ", probably a proxy or NAT; they need no correction if consumers can reach them";
+    }
+
     /** A sentence for people. */
     public String text() {
         if (!isUnreachable) {
             return "its client connects from " + connectedFrom + "; if callers cannot reach " + instance.ip()
                     + ", that is the likely address";
         }
-        return "it accepts no connection"
+        return UNREACHABLE
                 + (likely.isEmpty()
                         ? ""
                         : ", but " + Text.address(likely, instance.port()) + " does, from where its client connects");

@@ -1,0 +1,52 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.diagnosis;
+
+import static io.roster.server.health.probe.AddressProblem.UNREACHABLE;
+import static io.roster.server.health.probe.AddressProblem.sharedText;
+
+import io.roster.proto.v1.AddressProblem;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Recognizes proxies and NAT among the address problems of all members: the clients of several instance addresses connect
+ * from one address. A correction would send all their calls there. Stateless; thread: any.
+ */
+final class SharedAddresses {
+    private SharedAddresses() {}
+
+    /** The problems with one entry for each shared address, the unreachable instances first. */
+    static List<AddressProblem> merge(Stream<AddressProblem> problems) {
+        return problems
+                .collect(Collectors.groupingBy(
+                        AddressProblem::getConnectedFrom, LinkedHashMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .flatMap(SharedAddresses::ofOneAddress)
+                .sorted(Comparator.comparing(each -> !each.getUnreachable()))
+                .toList();
+    }
+
+    private static Stream<AddressProblem> ofOneAddress(List<AddressProblem> problems) {
+        List<AddressProblem> different =
+                problems.stream().filter(each -> !each.getUnreachable()).toList();
+        if (different.stream()
+                        .map(each -> each.getInstance().getIp())
+                        .distinct()
+                        .count()
+                < 2) {
+            return problems.stream();
+        }
+        AddressProblem.Builder shared = different.get(0).toBuilder().setSharedBy(different.size());
+        shared.setText(sharedText(different.size(), shared.getConnectedFrom()));
+        Stream<AddressProblem.Builder> unreachable = problems.stream()
+                .filter(AddressProblem::getUnreachable)
+                .map(each -> each.toBuilder().setText(UNREACHABLE));
+        return Stream.concat(unreachable, Stream.of(shared))
+                .map(each -> each.clearLikelyIp().build());
+    }
+}
