@@ -5,8 +5,33 @@ package io.roster.server;
 import io.roster.proto.storage.v1.Record;
 import io.roster.server.admin.api.ServerVersion;
 import io.roster.server.cluster.Cluster;
+import io.roster.server.cluster.ask.ClusterKey;
+import io.roster.server.cluster.ask.ClusterPort;
+import io.roster.server.cluster.ask.ConfigClients;
+import io.roster.server.cluster.ask.ConfirmedCommands;
+import io.roster.server.cluster.ask.ConfirmedConfigs;
+import io.roster.server.cluster.ask.FeedService;
+import io.roster.server.cluster.ask.FormerClients;
+import io.roster.server.cluster.ask.GrpcTransport;
+import io.roster.server.cluster.ask.KeyProofs;
+import io.roster.server.cluster.ask.LogMembers;
+import io.roster.server.cluster.ask.LogProgress;
+import io.roster.server.cluster.ask.MemberCalls;
+import io.roster.server.cluster.ask.MemberChanges;
+import io.roster.server.cluster.ask.OperatorQuestions;
+import io.roster.server.cluster.ask.SharedChecks;
+import io.roster.server.cluster.ask.SharedDecisions;
+import io.roster.server.cluster.ask.SharedLog;
+import io.roster.server.cluster.ask.SubscriberReports;
+import io.roster.server.cluster.copy.Majority;
+import io.roster.server.cluster.copy.Membership;
+import io.roster.server.cluster.copy.SavedCopies;
+import io.roster.server.cluster.member.ClusterConfig;
+import io.roster.server.cluster.member.Member;
+import io.roster.server.cluster.member.MemberInfo;
 import io.roster.server.cluster.member.MemberList;
 import io.roster.server.cluster.member.MemberSource;
+import io.roster.server.cluster.member.MemberView;
 import io.roster.server.cluster.member.MemberWatcher;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.config.ConfigStore;
@@ -14,7 +39,11 @@ import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.durable.DurableStore;
 import io.roster.server.durable.LogPeers;
 import io.roster.server.health.probe.CheckPeers;
+import io.roster.server.loop.EventLoop;
+import io.roster.server.loop.Threads;
 import io.roster.server.protocol.Protocol;
+import io.roster.server.security.AccessControl;
+import io.roster.server.security.TokenKey;
 import io.roster.server.security.tls.ServerTls;
 import io.roster.server.security.tls.TlsFiles;
 import io.roster.server.settings.BindFailedException;
@@ -23,12 +52,21 @@ import io.roster.server.settings.Setting;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a {@link Cluster} adds to the start and the stop of a server. */
-final class ClusterGroup implements ServerGroup {
+/**
+ * Assembles the parts that connect a server with its cluster, and starts and stops them. Each server owns what its
+ * clients have registered and sends it to all others, so that every server has all lists:
+ *
+ * <pre>
+ *   own clients -> Registry -> Feed -> Follower ==gRPC==> Link -> Mirror -> Registry of another member
+ * </pre>
+ */
+final class ClusterGroup implements ServerGroup, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(ClusterGroup.class);
 
@@ -39,6 +77,16 @@ final class ClusterGroup implements ServerGroup {
 
     private final ServerBase base;
     private final ServerConfig config;
+    private final ClusterConfig own;
+    private final ClusterPort port;
+    private final MemberCalls calls = new MemberCalls(this::transport);
+    private final MemberWatcher watcher;
+    private final Membership membership;
+    private final SavedCopies saved;
+    private final LogMembers logMembers;
+    private final SharedLog sharedLog;
+    private final ConfigClients configClients;
+    private final FeedService service;
     private final Cluster cluster;
 
     ClusterGroup(ServerBase base, MemberSource source) throws IOException {
@@ -48,22 +96,65 @@ final class ClusterGroup implements ServerGroup {
         MemberList members = MemberWatcher.first(source);
         TlsFiles tlsFiles = config.cluster().tls();
         ServerTls tls = tlsFiles == null ? null : ServerTls.open(tlsFiles, Setting.CLUSTER_CA.key(), base.files());
-        this.cluster = base.resources()
-                .add(new Cluster(
-                        source,
-                        members,
-                        config.cluster().of(members.self()),
-                        tls,
-                        config.tokenKey(),
-                        base.loops(),
-                        node.registry(),
-                        node.clients(),
-                        node.activeChecks(),
-                        node.propagation(),
-                        node.configClients(),
-                        ServerVersion.text(),
-                        base.access(),
-                        base.streams()::count));
+
+        this.own = config.cluster().of(members.self());
+        this.logMembers = new LogMembers(members, calls);
+        this.watcher = new MemberWatcher(source, members, this::update);
+        this.port = new ClusterPort(
+                members.self(), base.loops(), tls, tls == null ? proofs(config.tokenKey(), base.access()) : null);
+        this.membership = new Membership(
+                members,
+                own,
+                node.registry(),
+                node.clients(),
+                calls::transport,
+                ServerVersion.text(),
+                tls == null ? AccessControl.off() : base.access(),
+                base.streams()::count,
+                base.access()::auditJoin);
+        this.saved = new SavedCopies(
+                config.tokenKey().directory(), () -> membership.view().copies());
+
+        EventLoop loop = base.loops().all().get(0);
+        LogProgress progress = new LogProgress(loop);
+        this.sharedLog = new SharedLog(membership, logMembers, progress, loop);
+        this.configClients = new ConfigClients(membership, calls, progress, node.configClients());
+        var questions = new OperatorQuestions(calls, membership);
+        var subscribers = new SubscriberReports(membership, calls, node.registry(), node.propagation(), loop, progress);
+        var changes = new MemberChanges(source, logMembers, calls, watcher);
+        this.service = new FeedService(
+                changes,
+                membership,
+                node.activeChecks(),
+                subscribers,
+                questions,
+                configClients,
+                node.registry(),
+                watcher.thread());
+        this.cluster = new Cluster(membership, port, sharedLog, changes, subscribers, questions, configClients);
+        Majority.warnIfEven(members.size());
+    }
+
+    private @Nullable KeyProofs proofs(TokenKey keys, AccessControl access) throws IOException {
+        byte[] key = access.isOn() ? access.tokenKey() : keys.readIfPresent();
+        if (key == null) {
+            ClusterKey.logAbsence(logMembers.self());
+            return null;
+        }
+        return new KeyProofs(
+                new ClusterKey(key, keys.directory(), logMembers::list, watcher.thread()), logMembers.self());
+    }
+
+    private GrpcTransport transport(Member member) {
+        return port.connect(member);
+    }
+
+    /** Other servers belong to the cluster from now on. */
+    private void update(MemberList members) {
+        log.info("the members are {} and this server, {}", members.others(), members.self());
+        Majority.warnIfEven(members.size());
+        logMembers.update(members);
+        membership.update(members);
     }
 
     @Override
@@ -73,12 +164,12 @@ final class ClusterGroup implements ServerGroup {
 
     @Override
     public LogPeers log() {
-        return cluster.log();
+        return logMembers;
     }
 
     @Override
     public CheckPeers checkPeers() {
-        return cluster.checkPeers();
+        return new SharedChecks(cluster::all, calls);
     }
 
     @Override
@@ -88,28 +179,41 @@ final class ClusterGroup implements ServerGroup {
 
     @Override
     public Optional<List<Record>> findFormerClients() throws IOException {
-        return cluster.findFormerClients();
+        return new FormerClients(logMembers.self(), own.nodeName(), calls.all().values()).find(saved.ageMs());
     }
 
     @Override
-    public CommandExecutor confirming(CommandExecutor own) {
-        return cluster.confirming(own, config.cluster().isAcknowledgedByAll());
+    public CommandExecutor confirming(CommandExecutor next) {
+        return new SharedDecisions(
+                new ConfirmedCommands(next, membership.feeds(), config.cluster().isAcknowledgedByAll())::confirm,
+                membership,
+                calls,
+                base.node().registry())::share;
     }
 
     @Override
-    public ConfigStore confirming(ConfigStore own) {
-        return config.cluster().isAcknowledgedByAll() ? cluster.confirming(own) : own;
+    public ConfigStore confirming(ConfigStore next) {
+        return config.cluster().isAcknowledgedByAll() ? new ConfirmedConfigs(next, configClients) : next;
     }
 
     @Override
     public void connect(ServerData data) throws IOException {
         InetSocketAddress address =
                 new InetSocketAddress(config.cluster().bind(), config.cluster().port());
+        DurableStore durable = data.durable();
+        if (durable != null) {
+            sharedLog.start(durable);
+        }
         try {
-            cluster.start(address, data.durable(), data.saved().isOn());
+            port.open(address, service, durable == null ? null : logMembers);
         } catch (IOException failure) {
             throw new BindFailedException(address, Setting.CLUSTER_PORT, failure);
         }
+        membership.start(data.saved().isOn() ? saved.read() : Map.of());
+        if (data.saved().isOn()) {
+            var unused = membership.copied().thenRun(saved::start);
+        }
+        watcher.start();
     }
 
     @Override
@@ -118,32 +222,36 @@ final class ClusterGroup implements ServerGroup {
         ports.acceptHealthChecks();
         DurableStore durable = data.durable();
         if (durable != null) {
-            cluster.findLog(durable).join();
+            sharedLog.find(durable).join();
         }
         data.awaitRestored();
-        if (!cluster.awaitCopies(JOIN_TIMEOUT_MS)) {
+        try {
+            Threads.await(membership.copied(), JOIN_TIMEOUT_MS, "copying");
+        } catch (IOException incomplete) {
             log.warn("the lists are incomplete: other members have not sent all within {} ms", JOIN_TIMEOUT_MS);
         }
-        if (config.cluster().isAcknowledgedByAll() && !cluster.awaitAcknowledgedChanges()) {
+        if (config.cluster().isAcknowledgedByAll() && !sharedLog.awaitAcknowledgedChanges()) {
             log.warn("this server may return older configurations for a moment: other members do not answer");
         }
     }
 
     @Override
     public boolean knowsAllInstances() {
-        return cluster.knowsAllInstances();
+        return membership.view().knowsAllInstances();
     }
 
     @Override
     public void serve(List<Protocol> protocols) {
         base.every(BALANCE_MS, () -> balanceClients(protocols));
-        cluster.serve();
+        membership.phase(MemberInfo.Phase.SERVING);
     }
 
     @Override
     public void leave(List<Protocol> protocols) {
+        membership.phase(MemberInfo.Phase.LEAVING);
         try {
-            if (cluster.leave()) {
+            if (cluster.all().stream()
+                    .anyMatch(member -> member.state() != MemberView.State.SELF && member.isUsable())) {
                 long withinMs = Math.min(
                         config.millis(Setting.LEAVE_GRACE), base.streams().count());
                 for (Protocol protocol : protocols) {
@@ -157,7 +265,18 @@ final class ClusterGroup implements ServerGroup {
 
     /** Sends the clients the addresses of new servers, and asks some clients to leave if other servers have fewer. */
     private void balanceClients(List<Protocol> protocols) {
-        int leaving = cluster.leavingClients();
+        int leaving = membership.view().leavingClients();
         protocols.forEach(each -> each.balance(leaving));
+    }
+
+    /** Ends all connections. The other members keep the registrations of this server's clients for a while. */
+    @Override
+    public void close() {
+        sharedLog.close();
+        watcher.close();
+        saved.close();
+        membership.close();
+        calls.close();
+        port.close();
     }
 }

@@ -22,7 +22,7 @@ interface ServerGroup {
 
     static ServerGroup of(ServerBase base) throws IOException {
         MemberSource source = base.config().cluster().members();
-        return source == null ? ALONE : new ClusterGroup(base, source);
+        return source == null ? ALONE : base.resources().add(new ClusterGroup(base, source));
     }
 
     default Members members() {

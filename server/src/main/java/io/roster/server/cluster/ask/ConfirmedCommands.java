@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.ask;
 
-import io.roster.server.cluster.copy.Membership;
+import io.roster.server.cluster.copy.Feeds;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.command.EphemeralCommand.DeregisterAll;
 import io.roster.server.core.command.EphemeralCommand.DeregisterInstances;
@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
 public final class ConfirmedCommands {
 
     private final CommandExecutor next;
-    private final Membership membership;
+    private final Feeds feeds;
     private final boolean isDefault;
 
-    public ConfirmedCommands(CommandExecutor next, Membership membership, boolean isDefault) {
+    public ConfirmedCommands(CommandExecutor next, Feeds feeds, boolean isDefault) {
         this.next = next;
-        this.membership = membership;
+        this.feeds = feeds;
         this.isDefault = isDefault;
     }
 
@@ -41,7 +41,7 @@ public final class ConfirmedCommands {
                 ack.done(outcome);
                 return;
             }
-            membership.confirm(
+            feeds.confirm(
                     command.service(),
                     problem -> ack.done(problem == null ? outcome : Outcome.refused(refusal(problem))));
         });

@@ -44,7 +44,6 @@ import java.util.concurrent.Executor;
 /** Receives the calls of other members over gRPC. Thread: any. */
 public final class FeedService extends ClusterGrpc.ClusterImplBase {
 
-    private final FeedServer server;
     private final MemberChanges changes;
     private final Membership membership;
     private final ActiveChecks checks;
@@ -65,7 +64,6 @@ public final class FeedService extends ClusterGrpc.ClusterImplBase {
      * @param slow for answers that take long to make
      */
     public FeedService(
-            FeedServer server,
             MemberChanges changes,
             Membership membership,
             ActiveChecks checks,
@@ -79,7 +77,6 @@ public final class FeedService extends ClusterGrpc.ClusterImplBase {
         this.questions = questions;
         this.configClients = configClients;
         this.registry = registry;
-        this.server = server;
         this.changes = changes;
         this.membership = membership;
         this.slow = slow;
@@ -87,7 +84,7 @@ public final class FeedService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void getFormerClaims(FormerClaimsRequest request, StreamObserver<FormerClaims> response) {
-        answerInParts(membership.answers().formerClaims(request, slow), response);
+        answerInParts(membership.links().answers().formerClaims(request, slow), response);
     }
 
     @Override
@@ -108,7 +105,7 @@ public final class FeedService extends ClusterGrpc.ClusterImplBase {
                             .thenApply(OperatorQuestions::answers),
                     response);
         } else {
-            answerInParts(membership.answers().answer(question, slow), response);
+            answerInParts(membership.links().answers().answer(question, slow), response);
         }
     }
 
@@ -203,7 +200,7 @@ public final class FeedService extends ClusterGrpc.ClusterImplBase {
     @Override
     public StreamObserver<FollowerMessage> follow(StreamObserver<FeedMessage> responses) {
         ServerCallStreamObserver<FeedMessage> stream = (ServerCallStreamObserver<FeedMessage>) responses;
-        FeedServer.Call call = server.open(new GrpcStream(stream), MemberPeer.current());
+        FeedServer.Call call = membership.server().open(new GrpcStream(stream), MemberPeer.current());
         stream.setOnReadyThreshold(UNREAD_BYTES);
         stream.setOnReadyHandler(call::onReady);
         stream.setOnCancelHandler(call::onEnd);

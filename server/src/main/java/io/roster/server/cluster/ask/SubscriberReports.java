@@ -128,6 +128,7 @@ public final class SubscriberReports implements OtherSubscribers {
                 .build();
         List<String> senders = isDeregistration ? List.of() : connected;
         CompletableFuture<String> confirmed = membership
+                .feeds()
                 .confirmed(service)
                 .completeOnTimeout(
                         "not all servers have confirmed the changes in time", timeoutMs, TimeUnit.MILLISECONDS)
@@ -185,7 +186,7 @@ public final class SubscriberReports implements OtherSubscribers {
 
     /** Completes with an empty text when the other members list what this server's clients have registered, or with a problem. */
     CompletableFuture<String> confirmed(ConfirmChangesRequest request) {
-        return membership.confirmed(StoredMapper.name(request.getService()));
+        return membership.feeds().confirmed(StoredMapper.name(request.getService()));
     }
 
     CompletableFuture<List<SubscriptionView>> own(ServiceName service) {

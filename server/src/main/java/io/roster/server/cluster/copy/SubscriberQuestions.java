@@ -19,13 +19,13 @@ import java.util.stream.Collectors;
  */
 public final class SubscriberQuestions {
 
-    private final List<Feed> feeds;
+    private final Feeds feeds;
 
     /** Until {@link #answerWith} is called, all subscribers count as behind. */
     private volatile Function<UnconfirmedServices, CompletableFuture<List<StoredServiceName>>> own =
             question -> CompletableFuture.completedFuture(question.getServicesList());
 
-    SubscriberQuestions(List<Feed> feeds) {
+    SubscriberQuestions(Feeds feeds) {
         this.feeds = feeds;
     }
 
@@ -44,10 +44,7 @@ public final class SubscriberQuestions {
 
     /** The services in which a subscriber of these members is behind; all of them if a member does not answer soon. */
     public CompletableFuture<Set<ServiceName>> ask(List<String> members, List<ServiceName> services, long logIndex) {
-        return EventLoop.concatenate(services.stream()
-                        .collect(Collectors.groupingBy(service -> feeds.get(service.slice() % feeds.size())))
-                        .entrySet()
-                        .stream()
+        return EventLoop.concatenate(services.stream().collect(Collectors.groupingBy(feeds::of)).entrySet().stream()
                         .map(part -> ask(part.getKey(), members, part.getValue(), logIndex))
                         .toList())
                 .thenApply(behind -> behind.stream().map(StoredMapper::name).collect(Collectors.toSet()));

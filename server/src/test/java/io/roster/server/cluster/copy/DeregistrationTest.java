@@ -41,7 +41,7 @@ class DeregistrationTest {
                     .registry()
                     .apply(
                             deregistration(address),
-                            outcome -> cluster.membership(1).confirm(SERVICE, problem -> {
+                            outcome -> cluster.membership(1).feeds().confirm(SERVICE, problem -> {
                                 assertThat(problem).isNull();
                                 atConfirmation.add(cluster.node(2).list("s"));
                             }));
@@ -124,7 +124,7 @@ class DeregistrationTest {
         four.kill(3);
         four.pass(5_000);
         for (String member : lost) {
-            var unused = four.membership(0).forget(member);
+            var unused = four.membership(0).links().forget(member);
         }
         four.pass(300_000);
         assertThat(four.node(0).list("s")).isEmpty();

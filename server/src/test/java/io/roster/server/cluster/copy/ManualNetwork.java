@@ -106,7 +106,10 @@ final class ManualNetwork {
                 Membership server = servers.get(to.name());
                 return server == null || fault(from, to) != Fault.NONE
                         ? CompletableFuture.failedFuture(new IOException("no connection"))
-                        : server.answers().answer(question, Runnable::run).thenApply(ImmutableList::copyOf);
+                        : server.links()
+                                .answers()
+                                .answer(question, Runnable::run)
+                                .thenApply(ImmutableList::copyOf);
             }
 
             @Override

@@ -91,7 +91,7 @@ class MembershipTest {
     void aForgottenMemberDoesNotCountForTheMajority() {
         cluster.node(0).provider("a").registers("s", "10.0.0.1:80");
         cluster.settle();
-        CompletableFuture<Boolean> connected = cluster.membership(2).forget(name(0));
+        CompletableFuture<Boolean> connected = cluster.membership(2).links().forget(name(0));
         cluster.settle();
         assertThat(connected.join()).isFalse();
         String lostMember = name(0);
@@ -99,7 +99,7 @@ class MembershipTest {
         cluster.kill(1);
         cluster.pass(5 * TestCluster.LOSS_GRACE_MS);
         assertThat(cluster.node(2).list("s")).hasSize(1);
-        CompletableFuture<Boolean> lost = cluster.membership(2).forget(lostMember);
+        CompletableFuture<Boolean> lost = cluster.membership(2).links().forget(lostMember);
         cluster.pass(1_000);
         assertThat(lost.join()).isTrue();
         assertThat(cluster.node(2).list("s")).isEmpty();
@@ -121,7 +121,7 @@ class MembershipTest {
                     .apply(
                             new DeregisterAll(
                                     service, cluster.node(0).provider("b").client()),
-                            outcome -> cluster.membership(0).confirm(service, problem -> {
+                            outcome -> cluster.membership(0).feeds().confirm(service, problem -> {
                                 assertThat(problem).isNull();
                                 atConfirmation.add(cluster.node(1).list("s"));
                                 atConfirmation.add(cluster.node(2).list("s"));

@@ -148,7 +148,7 @@ final class ModelProgram {
         answeredMs = model.nowMs();
         handshake = kind == Kind.HEARTBEATS
                 ? null
-                : model.cluster().membership(next).catchUp();
+                : model.cluster().membership(next).links().catchUp();
     }
 
     /** Does what is due. */

@@ -104,7 +104,8 @@ class MovingClientsTest {
                 int first = random.nextInt(3);
                 int second = random.nextInt(3);
                 cluster.runUntil(() -> cluster.node(first).list(SERVICE).contains(address));
-                CompletableFuture<Boolean> caughtUp = cluster.membership(second).catchUp();
+                CompletableFuture<Boolean> caughtUp =
+                        cluster.membership(second).links().catchUp();
                 cluster.runUntil(caughtUp::isDone);
                 assertThat(caughtUp.join()).isTrue();
                 assertThat(cluster.node(second).list(SERVICE)).contains(address);

@@ -123,6 +123,7 @@ class SlowHeartbeatsTest {
         TestCluster cluster = afterTheGracePeriod(ServerEnd.KILL);
 
         var unused = cluster.membership(1)
+                .links()
                 .forget(cluster.membership(1).view().members().get(1).name());
         cluster.pass(3_000);
 

@@ -1,0 +1,110 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cluster.ask;
+
+import io.roster.server.cluster.copy.Membership;
+import io.roster.server.durable.DurableStore;
+import io.roster.server.loop.EventLoop;
+import io.roster.server.loop.Threads;
+import io.roster.server.outcome.RegistryException;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Connects this server's Raft log with that of the other members. Thread: any. */
+public final class SharedLog implements AutoCloseable {
+
+    private static final long CHECK_MS = 3_000;
+
+    private static final long SEARCH_MS = 200;
+
+    /** Members need about a second to connect to each other. */
+    private static final long KNOWN_TIMEOUT_MS = 10_000;
+
+    private static final long KNOWN_CHECK_MS = 20;
+    private static final String JOINING = "joining the cluster";
+
+    private final Membership membership;
+    private final LogMembers logMembers;
+    private final LogProgress progress;
+    private final EventLoop loop;
+
+    /** Null if this server keeps no durable data. Written once, by {@link #start}. */
+    private volatile @Nullable DurableStore durable;
+
+    private volatile EventLoop.@Nullable Timer timer;
+
+    public SharedLog(Membership membership, LogMembers logMembers, LogProgress progress, EventLoop loop) {
+        this.membership = membership;
+        this.logMembers = logMembers;
+        this.progress = progress;
+        this.loop = loop;
+    }
+
+    /** From now on the log is opened when another member needs it or has one. Called before the cluster port opens. */
+    public void start(DurableStore store) {
+        durable = store;
+        progress.use(() -> store.view().committed(), () -> store.view().applied());
+        logMembers.whileClosed(store::hasLog, store::openForOthers);
+        membership.reportLog(store::isOpen);
+        // A member may get its log later than this server starts, for example from a backup.
+        timer = loop.every(CHECK_MS, () -> {
+            if (membership.view().isLogElsewhere() && !store.isOpen()) {
+                store.openForOthers();
+            }
+        });
+    }
+
+    /** Asks the others whether they have a durable log, until that is known. Completes after their first answers. */
+    public CompletableFuture<Void> find(DurableStore store) {
+        return logMembers.isLogElsewhere().thenAccept(known -> {
+            if (known.isPresent()) {
+                store.onOthers(known.get());
+            } else {
+                loop.after(SEARCH_MS, () -> {
+                    var unused = find(store);
+                });
+            }
+        });
+    }
+
+    /**
+     * Waits until this server has all acknowledged changes of durable data, and until the other members wait for this server
+     * before they acknowledge a change. Needed if all members must have a change before it is acknowledged.
+     *
+     * @return false if this takes longer than {@link #KNOWN_TIMEOUT_MS}
+     */
+    public boolean awaitAcknowledgedChanges() throws IOException {
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(KNOWN_TIMEOUT_MS);
+        while (!Threads.await(membership.isKnownToOthers(), JOINING)) {
+            if (System.nanoTime() - deadline > 0) {
+                return false;
+            }
+            Threads.sleep(KNOWN_CHECK_MS, JOINING);
+        }
+        return Threads.await(
+                logMembers
+                        .committed()
+                        .thenCompose(
+                                index -> progress.whenApplied(Math.max(index, progress.committed()), KNOWN_TIMEOUT_MS)),
+                JOINING);
+    }
+
+    /** Lets a member lead the log. */
+    public CompletableFuture<Void> lead(String member) {
+        DurableStore store = durable;
+        if (store == null) {
+            return CompletableFuture.failedFuture(
+                    RegistryException.precondition("this server keeps no durable data (expected: durable=true)"));
+        }
+        return store.transferLead(member);
+    }
+
+    @Override
+    public void close() {
+        if (timer != null) {
+            timer.cancel();
+        }
+    }
+}
