@@ -20,7 +20,6 @@ import io.roster.server.cluster.ask.MemberCalls;
 import io.roster.server.cluster.ask.MemberChanges;
 import io.roster.server.cluster.ask.OperatorQuestions;
 import io.roster.server.cluster.ask.SharedChecks;
-import io.roster.server.cluster.ask.SharedDecisions;
 import io.roster.server.cluster.ask.SharedLog;
 import io.roster.server.cluster.ask.SubscriberReports;
 import io.roster.server.cluster.copy.Majority;
@@ -119,7 +118,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
         LogProgress progress = new LogProgress(loop);
         this.sharedLog = new SharedLog(membership, logMembers, progress, loop);
         this.configClients = new ConfigClients(membership, calls, progress, node.configClients());
-        var questions = new OperatorQuestions(calls, membership);
+        var questions = new OperatorQuestions(calls, membership, configClients);
         var subscribers = new SubscriberReports(membership, calls, node.registry(), node.propagation(), loop, progress);
         var changes = new MemberChanges(source, logMembers, calls, watcher);
         this.service = new FeedService(
@@ -131,7 +130,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
                 configClients,
                 node.registry(),
                 watcher.thread());
-        this.cluster = new Cluster(membership, port, sharedLog, changes, subscribers, questions, configClients);
+        this.cluster = new Cluster(membership, port, sharedLog, changes, subscribers, questions);
         Majority.warnIfEven(members.size());
     }
 
@@ -184,11 +183,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
 
     @Override
     public CommandExecutor confirming(CommandExecutor next) {
-        return new SharedDecisions(
-                new ConfirmedCommands(next, membership.feeds(), config.cluster().isAcknowledgedByAll())::confirm,
-                membership,
-                calls,
-                base.node().registry())::share;
+        return new ConfirmedCommands(next, membership.feeds(), config.cluster().isAcknowledgedByAll())::confirm;
     }
 
     @Override

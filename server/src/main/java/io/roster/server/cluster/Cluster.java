@@ -4,7 +4,6 @@ package io.roster.server.cluster;
 
 import io.roster.proto.cluster.v1.MemberChange;
 import io.roster.server.cluster.ask.ClusterPort;
-import io.roster.server.cluster.ask.ConfigClients;
 import io.roster.server.cluster.ask.MemberChanges;
 import io.roster.server.cluster.ask.SharedLog;
 import io.roster.server.cluster.copy.Membership;
@@ -12,13 +11,9 @@ import io.roster.server.cluster.member.MemberView;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.cluster.member.OtherServers;
 import io.roster.server.cluster.member.OtherSubscribers;
-import io.roster.server.config.ConfigKey;
-import io.roster.server.config.ListeningClient;
 import io.roster.server.outcome.RegistryException;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,8 +24,7 @@ public record Cluster(
         SharedLog sharedLog,
         MemberChanges changes,
         OtherSubscribers subscribers,
-        OtherServers others,
-        ConfigClients configClients)
+        OtherServers others)
         implements Members {
 
     private static final Logger log = LoggerFactory.getLogger(Cluster.class);
@@ -54,16 +48,6 @@ public record Cluster(
     @Override
     public CompletableFuture<Void> lead(String member) {
         return sharedLog.lead(member);
-    }
-
-    @Override
-    public CompletableFuture<Map<String, List<ListeningClient>>> listening(ConfigKey key) {
-        return configClients.ofOthers(key);
-    }
-
-    @Override
-    public CompletableFuture<Map<String, String>> reports(String address, @Nullable ConfigKey key) {
-        return configClients.reportsOfOthers(address, key);
     }
 
     @Override

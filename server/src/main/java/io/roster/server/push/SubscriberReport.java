@@ -4,7 +4,9 @@ package io.roster.server.push;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * How far the subscribers of a service are.
@@ -32,24 +34,25 @@ public record SubscriberReport(int subscribers, int behind, List<SubscriberProgr
         return behind == 0 && problem.isEmpty();
     }
 
-    /** Adds reports up. The first problem is kept. */
+    /** Adds reports up. Each problem is kept once. */
     public static SubscriberReport sum(Collection<SubscriberReport> reports) {
         List<SubscriberProgress> behindFirst = new ArrayList<>();
         List<SubscriberProgress> others = new ArrayList<>();
         int subscribers = 0;
         int behind = 0;
-        String problem = "";
+        Set<String> problems = new LinkedHashSet<>();
         for (SubscriberReport report : reports) {
             subscribers += report.subscribers();
             behind += report.behind();
-            problem = problem.isEmpty() ? report.problem() : problem;
+            problems.add(report.problem());
             report.progress().forEach(each -> (each.state().isUpToDate() ? others : behindFirst).add(each));
         }
         behindFirst.addAll(others);
+        problems.remove("");
         return new SubscriberReport(
                 subscribers,
                 behind,
                 List.copyOf(behindFirst.subList(0, Math.min(MAX_PROGRESS, behindFirst.size()))),
-                problem);
+                String.join("; ", problems));
     }
 }

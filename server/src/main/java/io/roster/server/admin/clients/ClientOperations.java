@@ -5,7 +5,7 @@ package io.roster.server.admin.clients;
 import io.roster.server.admin.api.AdminContext;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientManager;
-import io.roster.server.outcome.RegistryException;
+import io.roster.server.cluster.member.Answers;
 import io.roster.server.push.Fanouts;
 import io.roster.server.push.SubscriptionView;
 import io.roster.server.security.AccessControl;
@@ -42,6 +42,11 @@ public final class ClientOperations {
      */
     public Client client(Caller caller, String id) {
         access.authorizeAll(caller, Role.OPERATE, "GetClient");
+        return client(id, Answers.none());
+    }
+
+    /** The same, after no other member has claimed the client. */
+    Client client(String id, Answers<?> others) {
         Client client = clients.find(id);
         if (client == null) {
             client = clients.after(id).stream()
@@ -50,7 +55,7 @@ public final class ClientOperations {
                     .orElse(null);
         }
         if (client == null) {
-            throw RegistryException.notFound("client " + Text.shown(id) + " does not exist");
+            throw others.notFound("client " + Text.shown(id) + " does not exist");
         }
         return client;
     }

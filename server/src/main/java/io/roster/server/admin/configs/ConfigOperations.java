@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.configs;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.roster.proto.cluster.v1.ListenedConfigs;
+import io.roster.server.cluster.member.Answers;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigCommand;
@@ -24,11 +27,13 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import io.roster.server.storage.ConfigMapper;
 import io.roster.server.text.Text;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,6 +42,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +65,8 @@ public final class ConfigOperations {
     private static final long MAX_CHECKED_LENGTH = Math.max(
             ConfigRules.MAX_CONTENT_BYTES,
             Math.min(100 << 20, Runtime.getRuntime().maxMemory() / 16));
+
+    private static final String LISTENED_CONFIGS = "ListenedConfigs";
 
     private final ConfigStore store;
     private final AccessControl access;
@@ -88,6 +96,7 @@ public final class ConfigOperations {
         this.access = access;
         this.clients = clients;
         this.members = members;
+        members.others().answer(LISTENED_CONFIGS, address -> listenedHere(new String(address, StandardCharsets.UTF_8)));
         store.listen(clients);
     }
 
@@ -328,20 +337,14 @@ public final class ConfigOperations {
     }
 
     /** The clients of all servers that listen to a configuration, by the names of their servers. */
-    public CompletableFuture<Map<String, List<ListeningClient>>> listening(
-            Caller caller, ConfigKey key, String action) {
+    public CompletableFuture<Answers<List<ListeningClient>>> listening(Caller caller, ConfigKey key, String action) {
         authorize(caller, Role.OPERATE, key, action);
         return listening(key);
     }
 
     /** The same for use within the server. Needs no permission. */
-    public CompletableFuture<Map<String, List<ListeningClient>>> listening(ConfigKey key) {
-        return members.listening(key).thenApply(others -> {
-            Map<String, List<ListeningClient>> all = new LinkedHashMap<>();
-            all.put("", clients.of(key));
-            all.putAll(others);
-            return all;
-        });
+    public CompletableFuture<Answers<List<ListeningClient>>> listening(ConfigKey key) {
+        return members.others().listening(key).thenApply(others -> others.withOwn(clients.of(key)));
     }
 
     /**
@@ -349,7 +352,7 @@ public final class ConfigOperations {
      *
      * @param isWholeCluster whether to ask the clients of all servers, or only those of this one
      */
-    public CompletableFuture<Map<String, String>> reports(
+    public CompletableFuture<Answers<Map<String, String>>> reports(
             Caller caller, String address, @Nullable ConfigKey key, boolean isWholeCluster, String action) {
         access.authorizeAll(caller, Role.OPERATE, action);
         if (key != null) {
@@ -357,11 +360,38 @@ public final class ConfigOperations {
         }
         CompletableFuture<Map<String, String>> own = clients.reports(address, key);
         return isWholeCluster
-                ? own.thenCombine(members.reports(address, key), (mine, others) -> {
-                    mine.putAll(others);
-                    return mine;
-                })
-                : own;
+                ? members.others().reports(address, key).thenCombine(own, Answers::withOwn)
+                : own.thenApply(Answers.<Map<String, String>>none()::withOwn);
+    }
+
+    /** The configurations that the clients at an address listen to, with the MD5 they have. Needs no permission. */
+    public CompletableFuture<Answers<Map<ConfigKey, String>>> listenedAt(String address) {
+        return members.others()
+                .call(LISTENED_CONFIGS, address.getBytes(StandardCharsets.UTF_8))
+                .thenCombine(listenedHere(address), Answers::withOwn)
+                .thenApply(answers -> answers.map((member, answer) -> digests(answer)));
+    }
+
+    private CompletableFuture<byte[]> listenedHere(String address) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    ListenedConfigs.Builder all = ListenedConfigs.newBuilder();
+                    clients.at(address)
+                            .forEach((key, client) -> all.addEntriesBuilder()
+                                    .setKey(ConfigMapper.stored(key))
+                                    .setMd5(client.md5()));
+                    return all.build().toByteArray();
+                },
+                searches);
+    }
+
+    private static Map<ConfigKey, String> digests(byte[] answer) {
+        try {
+            return ListenedConfigs.parseFrom(answer).getEntriesList().stream()
+                    .collect(Collectors.toMap(each -> ConfigMapper.key(each.getKey()), ListenedConfigs.Entry::getMd5));
+        } catch (InvalidProtocolBufferException malformed) {
+            throw new UncheckedIOException(malformed);
+        }
     }
 
     /** Adds a listener for all changes. */

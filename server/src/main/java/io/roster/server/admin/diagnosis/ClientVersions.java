@@ -4,9 +4,9 @@ package io.roster.server.admin.diagnosis;
 
 import io.roster.proto.v1.ClientVersion;
 import io.roster.proto.v1.ListClientVersionsResponse;
-import io.roster.server.admin.api.Question;
 import io.roster.server.client.Client;
 import io.roster.server.client.IpPortBasedClient;
+import io.roster.server.cluster.member.Answers;
 import io.roster.server.core.state.Applications;
 import java.util.Collection;
 import java.util.Comparator;
@@ -73,7 +73,7 @@ final class ClientVersions {
     }
 
     /** Adds the answers of several servers up. */
-    static ListClientVersionsResponse sum(Question.Answers<ListClientVersionsResponse> answers) {
+    static ListClientVersionsResponse sum(Answers<ListClientVersionsResponse> answers) {
         Map<String, ClientVersion.Builder> all = new HashMap<>();
         answers.byServer().values().stream()
                 .flatMap(answer -> answer.getVersionsList().stream())

@@ -9,6 +9,7 @@ import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.NativeEncoder;
 import io.roster.server.admin.api.Question;
+import io.roster.server.cluster.member.Answers;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
@@ -76,7 +77,7 @@ final class FailedCalls {
         return story.getDeliveriesCount() > 0;
     }
 
-    private static WhyResponse merged(Question.Answers<WhyResponse> answers) {
+    private static WhyResponse merged(Answers<WhyResponse> answers) {
         Collection<WhyResponse> all = answers.byServer().values();
         WhyResponse ofCaller = Collections.max(
                 all, Comparator.comparing(FailedCalls::knowsCaller).thenComparing(WhyResponse::getVerdict));

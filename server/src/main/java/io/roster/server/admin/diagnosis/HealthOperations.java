@@ -3,7 +3,6 @@
 package io.roster.server.admin.diagnosis;
 
 import io.roster.server.admin.api.AdminContext;
-import io.roster.server.admin.api.ServerInfo;
 import io.roster.server.cluster.member.OtherServers;
 import io.roster.server.core.command.DurableCommand.SetHealth;
 import io.roster.server.core.model.HealthCheck;
@@ -49,9 +48,6 @@ public final class HealthOperations {
     private final Function<ServiceName, String> dns;
     private final OtherServers others;
 
-    /**
-     * @param dns see {@link ServerInfo#dns}
-     */
     public HealthOperations(AdminContext context, ActiveChecks checks) {
         this.commands = context.commands();
         this.registry = context.registry();
@@ -102,8 +98,7 @@ public final class HealthOperations {
     }
 
     /** The health checks of a service for which this server connects to the instances, sorted by instance. */
-    public CompletableFuture<List<CheckView>> checks(Caller caller, ServiceName service) {
-        access.authorize(caller, Role.OPERATE, service, "ListHealthChecks");
+    CompletableFuture<List<CheckView>> checks(ServiceName service) {
         return checks.views(service);
     }
 

@@ -10,7 +10,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.roster.server.admin.Admin;
 import io.roster.server.admin.configs.ConfigStats;
-import io.roster.server.admin.server.ServerStats;
+import io.roster.server.admin.server.Counters;
 import io.roster.server.client.PauseDetector;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.core.state.RegistryStats;
@@ -68,31 +68,32 @@ public final class Metrics {
      */
     public Page all(@Nullable String accept) {
         Series all = new Series();
-        ServerStats stats = operator.control().stats();
-        changes(all, stats.registry());
-        server(all, stats);
+        operator.control()
+                .counters((name, help, isGauge) -> (isGauge ? all.gauge(name, help) : all.counter(name, help))::add);
+        changes(all, operator.context().registry().stats());
+        server(all);
         configs(all);
-        traffic(all, stats);
+        traffic(all);
         return page(accept, all.and(jvm.scrape()));
     }
 
     /** The metrics under the names of Nacos, so that its dashboards work. */
     public Page ofNacos(@Nullable String accept) {
-        ServerStats stats = operator.control().stats();
+        var stats = operator.control().counters(Counters.Exporter.NONE).summary();
         Series all = new Series();
         var monitor = all.gauge("nacos_monitor", "The registry, as Nacos names it");
-        monitor.add(stats.registry().services(), "module", "naming", "name", "serviceCount");
-        monitor.add(stats.registry().claims(), "module", "naming", "name", "ipCount");
-        monitor.add(stats.subscriptions(), "module", "naming", "name", "subscriberCount");
+        monitor.add(stats.getServices(), "module", "naming", "name", "serviceCount");
+        monitor.add(stats.getClaims(), "module", "naming", "name", "ipCount");
+        monitor.add(stats.getSubscriptions(), "module", "naming", "name", "subscriberCount");
         List<DelayHistogram> delays =
                 Arrays.stream(PushProtocol.values()).flatMap(this::pushDelays).toList();
         long pushes = Arrays.stream(Series.counts(delays)).sum();
         monitor.add(pushes, "module", "naming", "name", "totalPush");
         monitor.add(
                 pushes == 0 ? -1 : (double) Series.sumMs(delays) / pushes, "module", "naming", "name", "avgPushCost");
-        monitor.add(stats.slowConsumers(), "module", "naming", "name", "failedPush");
-        monitor.add(stats.checks().run(), "module", "naming", "name", "tcpHealthCheck");
-        monitor.add(stats.streams(), "module", "core", "name", "longConnection");
+        monitor.add(stats.getSlowConsumers(), "module", "naming", "name", "failedPush");
+        monitor.add(stats.getProbes(), "module", "naming", "name", "tcpHealthCheck");
+        monitor.add(stats.getStreams(), "module", "core", "name", "longConnection");
         ConfigStats configs = operator.configs().stats();
         long polls = configs.listened().getOrDefault("http", 0L);
         monitor.add(configs.count(), "module", "config", "name", "configCount");
@@ -143,8 +144,6 @@ public final class Metrics {
         }
         all.counter("roster_added_registrations", "New registrations by clients of this server")
                 .add(stats.added());
-        all.counter("roster_published_lists", "Changed lists of instances that were published")
-                .add(stats.published());
         all.counter("roster_queried_lists", "Lists that clients have asked for")
                 .add(queries.overRoster().sum(), "protocol", "roster")
                 .add(queries.overNacosGrpc().sum(), "protocol", "nacos-grpc")
@@ -154,7 +153,7 @@ public final class Metrics {
                 .add(pauses.delays());
     }
 
-    private void server(Series all, ServerStats stats) {
+    private void server(Series all) {
         LoginService logins = access.logins();
         var lag = all.gauge(
                 "roster_member_lag_seconds",
@@ -179,51 +178,11 @@ public final class Metrics {
         DurableLogView log = operator.server().durableLog().get();
         all.gauge("roster_info", "The version of the server")
                 .add(1, "version", operator.server().identity().version());
-        all.gauge("roster_uptime_seconds", "Time since the start").add(stats.uptimeMs() / 1e3);
-        all.gauge("roster_services", "Services that exist").add(stats.registry().services());
-        all.gauge("roster_registrations", "Registrations, visible to consumers or not")
-                .add(stats.registry().claims());
-        all.gauge("roster_listed_instances", "Instances that consumers get")
-                .add(stats.registry().healthy(), "health", "healthy")
-                .add(stats.registry().listed() - stats.registry().healthy(), "health", "unhealthy");
-        all.gauge("roster_registry_bytes", "Memory of services and registrations, by estimate")
-                .add(stats.registry().bytes());
-        all.gauge("roster_clients", "Clients that are connected, send heartbeats or may still return")
-                .add(stats.clients());
-        all.gauge("roster_subscriptions", "Subscriptions of all streams").add(stats.subscriptions());
-        all.gauge("roster_streams", "Open gRPC streams").add(stats.streams());
-        all.gauge("roster_connections", "Open connections of all ports").add(stats.connections());
         all.gauge("roster_waiting_streams", "Slow consumers: streams with lists waiting to be read")
                 .add(fanouts.slowConsumers());
         all.counter("roster_logins", "Login attempts")
                 .add(logins == null ? 0 : logins.accepted(), "outcome", "accepted")
                 .add(logins == null ? 0 : logins.refused(), "outcome", "refused");
-        all.gauge("roster_held_removals", "Evictions that self-preservation has suspended")
-                .add(stats.registry().heldRemovals());
-        all.counter("roster_self_preservation_activations", "How often self-preservation began for a service")
-                .add(stats.registry().selfPreservationActivations());
-        all.gauge("roster_startup_grace_seconds", "How long the startup grace still lasts; 0 if it is over")
-                .add(stats.startupGraceMs() / 1e3);
-        all.counter("roster_refusals", "Rejections because of a limit")
-                .add(stats.registry().rejectedCommands(), "of", "command")
-                .add(stats.rejectedStreams(), "of", "stream")
-                .add(stats.rejectedConnections(), "of", "connection");
-        all.counter("roster_slow_consumers", "Slow consumers that were disconnected")
-                .add(stats.slowConsumers(), "of", "stream")
-                .add(stats.slowConsumerConnections(), "of", "connection");
-        all.gauge("roster_unread_bytes", "Memory of large responses that clients have not read")
-                .add(stats.unreadBytes());
-        all.gauge("roster_partial_message_bytes", "Memory of requests that are not answered")
-                .add(stats.partialMessageBytes());
-        all.counter("roster_internal_failures", "Failures that the server has recovered from")
-                .add(stats.registry().failures());
-        all.gauge("roster_checked_instances", "Instances with a health check on this server")
-                .add(stats.checks().instances());
-        all.counter("roster_probes", "Connections for health checks")
-                .add(stats.checks().run() - stats.checks().failed(), "outcome", "passed")
-                .add(stats.checks().failed(), "outcome", "failed");
-        all.counter("roster_late_probes", "Health checks that began more than 500 ms late")
-                .add(stats.checks().late());
         all.gauge("roster_durable_writable", "Whether durable data can be written; 1 also if there is none")
                 .add(log.problem().isEmpty() ? 1 : 0);
         all.counter("roster_durable_failed_changes", "Changes of durable data through this server that failed")
@@ -249,17 +208,9 @@ public final class Metrics {
                 .add(stats.changes());
         all.counter("roster_config_reads", "Contents of configurations that this server has read")
                 .add(stats.reads());
-        all.gauge("roster_held_bytes", "Memory that max-held-bytes limits, by estimate")
-                .add(operator.configs().all().memory().used(), "of", "configurations")
-                .add(operator.server().listening().used(), "of", "listeners");
     }
 
-    private void traffic(Series all, ServerStats stats) {
-        all.counter(
-                        "roster_deregistrations",
-                        "Deregistrations, by whether all subscribers had the new list before the response")
-                .add(stats.confirmedDeregistrations(), "outcome", "confirmed")
-                .add(stats.unconfirmedDeregistrations(), "outcome", "unconfirmed");
+    private void traffic(Series all) {
         List<AddressProblem> problems = operator.health().doctor().problems();
         long unreachable =
                 problems.stream().filter(AddressProblem::isUnreachable).count();

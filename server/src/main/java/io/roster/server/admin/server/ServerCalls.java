@@ -11,8 +11,11 @@ import io.roster.proto.v1.RemoveMemberResponse;
 import io.roster.proto.v1.ServerSummary;
 import io.roster.proto.v1.SetLogLevelResponse;
 import io.roster.server.admin.api.AdminContext;
-import io.roster.server.admin.api.SharedCall;
+import io.roster.server.admin.api.Question;
 import io.roster.server.admin.api.UnaryMethods;
+import io.roster.server.cluster.member.Answers;
+import io.roster.server.core.state.HeldRemovals;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The calls of the Operator service about the server and its cluster. Thread: any. */
@@ -26,17 +29,14 @@ public final class ServerCalls {
     }
 
     private static void addServer(UnaryMethods methods, AdminContext context, ServerOperations control) {
-        long epoch = context.registry().epoch();
-        var summaries = SharedCall.of(
-                context,
-                OperatorGrpc.getGetServerMethod(),
-                request -> CompletableFuture.completedFuture(
-                        ServerEncoder.server(context.server(), control.stats(), epoch)));
+        var summaries = new Question<>(
+                context, OperatorGrpc.getGetServerMethod(), request -> total(context, control, Answers.none()));
         methods.later(OperatorGrpc.getGetServerMethod(), (request, caller) -> {
-            ServerSummary own = ServerEncoder.server(context.server(), control.stats(caller), epoch);
-            return summaries
-                    .ask(request, request.getAllServers())
-                    .thenApply(others -> others.values().stream().reduce(own, ServerCalls::sum));
+            context.authorize(caller, "GetServer");
+            return request.getAllServers()
+                    ? summaries.askOthers(request).thenCompose(others -> total(context, control, others))
+                    : CompletableFuture.completedFuture(
+                            control.summary(List.of()).build());
         });
         methods.now(
                 OperatorGrpc.getEndStartupGraceMethod(),
@@ -50,26 +50,22 @@ public final class ServerCalls {
                         .build());
     }
 
-    /** Each server has all services and instances, so these are not added. */
-    private static ServerSummary sum(ServerSummary own, ServerSummary other) {
-        return own.toBuilder()
-                .setServers(own.getServers() + 1)
-                .setClients(own.getClients() + other.getClients())
-                .setStreams(own.getStreams() + other.getStreams())
-                .setConnections(own.getConnections() + other.getConnections())
-                .setSubscriptions(own.getSubscriptions() + other.getSubscriptions())
-                .setHeartbeats(own.getHeartbeats() + other.getHeartbeats())
-                .setConfirmedDeregistrations(own.getConfirmedDeregistrations() + other.getConfirmedDeregistrations())
-                .setUnconfirmedDeregistrations(
-                        own.getUnconfirmedDeregistrations() + other.getUnconfirmedDeregistrations())
-                .setRejectedCommands(own.getRejectedCommands() + other.getRejectedCommands())
-                .setRejectedStreams(own.getRejectedStreams() + other.getRejectedStreams())
-                .setRejectedConnections(own.getRejectedConnections() + other.getRejectedConnections())
-                .setSlowConsumers(own.getSlowConsumers() + other.getSlowConsumers())
-                .addAllPlainTextClients(other.getPlainTextClientsList().stream()
-                        .filter(host -> !own.getPlainTextClientsList().contains(host))
-                        .toList())
-                .build();
+    /** The sum over this server and others. What all of them hold back of a lost member counts once. */
+    private static CompletableFuture<ServerSummary> total(
+            AdminContext context, ServerOperations control, Answers<ServerSummary> others) {
+        ServerSummary.Builder total = control.summary(others.values()).setProblem(others.problem());
+        if (total.getHeldRemovals() == 0) {
+            return CompletableFuture.completedFuture(total.build());
+        }
+        return context.registry().heldRemovals().thenApply(held -> {
+            var replicas = others.values().stream()
+                    .mapToLong(ServerSummary::getHeldReplicas)
+                    .summaryStatistics();
+            replicas.accept(held.stream().mapToLong(HeldRemovals::replicas).sum());
+            return total.setHeldRemovals(total.getHeldRemovals() - replicas.getSum() + replicas.getMax())
+                    .setHeldReplicas(replicas.getMax())
+                    .build();
+        });
     }
 
     private static void addMembers(UnaryMethods methods, AdminContext context, ServerOperations control) {

@@ -4,9 +4,6 @@ package io.roster.server.admin.server;
 
 import io.roster.proto.v1.DurableLog;
 import io.roster.proto.v1.Member;
-import io.roster.proto.v1.ServerSummary;
-import io.roster.server.admin.api.ServerInfo;
-import io.roster.server.client.PrincipalUsage;
 import io.roster.server.cluster.member.MemberInfo;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.durable.DurableLogView;
@@ -15,63 +12,6 @@ import io.roster.server.durable.DurableLogView;
 final class ServerEncoder {
 
     private ServerEncoder() {}
-
-    static ServerSummary server(ServerInfo server, ServerStats stats, long epoch) {
-        return ServerSummary.newBuilder()
-                .setServerId(server.identity().serverId())
-                .setVersion(server.identity().version())
-                .setEpoch(epoch)
-                .setUptimeMs(stats.uptimeMs())
-                .setStreams(stats.streams())
-                .setClients(stats.clients())
-                .setServices(stats.registry().services())
-                .setClaims(stats.registry().claims())
-                .setSubscriptions(stats.subscriptions())
-                .setRejectedCommands(stats.registry().rejectedCommands())
-                .setHeldRemovals(stats.registry().heldRemovals())
-                .setSelfPreservationActivations(stats.registry().selfPreservationActivations())
-                .setSlowConsumers(stats.slowConsumers())
-                .setRejectedStreams(stats.rejectedStreams())
-                .setConnections(stats.connections())
-                .setRejectedConnections(stats.rejectedConnections())
-                .setPartialMessageBytes(stats.partialMessageBytes())
-                .setInternalFailures(stats.registry().failures())
-                .setRegistryBytes(stats.registry().bytes())
-                .setUnreadBytes(stats.unreadBytes())
-                .setSlowConsumerConnections(stats.slowConsumerConnections())
-                .setStartupGraceMs(stats.startupGraceMs())
-                .setCheckedInstances(stats.checks().instances())
-                .setProbes(stats.checks().run())
-                .setFailedProbes(stats.checks().failed())
-                .setLateProbes(stats.checks().late())
-                .setPublishedLists(stats.registry().published())
-                .setHeartbeats(stats.registry().heartbeats())
-                .setListedInstances(stats.registry().listed())
-                .setHealthyInstances(stats.registry().healthy())
-                .setConfigBytes(stats.configBytes())
-                .setListeningBytes(stats.listeningBytes())
-                .addAllPrincipals(
-                        stats.principals().stream().map(ServerEncoder::usage).toList())
-                .putAllLimits(server.settings())
-                .addAllPlainTextClients(server.plainTextClients().get())
-                .setConfirmedDeregistrations(stats.confirmedDeregistrations())
-                .setUnconfirmedDeregistrations(stats.unconfirmedDeregistrations())
-                .setServers(1)
-                .build();
-    }
-
-    private static io.roster.proto.v1.PrincipalUsage usage(PrincipalStats stats) {
-        PrincipalUsage usage = stats.usage();
-        return io.roster.proto.v1.PrincipalUsage.newBuilder()
-                .setName(usage.principal())
-                .setClients(usage.clients())
-                .setInstances(usage.registrations())
-                .setRegistryBytes(usage.registrationBytes())
-                .setSubscriptions(usage.subscriptions())
-                .setAwaitedServices(usage.awaitedServices())
-                .setHeldBytes(stats.heldBytes())
-                .build();
-    }
 
     static DurableLog durableLog(DurableLogView log) {
         return DurableLog.newBuilder()

@@ -2,95 +2,90 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.server;
 
+import io.roster.proto.v1.PrincipalUsage;
+import io.roster.proto.v1.ServerSummary;
 import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.ServerInfo;
 import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.admin.drain.Deregistrations;
-import io.roster.server.client.ClientManager;
 import io.roster.server.client.StartupGrace;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.cluster.member.Members;
-import io.roster.server.core.model.Budget;
-import io.roster.server.core.state.Registry;
 import io.roster.server.health.probe.ActiveChecks;
-import io.roster.server.push.Fanouts;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
-import io.roster.server.transport.PortLimits;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.ToLongFunction;
 
 /** Inspects and controls the server and its cluster. Each method with a caller authorizes it first. Thread: any. */
 public final class ServerOperations {
 
     private static final int MAX_PRINCIPALS = 100;
 
-    private final Registry registry;
+    private final AdminContext context;
     private final AccessControl access;
-    private final ClientManager clients;
-    private final Fanouts fanouts;
+
     private final StartupGrace startupGrace;
     private final ServerInfo server;
-    private final long startedMs;
+
     private final ActiveChecks checks;
     private final ConfigOperations configs;
     private final Deregistrations deregistrations;
 
     public ServerOperations(
             AdminContext context, ActiveChecks checks, ConfigOperations configs, Deregistrations deregistrations) {
-        this.registry = context.registry();
+        this.context = context;
         this.access = context.access();
-        this.clients = context.clients();
-        this.fanouts = context.fanouts();
+
         this.startupGrace = context.startupGrace();
         this.server = context.server();
-        this.startedMs = context.startedMs();
+
         this.checks = checks;
         this.configs = configs;
         this.deregistrations = deregistrations;
     }
 
-    /** The server in numbers. */
-    public ServerStats stats(Caller caller) {
-        access.authorizeAll(caller, Role.OPERATE, "GetServer");
-        return stats();
+    /** Reads the counters of this server. Needs no permission. */
+    public Counters counters(Counters.Exporter exporter) {
+        return new Counters(context, checks.stats(), configs.all().memory(), deregistrations, exporter);
     }
 
-    /** The same for use within the server. Needs no permission. */
-    public ServerStats stats() {
-        Budget configMemory = configs.all().memory();
-        Map<String, Long> heldBytes = new HashMap<>(configMemory.byCaller());
+    /** The state of this server, with the counts of others added. */
+    ServerSummary.Builder summary(Collection<ServerSummary> others) {
+        Counters counters = counters(Counters.Exporter.NONE);
+        others.forEach(counters::add);
+        Set<String> plainText = new LinkedHashSet<>(server.plainTextClients().get());
+        others.forEach(other -> plainText.addAll(other.getPlainTextClientsList()));
+        return counters.summary()
+                .setServerId(server.identity().serverId())
+                .setVersion(server.identity().version())
+                .setEpoch(context.registry().epoch())
+                .putAllLimits(server.settings())
+                .addAllPrincipals(principals())
+                .addAllPlainTextClients(plainText)
+                .setServers(1 + others.size());
+    }
+
+    private List<PrincipalUsage> principals() {
+        Map<String, Long> heldBytes = new HashMap<>(configs.all().memory().byCaller());
         server.listening().byCaller().forEach((principal, bytes) -> heldBytes.merge(principal, bytes, Long::sum));
-        return new ServerStats(
-                registry.stats(),
-                registry.nowMs() - startedMs,
-                server.streams().count(),
-                clients.count(),
-                fanouts.subscriptionCount(),
-                fanouts.slowConsumersDisconnected(),
-                server.streams().rejectedCount(),
-                sum(port -> port.connections().count()),
-                sum(port -> port.connections().rejectedCount()),
-                sum(port -> port.partialMessages().usedBytes()),
-                server.unread().usedBytes(),
-                server.unread().disconnectedCount(),
-                startupGrace.remainingMs(),
-                checks.stats(),
-                configMemory.used(),
-                server.listening().used(),
-                deregistrations.confirmedCount(),
-                deregistrations.unconfirmedCount(),
-                clients.usages().largest(MAX_PRINCIPALS, heldBytes).stream()
-                        .map(usage -> new PrincipalStats(usage, heldBytes.getOrDefault(usage.principal(), 0L)))
-                        .toList());
-    }
-
-    private long sum(ToLongFunction<PortLimits> number) {
-        return server.ports().stream().mapToLong(number).sum();
+        return context.clients().usages().largest(MAX_PRINCIPALS, heldBytes).stream()
+                .map(usage -> PrincipalUsage.newBuilder()
+                        .setName(usage.principal())
+                        .setClients(usage.clients())
+                        .setInstances(usage.registrations())
+                        .setRegistryBytes(usage.registrationBytes())
+                        .setSubscriptions(usage.subscriptions())
+                        .setAwaitedServices(usage.awaitedServices())
+                        .setHeldBytes(heldBytes.getOrDefault(usage.principal(), 0L))
+                        .build())
+                .toList();
     }
 
     /** The servers of the cluster, this one first; empty without a cluster. */

@@ -2,19 +2,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.services;
 
+import io.roster.proto.v1.HeldRemovals;
 import io.roster.proto.v1.ListHeldRemovalsResponse;
 import io.roster.proto.v1.OperatorGrpc;
 import io.roster.proto.v1.ResolveHeldRemovalsRequest;
 import io.roster.proto.v1.ResolveHeldRemovalsResponse;
+import io.roster.proto.v1.ServiceRef;
 import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.NativeEncoder;
+import io.roster.server.admin.api.Question;
 import io.roster.server.admin.api.UnaryMethods;
+import io.roster.server.cluster.member.Answers;
 import io.roster.server.core.command.EphemeralCommand.ResolveHeldRemovals;
 import io.roster.server.core.command.HeldRemovalsDecision;
-import io.roster.server.core.state.HeldRemovals;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.outcome.Futures;
+import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.Caller;
+import io.roster.server.security.Role;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** The calls of the Operator service about suspended evictions. Thread: any. */
 public final class EvictionCalls {
@@ -27,30 +41,105 @@ public final class EvictionCalls {
     /** Each of these calls also has its former name. */
     public static void addTo(UnaryMethods methods, AdminContext context, ServiceOperations services) {
         NativeDecoder decoder = context.decoder();
+        var held = new Question<>(context, OperatorGrpc.getListHeldRemovalsMethod(), request -> {
+            ServiceName service = request.hasService() ? decoder.service(request.getService()) : null;
+            return context.registry()
+                    .heldRemovals()
+                    .thenApply(all -> largest(all.stream()
+                                    .filter(each ->
+                                            service == null || each.service().equals(service))
+                                    .map(EvictionCalls::encoded)
+                                    .toList())
+                            .build());
+        });
         for (var list : List.of(OperatorGrpc.getListHeldRemovalsMethod(), OperatorGrpc.getListHeldLossesMethod())) {
-            methods.later(
-                    list,
-                    (request, caller) -> services.heldRemovals(
-                                    caller, request.hasService() ? decoder.service(request.getService()) : null)
-                            .thenApply(EvictionCalls::held));
+            methods.later(list, (request, caller) -> {
+                if (request.hasService()) {
+                    context.access()
+                            .authorize(caller, Role.OPERATE, decoder.service(request.getService()), "ListHeldRemovals");
+                } else {
+                    context.authorize(caller, "ListHeldRemovals");
+                }
+                return held.askAll(request).thenApply(EvictionCalls::merged);
+            });
         }
         for (var resolve :
                 List.of(OperatorGrpc.getResolveHeldRemovalsMethod(), OperatorGrpc.getResolveHeldLossMethod())) {
             methods.later(resolve, (request, caller) -> {
                 HeldRemovalsDecision decision = decision(request);
-                return context.execute(caller, new ResolveHeldRemovals(decoder.service(request.getService()), decision))
-                        .thenApply(outcome -> ResolveHeldRemovalsResponse.newBuilder()
-                                .setRevision(outcome.revision())
-                                .build());
+                return resolve(
+                        context, caller, new ResolveHeldRemovals(decoder.service(request.getService()), decision));
             });
         }
     }
 
-    private static ListHeldRemovalsResponse held(List<HeldRemovals> held) {
-        ListHeldRemovalsResponse.Builder answer =
-                ListHeldRemovalsResponse.newBuilder().setTotal(held.size());
-        held.stream().limit(MAX_HELD_REMOVALS).map(EvictionCalls::heldRemovals).forEach(answer::addHeldRemovals);
-        return answer.build();
+    private static ListHeldRemovalsResponse.Builder largest(Collection<HeldRemovals> held) {
+        return ListHeldRemovalsResponse.newBuilder()
+                .setTotal(held.size())
+                .addAllHeldRemovals(held.stream()
+                        .sorted(Comparator.comparingInt(HeldRemovals::getHeld).reversed())
+                        .limit(MAX_HELD_REMOVALS)
+                        .toList());
+    }
+
+    private static ListHeldRemovalsResponse merged(Answers<ListHeldRemovalsResponse> answers) {
+        Map<ServiceRef, HeldRemovals> byService = new LinkedHashMap<>();
+        int total = 0;
+        for (ListHeldRemovalsResponse answer : answers.values()) {
+            answer.getHeldRemovalsList().forEach(each -> byService.merge(each.getService(), each, EvictionCalls::sum));
+            total = Math.max(total, answer.getTotal());
+        }
+        return largest(byService.values())
+                .setTotal(Math.max(total, byService.size()))
+                .setServers(answers.values().size())
+                .setProblem(answers.problem())
+                .build();
+    }
+
+    /** A server takes what another one holds back for alive, but both hold back the instances of a lost member. */
+    private static HeldRemovals sum(HeldRemovals one, HeldRemovals other) {
+        int held = one.getHeld() + other.getHeld() - Math.min(one.getHeldReplicas(), other.getHeldReplicas());
+        return one.toBuilder()
+                .setHeld(held)
+                .setHeldReplicas(Math.max(one.getHeldReplicas(), other.getHeldReplicas()))
+                .setAlive(Math.max(0, one.getAlive() + one.getHeld() - held))
+                .setExpected(Math.max(one.getExpected(), other.getExpected()))
+                .setKept(one.getKept() && other.getKept())
+                .build();
+    }
+
+    /** Every member gets the decision, because each suspends the evictions that it would make itself. */
+    private static CompletableFuture<ResolveHeldRemovalsResponse> resolve(
+            AdminContext context, Caller caller, ResolveHeldRemovals decision) {
+        ServiceName service = decision.service();
+        context.commands().authorize(caller, ResolveHeldRemovals.class, service);
+        CompletableFuture<Outcome<@Nullable Void>> here = new CompletableFuture<>();
+        context.registry().apply(decision, here::complete);
+        return here.thenCombine(context.members().others().resolve(decision), (own, others) -> {
+            RegistryException refusal = refusal(own.refusal(), others);
+            String outcome = refusal == null ? "OK" : refusal.text();
+            context.access().auditOperation(caller, "ResolveHeldRemovals", service.toString(), outcome);
+            Futures.rethrow(refusal);
+            return ResolveHeldRemovalsResponse.newBuilder()
+                    .setRevision(
+                            own.isApplied()
+                                    ? own.revision()
+                                    : context.registry().snapshot(service).revision())
+                    .setProblem(others.problem())
+                    .build();
+        });
+    }
+
+    /** Null if the decision has taken effect: all connected servers have it, and one of them held something back. */
+    private static @Nullable RegistryException refusal(@Nullable RegistryException own, Answers<Boolean> others) {
+        if (!others.failed().isEmpty()) {
+            return RegistryException.unavailable(
+                    others.problem() + "; the others have the decision (expected: repeat it)");
+        }
+        if (own == null || own.code() != RegistryException.Code.NOT_FOUND) {
+            return own;
+        }
+        return others.values().contains(true) ? null : others.notFound(own.text());
     }
 
     private static HeldRemovalsDecision decision(ResolveHeldRemovalsRequest request) {
@@ -63,12 +152,13 @@ public final class EvictionCalls {
         };
     }
 
-    private static io.roster.proto.v1.HeldRemovals heldRemovals(HeldRemovals held) {
-        return io.roster.proto.v1.HeldRemovals.newBuilder()
+    private static HeldRemovals encoded(io.roster.server.core.state.HeldRemovals held) {
+        return HeldRemovals.newBuilder()
                 .setService(NativeEncoder.ref(held.service()))
                 .setExpected(held.expected())
                 .setAlive(held.alive())
                 .setHeld(held.held())
+                .setHeldReplicas(held.replicas())
                 .setKept(held.isKept())
                 .build();
     }

@@ -159,6 +159,7 @@ final class ConfigQueries {
                     .listListeners(ListConfigListenersRequest.newBuilder()
                             .setKey(key())
                             .build());
+            invocation.warnIfIncomplete(all.getProblem());
             if (all.getListenersCount() == 0 && revision(server) == 0) {
                 throw notFound();
             }

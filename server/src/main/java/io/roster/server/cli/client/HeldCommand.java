@@ -41,16 +41,16 @@ final class HeldCommand extends ServerCommand {
     void run(Connection server, PrintWriter out) {
         ServiceRef service = group.service(name);
         if (decision != null) {
-            out.println(json(
-                    server.operator()
-                            .resolveHeldRemovals(ResolveHeldRemovalsRequest.newBuilder()
-                                    .setService(service)
-                                    .setDecision(
-                                            decision == Decision.keep
-                                                    ? ResolveHeldRemovalsRequest.Decision.DECISION_KEEP
-                                                    : ResolveHeldRemovalsRequest.Decision.DECISION_REMOVE)
-                                    .build()),
-                    true));
+            var resolved = server.operator()
+                    .resolveHeldRemovals(ResolveHeldRemovalsRequest.newBuilder()
+                            .setService(service)
+                            .setDecision(
+                                    decision == Decision.keep
+                                            ? ResolveHeldRemovalsRequest.Decision.DECISION_KEEP
+                                            : ResolveHeldRemovalsRequest.Decision.DECISION_REMOVE)
+                            .build());
+            out.println(json(resolved, true));
+            invocation.warnIfIncomplete(resolved.getProblem());
             return;
         }
         if (name.isEmpty()) {
@@ -59,6 +59,10 @@ final class HeldCommand extends ServerCommand {
         ListHeldRemovalsRequest.Builder request = ListHeldRemovalsRequest.newBuilder();
         ListHeldRemovalsResponse held =
                 server.operator().listHeldRemovals((name.isEmpty() ? request : request.setService(service)).build());
+        invocation.warnIfIncomplete(
+                held.getServers() == 0
+                        ? "a server of an earlier release lists only its own evictions"
+                        : held.getProblem());
         if (isJson()) {
             out.println(json(held, true));
             return;

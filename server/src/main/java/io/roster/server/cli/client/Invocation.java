@@ -50,6 +50,13 @@ final class Invocation {
         }
     }
 
+    /** Warns if the response names servers that did not answer. */
+    void warnIfIncomplete(String problem) {
+        if (!problem.isEmpty()) {
+            warn("this may be incomplete: " + problem);
+        }
+    }
+
     /** Prints a line on standard error at once: the command may run for long. */
     void warn(String text) {
         PrintWriter err = parser().getErr();

@@ -48,5 +48,6 @@ final class StatusCommand extends ServerCommand {
             table.row("Plain text", String.join(", ", all.getPlainTextClientsList()));
         }
         print(all, table, out);
+        invocation.warnIfIncomplete(all.getProblem());
     }
 }

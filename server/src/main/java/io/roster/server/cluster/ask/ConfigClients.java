@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.ask;
 
-import com.google.common.collect.Maps;
 import io.roster.proto.cluster.v1.ClientReportsRequest;
 import io.roster.proto.cluster.v1.ClientReportsResult;
 import io.roster.proto.cluster.v1.ClusterGrpc;
@@ -10,12 +9,12 @@ import io.roster.proto.cluster.v1.ListeningClientsRequest;
 import io.roster.proto.cluster.v1.ListeningClientsResult;
 import io.roster.server.client.ClientHosts;
 import io.roster.server.cluster.copy.Membership;
+import io.roster.server.cluster.member.Answers;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.storage.ConfigMapper;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -44,8 +43,8 @@ public final class ConfigClients {
         this.own = own;
     }
 
-    /** See {@link io.roster.server.cluster.member.Members#listening}. */
-    public CompletableFuture<Map<String, List<ListeningClient>>> ofOthers(ConfigKey key) {
+    /** See {@link io.roster.server.cluster.member.OtherServers#listening}. */
+    public CompletableFuture<Answers<List<ListeningClient>>> ofOthers(ConfigKey key) {
         return ask(ListeningClientsRequest.newBuilder()
                 .setKey(ConfigMapper.stored(key))
                 .setLogIndex(log.committed())
@@ -59,19 +58,15 @@ public final class ConfigClients {
                 .build());
     }
 
-    private CompletableFuture<Map<String, List<ListeningClient>>> ask(ListeningClientsRequest request) {
-        return calls.ask(
-                        membership.view().connected(),
-                        ClusterGrpc.getGetListeningClientsMethod(),
-                        request,
-                        TIMEOUT_MS + CALL_MS)
+    private CompletableFuture<Answers<List<ListeningClient>>> ask(ListeningClientsRequest request) {
+        return calls.askAll(
+                        membership.view(), ClusterGrpc.getGetListeningClientsMethod(), request, TIMEOUT_MS + CALL_MS)
                 .thenApply(answers -> {
-                    if (!answers.missing().isEmpty()) {
-                        throw RegistryException.unavailable(
-                                "server " + answers.missing().get(0) + " has not applied the latest changes within "
-                                        + TIMEOUT_MS + " ms");
+                    if (!answers.failed().isEmpty()) {
+                        throw RegistryException.unavailable("server " + String.join(", ", answers.failed())
+                                + " has not applied the latest changes within " + TIMEOUT_MS + " ms");
                     }
-                    return Maps.transformValues(answers.given(), ConfigClients::clients);
+                    return answers.map((member, result) -> clients(result));
                 });
     }
 
@@ -90,22 +85,14 @@ public final class ConfigClients {
                 .toList();
     }
 
-    /** See {@link io.roster.server.cluster.member.Members#reports}. */
-    public CompletableFuture<Map<String, String>> reportsOfOthers(String address, @Nullable ConfigKey key) {
+    /** See {@link io.roster.server.cluster.member.OtherServers#reports}. */
+    public CompletableFuture<Answers<Map<String, String>>> reportsOfOthers(String address, @Nullable ConfigKey key) {
         ClientReportsRequest.Builder request = ClientReportsRequest.newBuilder().setAddress(address);
         if (key != null) {
             request.setKey(ConfigMapper.stored(key));
         }
-        return calls.ask(
-                        membership.view().connected(),
-                        ClusterGrpc.getGetClientReportsMethod(),
-                        request.build(),
-                        TIMEOUT_MS)
-                .thenApply(answers -> {
-                    Map<String, String> all = new HashMap<>();
-                    answers.given().values().forEach(result -> all.putAll(result.getReportsMap()));
-                    return all;
-                });
+        return calls.askAll(membership.view(), ClusterGrpc.getGetClientReportsMethod(), request.build(), TIMEOUT_MS)
+                .thenApply(answers -> answers.map((member, result) -> result.getReportsMap()));
     }
 
     /** Answers another member. */

@@ -30,6 +30,8 @@ import io.roster.proto.cluster.v1.SubscriberReport;
 import io.roster.server.cluster.copy.FeedServer;
 import io.roster.server.cluster.copy.Follower;
 import io.roster.server.cluster.copy.Membership;
+import io.roster.server.core.command.EphemeralCommand.ResolveHeldRemovals;
+import io.roster.server.core.command.HeldRemovalsDecision;
 import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.state.Registry;
@@ -171,7 +173,13 @@ public final class FeedService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void resolveHeldRemovals(HeldRemovalsRequest request, StreamObserver<HeldRemovalsResult> response) {
-        answerWhen(SharedDecisions.applyHere(request, registry), response);
+        var decision = request.getRemove() ? HeldRemovalsDecision.REMOVE : HeldRemovalsDecision.KEEP;
+        registry.apply(new ResolveHeldRemovals(StoredMapper.name(request.getService()), decision), outcome -> {
+            response.onNext(HeldRemovalsResult.newBuilder()
+                    .setApplied(outcome.isApplied())
+                    .build());
+            response.onCompleted();
+        });
     }
 
     @Override

@@ -99,9 +99,8 @@ public final class LogMembers extends DurableLogGrpc.DurableLogImplBase implemen
                 .setStatus(LogStatusRequest.getDefaultInstance())
                 .build();
         return calls.ask(calls.all().keySet(), DurableLogGrpc.getCallMethod(), question, STATUS_TIMEOUT_MS)
-                .thenApply(answers -> answers.given().values().stream()
-                        .map(LogAnswer::getStatus)
-                        .toList());
+                .thenApply(answers ->
+                        answers.values().stream().map(LogAnswer::getStatus).toList());
     }
 
     @Override

@@ -2,7 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.ask;
 
+import com.google.common.collect.Maps;
 import io.grpc.MethodDescriptor;
+import io.roster.server.cluster.copy.ClusterView;
+import io.roster.server.cluster.member.Answers;
 import io.roster.server.cluster.member.Member;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -23,14 +26,6 @@ public final class MemberCalls {
     public MemberCalls(Function<Member, GrpcTransport> connect) {
         this.connect = connect;
     }
-
-    /**
-     * What members have answered.
-     *
-     * @param given by member, in the order in which they were asked
-     * @param missing the members that did not answer in time, or have refused
-     */
-    record Answers<A>(Map<String, A> given, List<String> missing) {}
 
     /** The connection to a member, which is made if there is none. */
     public GrpcTransport transport(Member member) {
@@ -60,16 +55,31 @@ public final class MemberCalls {
     /** Asks several members at once. Never fails. */
     <Q, A> CompletableFuture<Answers<A>> ask(
             Collection<String> members, MethodDescriptor<Q, A> method, Q question, long timeoutMs) {
-        Map<String, CompletableFuture<A>> asked = new LinkedHashMap<>();
-        members.forEach(member -> asked.put(member, ask(member, method, question, timeoutMs)));
+        return gather(members, List.of(), member -> ask(member, method, question, timeoutMs));
+    }
+
+    /** Asks all other members; those that are not connected count as silent at once. Never fails. */
+    <Q, A> CompletableFuture<Answers<A>> askAll(
+            ClusterView view, MethodDescriptor<Q, A> method, Q question, long timeoutMs) {
+        return gather(view.connected(), view.disconnected(), member -> ask(member, method, question, timeoutMs));
+    }
+
+    /** The same for a question that is answered in parts. */
+    <A> CompletableFuture<Answers<A>> askAll(ClusterView view, Function<GrpcTransport, CompletableFuture<A>> call) {
+        return gather(view.connected(), view.disconnected(), member -> ask(member, call));
+    }
+
+    private static <A> CompletableFuture<Answers<A>> gather(
+            Collection<String> members, List<String> disconnected, Function<String, CompletableFuture<A>> ask) {
+        Map<String, CompletableFuture<A>> asked = Maps.toMap(members, ask::apply);
         return CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
                 .handle((all, failure) -> {
-                    Answers<A> answers = new Answers<>(new LinkedHashMap<>(), new ArrayList<>());
+                    Answers<A> answers = new Answers<>(new LinkedHashMap<>(), new ArrayList<>(), disconnected);
                     asked.forEach((member, answer) -> {
                         if (answer.isCompletedExceptionally()) {
-                            answers.missing.add(member);
+                            answers.failed().add(member);
                         } else {
-                            answers.given.put(member, answer.join());
+                            answers.byServer().put(member, answer.join());
                         }
                     });
                     return answers;

@@ -4,6 +4,7 @@ package io.roster.server.cluster.ask;
 
 import io.roster.proto.cluster.v1.ClusterGrpc;
 import io.roster.proto.cluster.v1.MemberChange;
+import io.roster.server.cluster.member.Answers;
 import io.roster.server.cluster.member.MemberSource;
 import io.roster.server.cluster.member.MemberWatcher;
 import io.roster.server.outcome.RegistryException;
@@ -59,6 +60,6 @@ public final class MemberChanges {
                         ClusterGrpc.getChangeMembersMethod(),
                         change,
                         TIMEOUT_MS))
-                .thenApply(MemberCalls.Answers::missing);
+                .thenApply(Answers::failed);
     }
 }

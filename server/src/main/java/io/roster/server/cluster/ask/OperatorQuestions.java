@@ -4,30 +4,34 @@ package io.roster.server.cluster.ask;
 
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
-import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.roster.proto.cluster.v1.Answer;
 import io.roster.proto.cluster.v1.ClusterGrpc;
+import io.roster.proto.cluster.v1.HeldRemovalsRequest;
 import io.roster.proto.cluster.v1.OperatorCall;
 import io.roster.proto.cluster.v1.Question;
 import io.roster.proto.cluster.v1.Subscriber;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.client.RemoteClients;
 import io.roster.server.cluster.copy.Membership;
+import io.roster.server.cluster.member.Answers;
 import io.roster.server.cluster.member.OtherServers;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ListeningClient;
+import io.roster.server.core.command.EphemeralCommand.ResolveHeldRemovals;
+import io.roster.server.core.command.HeldRemovalsDecision;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
-import io.roster.server.loop.EventLoop;
 import io.roster.server.push.SubscriptionView;
 import io.roster.server.storage.StoredMapper;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Asks other members what operators want to know, and answers them. Thread: any. */
 public final class OperatorQuestions implements OtherServers {
@@ -35,21 +39,23 @@ public final class OperatorQuestions implements OtherServers {
 
     private final MemberCalls calls;
     private final Membership membership;
+    private final ConfigClients configClients;
     private final Map<String, Function<byte[], CompletableFuture<byte[]>>> methods = new ConcurrentHashMap<>();
 
-    public OperatorQuestions(MemberCalls calls, Membership membership) {
+    public OperatorQuestions(MemberCalls calls, Membership membership, ConfigClients configClients) {
+        this.configClients = configClients;
         this.calls = calls;
         this.membership = membership;
     }
 
     @Override
-    public CompletableFuture<Map<String, byte[]>> call(String method, byte[] request) {
+    public CompletableFuture<Answers<byte[]>> call(String method, byte[] request) {
         Question question = Question.newBuilder()
                 .setOperatorCall(OperatorCall.newBuilder().setMethod(method).setRequest(ByteString.copyFrom(request)))
                 .build();
-        return calls.ask(membership.view().connected(), ClusterGrpc.getAskMethod(), question, TIMEOUT_MS)
-                .thenApply(answers -> Maps.transformValues(
-                        answers.given(), answer -> answer.getResponse().toByteArray()));
+        return calls.askAll(membership.view(), ClusterGrpc.getAskMethod(), question, TIMEOUT_MS)
+                .thenApply(answers ->
+                        answers.map((member, answer) -> answer.getResponse().toByteArray()));
     }
 
     @Override
@@ -70,23 +76,35 @@ public final class OperatorQuestions implements OtherServers {
     }
 
     @Override
-    public CompletableFuture<List<SubscriptionView>> subscriptionsTo(ServiceName service) {
-        List<String> members = membership.view().connected();
+    public CompletableFuture<Answers<List<ListeningClient>>> listening(ConfigKey key) {
+        return configClients.ofOthers(key);
+    }
+
+    @Override
+    public CompletableFuture<Answers<Map<String, String>>> reports(String address, @Nullable ConfigKey key) {
+        return configClients.reportsOfOthers(address, key);
+    }
+
+    @Override
+    public CompletableFuture<Answers<Boolean>> resolve(ResolveHeldRemovals decision) {
+        HeldRemovalsRequest request = HeldRemovalsRequest.newBuilder()
+                .setService(StoredMapper.name(decision.service()))
+                .setRemove(decision.decision() == HeldRemovalsDecision.REMOVE)
+                .build();
+        return calls.askAll(membership.view(), ClusterGrpc.getResolveHeldRemovalsMethod(), request, TIMEOUT_MS)
+                .thenApply(answers -> answers.map((member, result) -> result.getApplied()));
+    }
+
+    @Override
+    public CompletableFuture<Answers<List<SubscriptionView>>> subscribers(ServiceName service) {
         Question question = Question.newBuilder()
                 .setSubscribersOf(StoredMapper.name(service))
                 .build();
-        List<CompletableFuture<List<SubscriptionView>>> lists = new ArrayList<>();
-        calls.all().forEach((member, transport) -> {
-            if (members.contains(member)) {
-                RemoteClients home = new RemoteClients(member, heartbeat -> {});
-                lists.add(transport
-                        .ask(question, TIMEOUT_MS)
-                        .thenApply(all ->
-                                List.copyOf(Lists.transform(all, each -> view(home, service, each.getSubscriber()))))
-                        .exceptionally(failure -> List.of()));
-            }
-        });
-        return EventLoop.concatenate(lists);
+        return calls.askAll(membership.view(), transport -> transport.ask(question, TIMEOUT_MS))
+                .thenApply(answers -> answers.map((member, parts) -> {
+                    RemoteClients home = new RemoteClients(member, heartbeat -> {});
+                    return List.copyOf(Lists.transform(parts, each -> view(home, service, each.getSubscriber())));
+                }));
     }
 
     private static SubscriptionView view(RemoteClients home, ServiceName service, Subscriber sent) {

@@ -10,6 +10,7 @@ import io.roster.proto.cluster.v1.SubscriberState;
 import io.roster.proto.cluster.v1.UnconfirmedServices;
 import io.roster.proto.storage.v1.StoredServiceName;
 import io.roster.server.cluster.copy.Membership;
+import io.roster.server.cluster.member.Answers;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.cluster.member.OtherSubscribers;
 import io.roster.server.core.model.ServiceName;
@@ -160,11 +161,11 @@ public final class SubscriberReports implements OtherSubscribers {
     }
 
     /** The first reason why not all members list all changes; empty if they do. */
-    private static String problem(String here, MemberCalls.Answers<ConfirmChangesResult> others) {
-        if (!others.missing().isEmpty()) {
-            return "server " + others.missing().get(0) + " did not answer in time";
+    private static String problem(String here, Answers<ConfirmChangesResult> others) {
+        if (!others.failed().isEmpty()) {
+            return "server " + String.join(", ", others.failed()) + " did not answer in time";
         }
-        return Stream.concat(Stream.of(here), others.given().values().stream().map(ConfirmChangesResult::getProblem))
+        return Stream.concat(Stream.of(here), others.values().stream().map(ConfirmChangesResult::getProblem))
                 .filter(text -> !text.isEmpty())
                 .findFirst()
                 .orElse("");

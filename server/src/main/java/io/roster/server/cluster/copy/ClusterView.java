@@ -65,6 +65,14 @@ public record ClusterView(
                 .toList();
     }
 
+    /** The other members that cannot be asked now. */
+    public List<String> disconnected() {
+        return members.stream()
+                .filter(member -> !member.isKnown())
+                .map(MemberView::name)
+                .toList();
+    }
+
     /** This server or the connected member that has a {@code node-name}; null if none has. */
     @Nullable
     String owner(String nodeName) {

@@ -2,13 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.member;
 
-import io.roster.server.config.ConfigKey;
-import io.roster.server.config.ListeningClient;
 import io.roster.server.outcome.RegistryException;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** The servers of the cluster, and what operators can change about them. Thread: any; does not block. */
 public interface Members {
@@ -27,22 +23,6 @@ public interface Members {
 
     default OtherServers others() {
         return OtherServers.NONE;
-    }
-
-    /**
-     * The clients of the other connected servers that listen to a configuration, by the names of the servers. Each server first
-     * applies all changes of configurations that this one has applied.
-     */
-    default CompletableFuture<Map<String, List<ListeningClient>>> listening(ConfigKey key) {
-        return CompletableFuture.completedFuture(Map.of());
-    }
-
-    /**
-     * What clients of the other connected servers report about themselves; see {@link
-     * io.roster.server.config.ListeningClients#reports}.
-     */
-    default CompletableFuture<Map<String, String>> reports(String address, @Nullable ConfigKey key) {
-        return CompletableFuture.completedFuture(Map.of());
     }
 
     /**

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
+import io.roster.server.client.RemoteClient;
 import io.roster.server.core.command.HealthDecision;
 import io.roster.server.core.command.HeldRemovalsDecision;
 import io.roster.server.core.model.SelfPreservationLimits;
@@ -237,6 +238,9 @@ final class SelfPreservation {
                         (int) Math.ceil(removals.expected()),
                         removals.alive(),
                         removals.heldCount(),
+                        (int) removals.held().stream()
+                                .filter(claim -> claim.client() instanceof RemoteClient)
+                                .count(),
                         removals.isKeptByOperator()));
             }
         }

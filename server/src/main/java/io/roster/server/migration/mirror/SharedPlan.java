@@ -226,6 +226,7 @@ final class SharedPlan {
         answers.put(
                 self, own.apply(question.build()).setVersion(asked.getVersion()).build());
         OwnSide.await(members.others().call(METHOD, question.build().toByteArray()))
+                .byServer()
                 .forEach((server, bytes) -> {
                     try {
                         answers.put(server, MoveAnswer.parseFrom(bytes));

@@ -6,8 +6,8 @@ import com.google.common.primitives.Longs;
 import com.google.protobuf.Any;
 import com.google.rpc.Status;
 import io.grpc.ServerCall;
+import io.roster.proto.v1.DiscoveryClient;
 import io.roster.proto.xds.Node;
-import io.roster.server.admin.clients.DiscoveryClientView;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.client.ClientNetwork;
 import io.roster.server.client.CloseReason;
@@ -52,7 +52,7 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
     private final Caller caller;
     private final EndpointEncoder encoder;
     private final Map<DiscoveryType, Subscription> subscriptions = new EnumMap<>(DiscoveryType.class);
-    private final Supplier<CompletableFuture<DiscoveryClientView>> description = this::describe;
+    private final Supplier<CompletableFuture<DiscoveryClient>> description = this::describe;
     private final Budget.Reservation memory;
     private String node = "";
     private @Nullable ConnectionBasedClient client;
@@ -279,13 +279,15 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
         });
     }
 
-    private CompletableFuture<DiscoveryClientView> describe() {
-        CompletableFuture<DiscoveryClientView> described = new CompletableFuture<>();
-        onLoop(() -> described.complete(new DiscoveryClientView(
-                client == null ? "" : client.id(),
-                peer().address(),
-                node,
-                subscriptions.values().stream().map(Subscription::view).toList())));
+    private CompletableFuture<DiscoveryClient> describe() {
+        CompletableFuture<DiscoveryClient> described = new CompletableFuture<>();
+        onLoop(() -> described.complete(DiscoveryClient.newBuilder()
+                .setClientId(client == null ? "" : client.id())
+                .setAddress(peer().address())
+                .setNode(node)
+                .addAllSubscriptions(
+                        subscriptions.values().stream().map(Subscription::view).toList())
+                .build()));
         return described;
     }
 

@@ -3,7 +3,7 @@
 package io.roster.server.protocol.xds;
 
 import com.google.rpc.Status;
-import io.roster.server.admin.clients.DiscoveryClientView;
+import io.roster.proto.v1.DiscoveryClient;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.RegistryException;
@@ -129,14 +129,16 @@ final class Subscription {
         return () -> sentLists.getOrDefault(service, Long.MAX_VALUE) <= acceptedNonce;
     }
 
-    DiscoveryClientView.Subscription view() {
-        return new DiscoveryClientView.Subscription(
-                type.url(),
-                names.size(),
-                names.stream().limit(MAX_SHOWN).map(Subscription::shown).toList(),
-                sentNonce,
-                acceptedNonce,
-                shown(error));
+    DiscoveryClient.Subscription view() {
+        return DiscoveryClient.Subscription.newBuilder()
+                .setTypeUrl(type.url())
+                .setResources(names.size())
+                .addAllResourceNames(
+                        names.stream().limit(MAX_SHOWN).map(Subscription::shown).toList())
+                .setSentNonce(sentNonce)
+                .setAcceptedNonce(acceptedNonce)
+                .setError(shown(error))
+                .build();
     }
 
     private static String shown(String text) {

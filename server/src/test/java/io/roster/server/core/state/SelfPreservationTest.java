@@ -42,7 +42,7 @@ class SelfPreservationTest {
         assertThat(node.registry().stats().heldRemovals()).isEqualTo(10);
         assertThat(node.registry().stats().selfPreservationActivations()).isEqualTo(1);
         assertThat(node.operator().heldRemovals())
-                .containsExactly(new HeldRemovals(InstanceText.service(ORDERS), 20, 0, 10, false));
+                .containsExactly(new HeldRemovals(InstanceText.service(ORDERS), 20, 0, 10, 0, false));
         assertThat(node.operator().claims(ORDERS)).hasSize(10).allMatch(ClaimView::isHeld);
     }
 

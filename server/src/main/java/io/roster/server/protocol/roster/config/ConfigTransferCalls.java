@@ -16,6 +16,7 @@ import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.admin.configs.ConfigTransfers;
+import io.roster.server.cluster.member.Answers;
 import io.roster.server.config.ConfigArchive;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigEntry;
@@ -31,7 +32,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
@@ -60,25 +60,27 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
     }
 
     private static ListConfigListenersResponse listeners(
-            Map<String, List<ListeningClient>> byServer, Predicate<ListeningClient> isReached) {
+            Answers<List<ListeningClient>> answers, Predicate<ListeningClient> isReached) {
         List<ConfigListener> all = new ArrayList<>();
-        byServer.forEach((server, clients) -> clients.forEach(each -> all.add(ConfigListener.newBuilder()
-                .setAddress(each.hosts().trusted())
-                .setReportedIp(each.hosts().reported())
-                .setProcess(each.process())
-                .setApp(each.app())
-                .setRevision(each.revision())
-                .setCurrent(each.isCurrent())
-                .setGray(each.gray())
-                .setServer(server)
-                .setPort(each.port())
-                .setReached(isReached.test(each))
-                .build())));
+        answers.byServer()
+                .forEach((server, clients) -> clients.forEach(each -> all.add(ConfigListener.newBuilder()
+                        .setAddress(each.hosts().trusted())
+                        .setReportedIp(each.hosts().reported())
+                        .setProcess(each.process())
+                        .setApp(each.app())
+                        .setRevision(each.revision())
+                        .setCurrent(each.isCurrent())
+                        .setGray(each.gray())
+                        .setServer(server)
+                        .setPort(each.port())
+                        .setReached(isReached.test(each))
+                        .build())));
         all.sort(Comparator.comparing(ConfigListener::getCurrent)
                 .thenComparing(ConfigListener::getAddress)
                 .thenComparing(ConfigListener::getReportedIp));
         return ListConfigListenersResponse.newBuilder()
                 .addAllListeners(all)
+                .setProblem(answers.problem())
                 .setBehind((int) all.stream().filter(each -> !each.getCurrent()).count())
                 .build();
     }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.roster.server.admin.Admin;
 import io.roster.server.admin.configs.ConfigOperations;
+import io.roster.server.cluster.member.Answers;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.Futures;
@@ -15,6 +16,7 @@ import io.roster.server.protocol.nacos.model.Switches;
 import io.roster.server.security.AccessControl;
 import io.roster.server.transport.http.Exchange;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Calls about one subject, and what they all need. Each runs on a thread that may work for long, unless its route is short. */
@@ -36,6 +38,14 @@ public abstract class NacosCalls {
         this.access = shared.access();
         this.reader = context.reader();
         this.switches = context.switches();
+    }
+
+    /** The answers of all members. Nacos's formats cannot name the silent ones, so a header of the response does. */
+    protected static <T> Stream<T> received(Exchange exchange, Answers<T> answers) {
+        if (!answers.problem().isEmpty()) {
+            exchange.setHeader("Roster-Incomplete", answers.problem());
+        }
+        return answers.values().stream();
     }
 
     /** An empty JSON object, which keeps the order of its fields. */

@@ -2,15 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http.config;
 
+import com.google.common.collect.Maps;
 import io.roster.server.config.ConfigKey;
-import io.roster.server.config.ListeningClient;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
 import io.roster.server.protocol.nacos.http.call.NacosApi;
 import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.security.Role;
 import io.roster.server.transport.http.Exchange;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -41,9 +41,9 @@ final class ConfigListenerCalls extends NacosCalls {
     void ofConfig(Exchange exchange) {
         exchange.answerWhen(
                 configs.listening(exchange.caller(), reader.configKey(exchange.parameters()), exchange.action()),
-                (Map<String, List<ListeningClient>> byServer) -> {
+                answers -> {
                     Map<String, String> digests = new TreeMap<>();
-                    byServer.values()
+                    received(exchange, answers)
                             .forEach(all ->
                                     all.forEach(each -> digests.put(each.hosts().own(), each.md5())));
                     answer(exchange, "config", digests);
@@ -69,23 +69,27 @@ final class ConfigListenerCalls extends NacosCalls {
                         exchange.parameters().find("dataId") == null ? null : reader.configKey(exchange.parameters()),
                         isWholeCluster,
                         exchange.action()),
-                // Nacos wraps the answer of version 3 twice.
-                reports ->
-                        exchange.data(exchange.api() == NacosApi.WRAPPED ? ErrorCode.Reply.success(reports) : reports));
+                answers -> {
+                    Map<String, String> reports = new HashMap<>();
+                    received(exchange, answers).forEach(reports::putAll);
+                    // Nacos wraps the answer of version 3 twice.
+                    exchange.data(exchange.api() == NacosApi.WRAPPED ? ErrorCode.Reply.success(reports) : reports);
+                });
     }
 
-    /** The configurations to which the clients of this server at an address listen. */
+    /** The configurations to which the clients of all servers at an address listen. */
     void atAddress(Exchange exchange) {
         configs.authorizeSome(
                 exchange.caller(), Role.OPERATE, reader.namespace(exchange.parameters(), "tenant"), exchange.action());
         String address = exchange.parameters().required("ip");
         Predicate<ConfigKey> readable = configs.readable(exchange.caller());
-        Map<String, String> digests = new TreeMap<>();
-        configs.clients().at(address).forEach((key, client) -> {
-            if (readable.test(key)) {
-                digests.put(key.dataId() + '+' + key.group() + '+' + key.namespace(), client.md5());
-            }
+        exchange.answerWhen(configs.listenedAt(address), answers -> {
+            Map<String, String> digests = new TreeMap<>();
+            received(exchange, answers)
+                    .forEach(listened -> Maps.filterKeys(listened, readable::test)
+                            .forEach((key, md5) ->
+                                    digests.put(key.dataId() + '+' + key.group() + '+' + key.namespace(), md5)));
+            answer(exchange, "ip", digests);
         });
-        answer(exchange, "ip", digests);
     }
 }

@@ -4,7 +4,7 @@ package io.roster.server.protocol.nacos.http.server;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.net.InetAddresses;
-import io.roster.server.admin.server.ServerStats;
+import io.roster.server.admin.server.Counters;
 import io.roster.server.client.Client;
 import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.IpPortBasedClient;
@@ -63,7 +63,8 @@ public final class ServerCalls extends NacosCalls {
     }
 
     private ObjectNode numbers(Exchange exchange) {
-        ServerStats stats = operator.control().stats(exchange.caller());
+        operator.context().authorize(exchange.caller(), "GetServer");
+        var stats = operator.control().counters(Counters.Exporter.NONE).summary();
         Collection<Client> clients = operator.clients().clientsAfter(exchange.caller(), "");
         int connections = (int)
                 clients.stream().filter(ConnectionBasedClient.class::isInstance).count();
@@ -72,15 +73,15 @@ public final class ServerCalls extends NacosCalls {
                 .count();
         Runtime runtime = Runtime.getRuntime();
         return object().put("status", status())
-                .put("serviceCount", stats.registry().services())
-                .put("instanceCount", stats.registry().claims())
-                .put("subscribeCount", stats.subscriptions())
-                .put("responsibleInstanceCount", stats.registry().claims())
-                .put("clientCount", stats.clients())
+                .put("serviceCount", stats.getServices())
+                .put("instanceCount", stats.getClaims())
+                .put("subscribeCount", stats.getSubscriptions())
+                .put("responsibleInstanceCount", stats.getClaims())
+                .put("clientCount", stats.getClients())
                 .put("connectionBasedClientCount", connections)
-                .put("ephemeralIpPortClientCount", Math.max(0, stats.clients() - connections - persistent))
+                .put("ephemeralIpPortClientCount", Math.max(0, stats.getClients() - connections - persistent))
                 .put("persistentIpPortClientCount", persistent)
-                .put("responsibleClientCount", stats.clients())
+                .put("responsibleClientCount", stats.getClients())
                 .put("load", ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage())
                 .put("mem", (double) (runtime.totalMemory() - runtime.freeMemory()) / runtime.maxMemory());
     }
