@@ -180,3 +180,6 @@ export function useCall(method, request = {}, when = 'change') {
   }, [method, JSON.stringify(request), when]);
   return state;
 }
+
+/** An error to show beside a response that names silent servers. */
+export const incomplete = (data) => data?.problem && { message: data.problem };

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
 import { html } from './preact.js';
-import { useCall } from './api.js';
+import { incomplete, useCall } from './api.js';
 import { address, Failure, Pages, ServiceLink, Table, useFilter } from './parts.js';
 import { clock, count, duration, t } from './text.js';
 
@@ -13,7 +13,7 @@ export function Clients() {
   const filter = useFilter();
   const { data, error } = useCall('Operator/ListClients', { pageSize: PAGE, pageToken: filter.after, allServers: true }, 'tick');
   const rows = (data?.clients ?? []).map((client) => ({ ...client, key: `${client.clientId} ${client.server}` }));
-  return html`<div class="head"><h1>${t('Clients')}</h1></div><section class="card"><${Failure} error=${error} />
+  return html`<div class="head"><h1>${t('Clients')}</h1></div><section class="card"><${Failure} error=${error ?? incomplete(data)} />
     ${data && html`<${Table} caption=${t('Clients')} rows=${rows} empty=${t('There is no client.')} columns=${[
       [t('Client'), (row) => html`<a class="mono" href=${`#/client/${encodeURIComponent(row.clientId)}`}>${row.clientId}</a>`],
       [t('Address'), (row) => html`<span class="mono">${clientAddress(row)}</span>`],

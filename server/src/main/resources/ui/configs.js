@@ -3,7 +3,7 @@
 
 // Pages about configurations.
 import { html, useEffect, useState } from './preact.js';
-import { call, useCall } from './api.js';
+import { call, incomplete, useCall } from './api.js';
 import { Action, address, Dialog, Failure, Form, NamespaceField, Pages, Table, useFilter } from './parts.js';
 import { isRollout, Rollout, StartRollout } from './rollout.js';
 import { clock, count, number, t } from './text.js';
@@ -252,6 +252,7 @@ function Gray({ published }) {
       <label>${t('Value')}<input key=${kind} list="offered" required value=${value} ...${limits[kind]} onInput=${(event) => setValue(event.target.value)} /></label>
       <datalist id="offered">${[...new Set(offered[kind])].map((each) => html`<option value=${each}></option>`)}</datalist>
     <//>
+    <${Failure} error=${incomplete(data)} />
     ${rule && (error ? html`<${Failure} error=${error} />` : data && html`<p class=${reached.length ? '' : 'bad'} role="status">${t('It reaches {0} of {1} applications that listen now.', count(reached.length), count(listeners.length))}
       ${' '}<span class="mono">${reached.slice(0, 20).map((each) => `${listenerAddress(each)} ${each.app ?? ''}`).join(', ')}</span></p>`)}</details>`;
 }
@@ -306,7 +307,7 @@ function History({ id, versions, current }) {
 function Listeners({ id }) {
   const { data, error } = useCall('Config/ListListeners', { key: id }, 'tick');
   const rows = (data?.listeners ?? []).map((each, index) => ({ ...each, key: `${each.address} ${index}` }));
-  return html`<section class="card"><h2>${t('Listeners')}</h2><${Failure} error=${error} />
+  return html`<section class="card"><h2>${t('Listeners')}</h2><${Failure} error=${error ?? incomplete(data)} />
     ${rows.length > 0 && html`<p class=${data.behind ? 'bad' : 'soft'}>${t('{0} of {1} have the content that they should have.', count(rows.length - number(data.behind)), count(rows.length))}</p>`}
     ${data && html`<${Table} caption=${t('Listeners')} rows=${rows} empty=${t('No application listens now.')} columns=${[
       [t('Address'), (row) => html`<span class="mono">${listenerAddress(row)}</span>`],

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
 import { html, useEffect, useRef, useState } from './preact.js';
-import { call, useCall } from './api.js';
+import { call, incomplete, useCall } from './api.js';
 import { access, Action, Failure, Plot } from './parts.js';
 import { Members } from './server.js';
 import { bytes, count, duration, number, t } from './text.js';
@@ -61,7 +61,7 @@ export function Overview() {
   ];
   return html`<div class="head"><h1>${t('Overview')}</h1>
       <span class="soft">${t('Version {0}, running for {1}, {2} used by the registry', server.version, duration(server.uptimeMs), bytes(server.registryBytes))}</span></div>
-    <${Failure} error=${error} />
+    <${Failure} error=${error ?? incomplete(server)} />
     <${Notices} server=${server} />
     <${DurableNotice} />
     <div class="tiles">${tiles.map(([title, value, href]) => html`<${href ? 'a' : 'div'} class="tile" href=${href}><strong>${count(value)}</strong><span>${title}</span><//>`)}</div>

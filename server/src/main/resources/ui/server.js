@@ -3,7 +3,7 @@
 
 // Pages about the whole server: held removals, namespaces, cluster, settings.
 import { html } from './preact.js';
-import { call, useCall } from './api.js';
+import { call, incomplete, useCall } from './api.js';
 import { Action, Failure, Form, ServiceLink, Table } from './parts.js';
 import { bytes, count, duration, t } from './text.js';
 
@@ -16,7 +16,7 @@ export function HeldRemovals() {
   const rows = (data?.heldRemovals ?? []).map((each) => ({ ...each, key: JSON.stringify(each.service) }));
   return html`<div class="head"><h1>${t('Suspended evictions')}</h1></div>
     <p class="soft">${t('If a service loses many instances at once, a network partition is more likely than a mass crash. The server then suspends some evictions for a while. If you know the cause, resolve them here.')}</p>
-    <section class="card"><${Failure} error=${error} />
+    <section class="card"><${Failure} error=${error ?? incomplete(data)} />
     ${data && html`<${Table} caption=${t('Suspended evictions')} rows=${rows} empty=${t('No evictions are suspended.')} columns=${[
       [t('Service'), (row) => html`<${ServiceLink} service=${row.service} />`],
       [t('Suspended'), (row) => count(row.held), 'number'],

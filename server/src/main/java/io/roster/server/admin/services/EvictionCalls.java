@@ -91,7 +91,6 @@ public final class EvictionCalls {
         }
         return largest(byService.values())
                 .setTotal(Math.max(total, byService.size()))
-                .setServers(answers.values().size())
                 .setProblem(answers.problem())
                 .build();
     }

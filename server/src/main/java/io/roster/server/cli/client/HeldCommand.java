@@ -59,10 +59,7 @@ final class HeldCommand extends ServerCommand {
         ListHeldRemovalsRequest.Builder request = ListHeldRemovalsRequest.newBuilder();
         ListHeldRemovalsResponse held =
                 server.operator().listHeldRemovals((name.isEmpty() ? request : request.setService(service)).build());
-        invocation.warnIfIncomplete(
-                held.getServers() == 0
-                        ? "a server of an earlier release lists only its own evictions"
-                        : held.getProblem());
+        invocation.warnIfIncomplete(held.getProblem());
         if (isJson()) {
             out.println(json(held, true));
             return;
