@@ -3,6 +3,8 @@
 
 // The Chinese translation of each text.
 export const chinese = {
+  '(others not known)': '（其他未知）',
+  '(polled)': '（有轮询）',
   'A deregistration completes when all subscribers have the new list, or after {0}.':
     '所有订阅者都有新列表后才响应注销，最迟 {0}。',
   'A rule of this service replaces {0} by the address from which its client connects, now {1}.':
@@ -14,6 +16,18 @@ export const chinese = {
   'Add a permission': '添加权限',
   'Add a server': '添加服务器',
   'Address': '地址',
+  'Author': '操作人',
+  'Drained: {0}': '已摘除：{0}',
+  'Ends': '结束方式',
+  'Hold: also drain instances that register later': '保持：同时摘除之后注册的实例',
+  'Not selected: {0}, which differs only in case or blanks.': '未选中 {0}，它仅在大小写或空格上不同。',
+  'Some consumers will get unhealthy instances, or none.': '部分消费者将获得不健康的实例，或没有实例。',
+  'inherited by {0}': '被 {0} 继承',
+  'may ignore the empty list and keep calling: {0}': '可能忽略空列表并继续调用：{0}',
+  'no healthy instance left in cluster {0}': '集群 {0} 将没有健康实例',
+  'only by undrain': '仅手动恢复',
+  'protection threshold reached: consumers get {0} unhealthy': '触发保护阈值：消费者将获得 {0} 个不健康实例',
+  'when its instances are gone': '实例下线后自动结束',
   '{0} via {1}': '{0}（经由 {1}）',
   'Address of its cluster port': '集群端口地址',
   'Address rules': '地址规则',

@@ -4,8 +4,8 @@
 // The page about deployments: deregistrations, and drains of machines, zones and applications.
 import { html, useRef, useState } from './preact.js';
 import { call, useCall } from './api.js';
-import { Action, Failure, Form, NamespaceField, ServiceLink, Table } from './parts.js';
-import { count, t } from './text.js';
+import { Action, address, Failure, Form, NamespaceField, ServiceLink, Table } from './parts.js';
+import { clock, count, t } from './text.js';
 
 const kinds = { ip: t('Host (IP address)'), zone: t('Zone'), app: t('Application') };
 const losses = { LOSS_ALL: t('no healthy instance left'), LOSS_MORE_THAN_HALF: t('loses more than half') };
@@ -14,7 +14,15 @@ const within = (selector, scope) => (scope ? { scoped: { ...selector, scope } } 
 
 function Effect({ effect }) {
   const rows = (effect.services ?? []).map((each) => ({ ...each, key: JSON.stringify(each.service) }));
-  const note = (row) => row.problem ?? (row.behind ? t('Not complete yet. Subscribers behind: {0}.', row.behind) : losses[row.loss]);
+  const note = (row) => [
+    row.problem ?? (row.behind && t('Not complete yet. Subscribers behind: {0}.', row.behind)),
+    losses[row.loss],
+    row.emptiedClusters && t('no healthy instance left in cluster {0}', row.emptiedClusters.join(', ')),
+    row.unhealthyListed && t('protection threshold reached: consumers get {0} unhealthy', row.unhealthyListed),
+    row.inheritedBy && t('inherited by {0}', row.inheritedBy.join(', ')),
+    row.ignoringEmptyList && t('may ignore the empty list and keep calling: {0}', row.ignoringEmptyList.join(', ')),
+  ].filter(Boolean).join('; ');
+  const callers = (row) => [...(row.callers ?? []), row.polled && t('(polled)'), row.callersProblem && t('(others not known)')];
   return html`<${Table} caption=${t('Effect')} rows=${rows} empty="" columns=${[
     [t('Service'), (row) => html`<${ServiceLink} service=${row.service} />`],
     [t('Namespace'), (row) => row.service.namespace],
@@ -22,9 +30,9 @@ function Effect({ effect }) {
     [t('Instances'), (row) => count(row.instances), 'number'],
     [t('Healthy'), (row) => count(row.healthyBefore), 'number'],
     [t('Afterwards'), (row) => count(row.healthyAfter), 'number'],
-    [t('Affected consumers'), (row) => (row.callers ?? []).join(', ')],
+    [t('Affected consumers'), (row) => callers(row).filter(Boolean).join(', ')],
     [t('Problem'), (row) => html`<span class="bad">${note(row)}</span>`],
-  ]} />`;
+  ]} />${effect.similar?.map((name) => html`<p class="bad">${t('Not selected: {0}, which differs only in case or blanks.', JSON.stringify(name))}</p>`)}`;
 }
 
 /** A drain is always rehearsed first. */
@@ -37,17 +45,19 @@ function Rehearsal({ onDrained }) {
     edits.current++;
     setShown(null);
   };
-  const rehearse = async ({ by, value, group }) => {
+  const rehearse = async ({ by, value, group, reason, hold }) => {
     setShown(null);
     const before = edits.current;
     const scope = (namespace || group.trim()) && { namespace: namespace || '*', group: group.trim() };
     const selector = within({ [by]: value.trim() }, scope);
     const effect = await call('Drains/Rehearse', { selector });
-    if (edits.current === before) setShown({ selector, effect });
+    if (edits.current === before) setShown({ selector, effect, reason: reason.trim(), hold: Boolean(hold) });
   };
-  const force = shown?.effect.services[0].loss === 'LOSS_ALL';
+  const isEmptied = shown?.effect.services.some((each) => each.loss === 'LOSS_ALL');
+  const force = isEmptied || shown?.effect.services.some((each) => each.needsForce);
+  const harm = isEmptied ? t('Some services will have no healthy instance.') : t('Some consumers will get unhealthy instances, or none.');
   const drain = async () => {
-    setShown({ ...shown, isDrained: true, effect: await call('Drains/Drain', { selector: shown.selector, force }) });
+    setShown({ ...shown, isDrained: true, effect: await call('Drains/Drain', { selector: shown.selector, force, hold: shown.hold || undefined, reason: shown.reason || undefined }) });
     onDrained();
   };
   return html`<section class="card" onInput=${forget}><h2>${t('Drain a host, zone or application')}</h2>
@@ -56,10 +66,12 @@ function Rehearsal({ onDrained }) {
       <label>${t('Value')}<input name="value" maxlength="128" required /></label>
       <${NamespaceField} value=${namespace} onChange=${(event) => setNamespace(event.target.value)} />
       <label>${t('Group')}<input name="group" placeholder=${t('all')} /></label>
+      <label>${t('Reason')}<input name="reason" maxlength="256" /></label>
+      <label class="inline"><input name="hold" type="checkbox" /> ${t('Hold: also drain instances that register later')}</label>
     <//>
     ${shown && html`<${Effect} effect=${shown.effect} /><p>${shown.effect.complete
       ? html`<span class="good" role="status">${t('All subscribers have the new list. Let running requests finish, then stop the application.')}</span>`
-      : html`<${Action} main run=${drain} question=${!shown.isDrained && (force ? t('Some services will have no healthy instance.') : t('Consumers lose {0} instances at once.', count(shown.effect.instances)))}>${shown.isDrained ? t('Wait again') : t('Drain')}<//>`}</p>`}
+      : html`<${Action} main run=${drain} question=${!shown.isDrained && (force ? harm : t('Consumers lose {0} instances at once.', count(shown.effect.instances)))}>${shown.isDrained ? t('Wait again') : t('Drain')}<//>`}</p>`}
   </section>`;
 }
 
@@ -71,18 +83,25 @@ function Deregistrations() {
       <dt>${t('Completed without confirmation')}</dt><dd class=${data.unconfirmedDeregistrations ? 'bad' : ''}>${count(data.unconfirmedDeregistrations)}</dd></dl></section>`;
 }
 
-/** A row for each namespace and group of a drain. Unless there is exactly one, the first row is the whole drain. */
-function rowsOf({ selector, instances, parts = [] }) {
-  const [[by, value]] = Object.entries(selector);
+/** A row for each namespace and group of a drain. Unless there is exactly one, the first row is the whole drain. A held drain ends only as a whole. */
+function rowsOf({ selector, instances, details = {}, parts = [] }) {
+  if (selector.instance) {
+    const { service, key } = selector.instance;
+    const name = `${service.name} ${address(key)}`;
+    return { by: 'instance', value: name, name, scope: service, instances, details, selector, key: JSON.stringify(selector) };
+  }
+  const { scope, ...kind } = selector.scoped ?? selector;
+  const [[by, value]] = Object.entries(kind);
+  if (details.hold) return { by, value, name: value, scope, instances, details, selector, key: JSON.stringify(selector) };
   return (parts.length === 1 ? parts : [{ instances }, ...parts]).map((part) => {
     const name = part.scope ? `${value} (${part.scope.namespace}/${part.scope.group})` : value;
-    return { ...part, by, value, name, selector: within(selector, part.scope), key: `${by} ${name}` };
+    return { ...part, by, value, name, details, selector: within(selector, part.scope), key: `${by} ${name}` };
   });
 }
 
 export function Deployments() {
   const { data, error, reload } = useCall('Drains/ListDrains');
-  const rows = (data?.drains ?? []).flatMap(rowsOf);
+  const rows = [...(data?.drains ?? []), ...(data?.singleDrains ?? [])].flatMap(rowsOf);
   const undrain = ({ selector }) => async () => {
     await call('Drains/Undrain', { selector });
     reload();
@@ -91,11 +110,15 @@ export function Deployments() {
     <${Rehearsal} onDrained=${() => reload?.()} />
     <section class="card"><h2>${t('Active drains')}</h2><${Failure} error=${error} />
       ${data && html`<${Table} caption=${t('Active drains')} rows=${rows} empty=${t('None.')} columns=${[
-        [t('Kind'), (row) => kinds[row.by]],
+        [t('Kind'), (row) => kinds[row.by] ?? t('Instance')],
         [t('Value'), (row) => row.value],
         [t('Namespace'), (row) => row.scope?.namespace ?? t('all')],
         [t('Group'), (row) => row.scope?.group ?? t('all')],
         [t('Instances'), (row) => count(row.instances), 'number'],
+        [t('Ends'), (row) => (row.details.hold ? t('only by undrain') : t('when its instances are gone'))],
+        [t('Author'), (row) => row.details.author],
+        [t('Time'), (row) => row.details.sinceMs && clock(row.details.sinceMs)],
+        [t('Reason'), (row) => row.details.reason],
         ['', (row) => html`<${Action} label=${t('Undrain {0}', row.name)} run=${undrain(row)}>${t('Undrain')}<//>`, 'actions'],
       ]} />`}</section>
     <${Deregistrations} />`;

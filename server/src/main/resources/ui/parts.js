@@ -182,8 +182,10 @@ const commands = {
   'Diagnosis/ListClientVersions': () => ['versions'],
   'Drains/ListDrains': () => ['undrain'],
   'Drains/Rehearse': ({ selector }) => ['drain', '--dry-run', ...selecting(selector)],
-  'Drains/Drain': ({ selector, force }) => ['drain', ...selecting(selector), ...(force ? ['--force'] : [])],
-  'Drains/Undrain': ({ selector }) => ['undrain', ...selecting(selector)],
+  'Drains/Drain': ({ selector, force, hold, reason }) => ['drain', ...selecting(selector), ...(force ? ['--force'] : []), ...(hold ? ['--hold'] : []), ...(reason ? [`--reason=${reason}`] : [])],
+  'Drains/Undrain': ({ selector }) => (selector.instance
+    ? ofService('undrain')({ service: selector.instance.service, instance: selector.instance.key })
+    : ['undrain', ...selecting(selector)]),
   'Registry/Search': ({ text, problems, ...rest }) => !/(^| )-/.test(text) && ['search', ...text.split(' ').filter(Boolean), ...(problems ? ['--problems'] : []), ...inGroup(rest)],
   'Config/List': ({ dataIdPrefix, ...rest }) => !dataIdPrefix && ['config', 'list', ...inGroup(rest)],
   'Config/History': ofConfig('history'),

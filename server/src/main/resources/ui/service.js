@@ -14,6 +14,8 @@ function inForce({ instance, override = {}, heartbeatTimedOut }) {
     weight: override.weight ?? instance.weight ?? 1,
     healthy: (instance.healthy ?? true) && !heartbeatTimedOut,
     metadata: { ...instance.metadata, ...override.metadata },
+    // Only undrain ends these.
+    drains: (override.drains ?? []).filter((each) => each !== 'instance'),
     isOverridden: override.enabled !== undefined || override.weight !== undefined || Object.keys(override.metadata ?? {}).length > 0,
   };
 }
@@ -53,13 +55,17 @@ function Noticed({ service }) {
 
 function Drain({ service, instance, onClose }) {
   const [propagation, setPropagation] = useState(null);
-  const run = async () => setPropagation((await call('Operator/Drain', { service, instance })).propagation);
+  const run = async () => {
+    const drained = await call('Operator/Drain', { service, instance });
+    setPropagation({ ...drained.propagation, ignoring: drained.ignoringEmptyList });
+  };
   return html`<${Dialog} title=${t('Drain {0}', address(instance))} onClose=${onClose}>
     <p>${t('Disables the instance and waits until every subscriber has the new list. Then its application can be stopped without failed requests.')}</p>
     <p><${Noticed} service=${service} /></p>
     ${propagation?.complete
       ? html`<p class="good" role="status">${t('All subscribers have the new list. Let running requests finish, then stop the application.')} ${t('Enable brings it back.')}</p>`
       : html`<${Action} main run=${run}>${propagation ? t('Wait again') : t('Drain')}<//>`}
+    ${propagation?.ignoring && html`<p class="bad">${t('may ignore the empty list and keep calling: {0}', propagation.ignoring.join(', '))}</p>`}
     ${propagation && !propagation.complete && html`<p class="bad" role="status">${t('Not complete yet. Subscribers behind: {0}.', propagation.behind ?? 0)} ${propagation.problem}</p>`}
   <//>`;
 }
@@ -99,12 +105,12 @@ function Instances({ service }) {
     ? call('Operator/RemoveOverride', { service, instance: keyOf(row.instance) })
     : call('Operator/SetOverride', { service, instance: keyOf(row.instance), enabled }));
   const actions = (row) => row.newest && html`
-    <${Action} label=${t('{0}: {1}', row.enabled ? t('Disable') : t('Enable'), address(row.instance))} question=${row.enabled && t('Consumers stop calling it at once.')} run=${set(row, !row.enabled)}>${row.enabled ? t('Disable') : t('Enable')}<//>
+    ${row.drains.length ? html`<a href="#/deployments">${t('Drained: {0}', row.drains.join(', '))}</a>` : html`<${Action} label=${t('{0}: {1}', row.enabled ? t('Disable') : t('Enable'), address(row.instance))} question=${row.enabled && t('Consumers stop calling it at once.')} run=${set(row, !row.enabled)}>${row.enabled ? t('Disable') : t('Enable')}<//>`}
     ${' '}<button type="button" onClick=${() => setDialog({ Content: Drain, instance: keyOf(row.instance) })}>${t('Drain')}</button>
     ${' '}<button type="button" onClick=${() => setDialog({ Content: Override, claim: row })}>${t('Change')}</button>
     ${(row.instance.ephemeral === false || row.sinceHeartbeatMs) && html` <${Action} label=${t('{0}: {1}', t('Deregister'), address(row.instance))}
       question=${t('Consumers stop calling it at once.')} run=${() => call('Registry/DeregisterInstance', { service, instance: keyOf(row.instance), ephemeral: row.instance.ephemeral })}>${t('Deregister')}<//>`}
-    ${row.isOverridden && html` <${Action} run=${() => call('Operator/RemoveOverride', { service, instance: keyOf(row.instance) })}>${t('Remove override')}<//>`}
+    ${row.isOverridden && !row.drains.length && html` <${Action} run=${() => call('Operator/RemoveOverride', { service, instance: keyOf(row.instance) })}>${t('Remove override')}<//>`}
     ${' '}<button type="button" onClick=${() => setDialog({ Content: Explanation, instance: keyOf(row.instance) })}>${t('Explain')}</button>`;
   return html`<section class="card"><h2>${t('Instances')}</h2><${Failure} error=${error} />
     ${data && html`<${Table} caption=${t('Instances')} rows=${rows} empty=${t('No instance is registered.')} columns=${[
@@ -140,6 +146,7 @@ function Subscribers({ service }) {
     ${data && html`<p class=${data.behind ? 'bad' : 'soft'}>${t('{0} of {1} subscribers have the current list.', count(number(data.subscribers) - number(data.behind)), count(data.subscribers))} ${data.problem}</p>
     <${Table} caption=${t('Subscribers')} rows=${rows} empty=${t('No subscribers.')} columns=${[
       [t('Client'), (row) => html`<a class="mono" href=${`#/client/${encodeURIComponent(row.clientId)}`}>${row.clientId}</a>`],
+      [t('Address'), (row) => html`<span class="mono">${row.address}</span>`],
       [t('Application'), (row) => row.app],
       [t('State'), (row) => html`<span class=${isBehind(row.state) ? 'bad' : 'good'}>${states[row.state]}</span>`],
       [t('Behind for'), (row) => (row.behindMs ? duration(row.behindMs) : ''), 'number'],

@@ -58,7 +58,8 @@ final class Features {
         this.config = base.config();
         CommandExecutor commands = group.confirming(data.commands()::write);
         ConfigStore configs = group.confirming(data.configs());
-        this.context = base.node().context(base.access(), info, commands, data.namespaces(), configs);
+        this.context = base.node()
+                .context(base.access(), info, commands, data.commands().drains(), data.namespaces(), configs);
         this.health = new HealthRoutes(info.state(), info.durableLog(), info.members());
 
         add(health);

@@ -21,6 +21,7 @@ import io.roster.server.config.ListeningClients;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.RegistryShard;
+import io.roster.server.durable.DurableDrains;
 import io.roster.server.durable.Namespaces;
 import io.roster.server.health.heartbeat.HealthCheckScheduler;
 import io.roster.server.health.probe.ActiveChecks;
@@ -198,11 +199,12 @@ public final class RegistryNode implements AutoCloseable {
             AccessControl access,
             ServerInfo server,
             CommandExecutor executor,
+            DurableDrains drains,
             Namespaces namespaces,
             ConfigStore configs) {
         AuthorizedRegistry commands = new AuthorizedRegistry(registry, executor, access);
         Admin admin = Admin.of(
-                AdminContext.of(commands, clients, fanouts, startupGrace, server),
+                AdminContext.of(commands, drains, clients, fanouts, startupGrace, server),
                 propagation,
                 activeChecks,
                 namespaces,

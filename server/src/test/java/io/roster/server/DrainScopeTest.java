@@ -115,7 +115,7 @@ class DrainScopeTest {
         run("admin", "drain --zone x -n prod -g PAY --force");
 
         assertThat(run("admin", "undrain")).containsPattern("--zone x +3 +prod/PAY,test/DEFAULT_GROUP,test/PAY");
-        assertThat(run("admin", "undrain -n prod")).containsPattern("--zone x -n prod +1 +prod/PAY\\R");
+        assertThat(run("admin", "undrain -n prod")).containsPattern("--zone x -n prod +1 +prod/PAY +no +admin");
         assertThat(run("admin", "undrain --zone x -n public"))
                 .contains("no drain of the zone x in namespace public")
                 .endsWith("exit 1");

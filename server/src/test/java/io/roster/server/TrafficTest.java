@@ -262,7 +262,7 @@ class TrafficTest extends Sites {
                         .listDrains(ListDrainsRequest.getDefaultInstance())
                         .getDrainsList())
                 .extracting(ListDrainsResponse.Drain::getInstances)
-                .containsExactly(1, 4);
+                .containsExactly(1, 5);
         site.drains().undrain(UndrainRequest.newBuilder().setSelector(ZONE_B).build());
         caller.awaitHosts("orders", "127.0.0.11", "127.0.0.21", "127.0.0.23", "127.0.0.24");
         site.drains().undrain(UndrainRequest.newBuilder().setSelector(machine).build());

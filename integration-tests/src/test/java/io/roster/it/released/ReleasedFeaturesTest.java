@@ -73,6 +73,10 @@ class ReleasedFeaturesTest {
             assertThat(weights(shop, "billing")).containsOnlyKeys("127.0.0.20");
             assertThat(weights(dev, "billing")).isEmpty();
 
+            // The release has stored the drain in the metadata that this replaces.
+            call(
+                    "Operator/SetOverride {service:{name:'billing'},instance:{ip:'127.0.0.21',port:8080},enabled:true,metadata:{k:'v'}}");
+            assertThat(weights(shop, "billing")).containsOnlyKeys("127.0.0.20");
             call("Drains/Undrain {selector:{zone:'c'}}");
 
             assertThat(weights(shop, "billing")).isEqualTo(Map.of("127.0.0.20", 1.0, "127.0.0.21", 5.0));
@@ -113,7 +117,13 @@ class ReleasedFeaturesTest {
     }
 
     @Test
-    void consumersGetTheirOwnZone() {
+    void consumersGetTheirOwnZoneAlsoAfterANacosUpdate() throws Exception {
+        assertThatConsumersGetTheirOwnZone();
+        server.client().require("PUT /nacos/v1/ns/service?serviceName=zoned&protectThreshold=0.1");
+        assertThatConsumersGetTheirOwnZone();
+    }
+
+    private void assertThatConsumersGetTheirOwnZone() {
         try (RosterClient inA = server.connect("public", "a");
                 RosterClient inB = server.connect("public", "b")) {
             assertThat(weights(inA, "zoned")).containsOnlyKeys("127.0.0.11");

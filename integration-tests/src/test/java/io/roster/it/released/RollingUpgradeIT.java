@@ -148,8 +148,25 @@ class RollingUpgradeIT {
 
     private void upgradeCluster(ReleasedState state) throws Exception {
         startPrograms();
+        // The recordings have a source registry since the release that brought drains and rules.
+        boolean hasDrains = ReleasedState.with("source.zip").contains(state);
+        if (hasDrains) {
+            drainAndSetARule();
+        }
         upgrade(0);
         assertThatEachServerPublishes("one-new");
+        if (hasDrains) {
+            awaitOnAll("127.0.0.61");
+            assertThat(servers.client(0)
+                            .call("roster.v1.Drains/Drain {selector:{zone:'y'},hold:true}")
+                            .toString())
+                    .contains("that server first");
+            assertThatItWorks(0, "roster.v1.Drains/Undrain {selector:{zone:'y'}}");
+            awaitOnAll("127.0.0.61", "127.0.0.52");
+            assertThatItWorks(0, "roster.v1.Drains/Drain {selector:{zone:'y'}}");
+            assertThatItWorks(0, "PUT /nacos/v1/ns/service?serviceName=stock&protectThreshold=0.1");
+            awaitOnAll("127.0.0.61");
+        }
         upgrade(1);
         assertThatEachServerPublishes("two-new");
 
@@ -174,11 +191,41 @@ class RollingUpgradeIT {
                             each -> !each.toString().contains("that server first"));
             assertThat(answer.isSuccess()).as("%.200s: %s", change, answer).isTrue();
         }
+        if (hasDrains) {
+            awaitOnAll("127.0.0.61");
+            assertThatItWorks(0, "roster.v1.Drains/Undrain {selector:{zone:'z'}}");
+            awaitOnAll("127.0.0.61", "127.0.0.53");
+        }
         assertThatAllHaveTheSameData(ReleasedState.requests("reads.txt"));
         for (int i = 0; i < servers.size(); i++) {
             assertThatTheUpgradeIsComplete(i);
         }
         assertThatProgramsHadNoFault();
+    }
+
+    /** Of three instances, one gets another address, and those in the zones y and z are drained. */
+    private void drainAndSetARule() throws Exception {
+        assertThatItWorks(
+                2,
+                "roster.v1.Operator/SetService {service:{name:'stock'},healthCheck:false,declaration:{metadata:{'roster.addresses':'127.0.0.51=127.0.0.61'}}}");
+        for (int i = 0; i < 3; i++) {
+            assertThatItWorks(
+                    2,
+                    "roster.v1.Registry/RegisterInstance {service:{name:'stock'},instance:{ip:'127.0.0.5%d',port:1,metadata:{zone:'%c','preserved.heart.beat.timeout':'3600000','preserved.ip.delete.timeout':'3600000'}}}"
+                            .formatted(i + 1, "xyz".charAt(i)));
+        }
+        assertThatItWorks(2, "roster.v1.Drains/Drain {selector:{zone:'y'}}");
+        assertThatItWorks(2, "roster.v1.Drains/Drain {selector:{zone:'z'}}");
+    }
+
+    private void awaitOnAll(String... addresses) {
+        IntStream.range(0, servers.size())
+                .forEach(server -> await().atMost(Timeouts.EVENT)
+                        .untilAsserted(() -> assertThat(servers.client(server)
+                                        .require("roster.v1.Registry/ListInstances {service:{name:'stock'}}")
+                                        .findValuesAsText("ip"))
+                                .as("server %d", server)
+                                .containsExactlyInAnyOrder(addresses)));
     }
 
     /** Returns the changes that must wait until the last server is updated. */

@@ -102,9 +102,10 @@ public record Admin(
     @Override
     public List<ProtectedService> definitions() {
         Callers callers = new Callers(context, configs);
+        DrainCalls drains = new DrainCalls(context, propagation, callers);
         return Stream.of(
-                        operatorService(),
-                        DrainCalls.definition(context, propagation, callers),
+                        operatorService(drains),
+                        drains.definition(),
                         DiagnosisCalls.definition(context, health, callers))
                 .map(service -> new ProtectedService(service, Permission.OPERATE_ANY))
                 .toList();
@@ -120,7 +121,7 @@ public record Admin(
         rollouts.close();
     }
 
-    private ServerServiceDefinition operatorService() {
+    private ServerServiceDefinition operatorService(DrainCalls drains) {
         UnaryMethods methods = new UnaryMethods(context, OperatorGrpc.getServiceDescriptor());
         ServerCalls.addTo(methods, context, control);
         new ServiceCalls(context, services).addTo(methods);
@@ -129,6 +130,7 @@ public record Admin(
         ClientCalls.addTo(methods, context, clients, discoveryClients);
         NamespaceCalls.addTo(methods, context, namespaces);
         PropagationCalls.addTo(methods, propagation, context.registry().epoch(), context.decoder());
+        methods.later(OperatorGrpc.getDrainMethod(), drains::drainOne);
         HistoryCalls.addTo(methods, history, context.decoder());
         AccessCalls.addTo(methods, accounts);
         return methods.service().build();

@@ -9,6 +9,7 @@ import io.roster.proto.cluster.v1.SavedJournal;
 import io.roster.proto.storage.v1.StoredCommand;
 import io.roster.proto.storage.v1.StoredOverride;
 import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.Zones;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.RegistryException;
@@ -50,6 +51,7 @@ public final class ChangeJournal {
     private static final int CHANGES_PER_SLICE = 2_000;
 
     private final @Nullable JournalFile file;
+    private final Zones zones;
     private final AtomicInteger lastCopy =
             new AtomicInteger(ThreadLocalRandom.current().nextInt());
 
@@ -106,7 +108,8 @@ public final class ChangeJournal {
     public record View(SubjectData data, Map<String, PendingChange> changes) {}
 
     /** @param path null if the server writes no files */
-    ChangeJournal(@Nullable Path path, DurableState empty) {
+    ChangeJournal(@Nullable Path path, DurableState empty, Zones zones) {
+        this.zones = zones;
         this.file = path == null ? null : new JournalFile(path);
         this.shown = empty;
         this.target = empty;
@@ -209,16 +212,16 @@ public final class ChangeJournal {
             return result;
         }
         boolean isCopy = command.getRequestKey() >>> Integer.SIZE == COPY_KEYS;
-        Map<ChangeSubject, SubjectData> before = Subjects.namedBy(command)
+        Map<ChangeSubject, SubjectData> before = Subjects.namedBy(command, target)
                 .filter(subject -> isCopy ? hasChanges(subject) || hasOverrides(subject) : isMirrored(subject))
-                .collect(Collectors.toMap(subject -> subject, subject -> SubjectData.of(target, subject)));
+                .collect(Collectors.toMap(subject -> subject, subject -> SubjectData.of(target, subject, zones)));
         T result = effect.get();
         index = commandIndex;
         Set<InstanceKey> registered = command.getRegister().getInstancesList().stream()
                 .map(claim -> StoredMapper.key(claim.getKey()))
                 .collect(Collectors.toSet());
         before.forEach((subject, former) -> {
-            SubjectData next = SubjectData.of(target, subject);
+            SubjectData next = SubjectData.of(target, subject, zones);
             List<SubjectData.Edit> edits = next.editsSince(former, registered);
             if (isCopy) {
                 edits.forEach(edit -> pending.remove(subject, edit.part()));
@@ -249,7 +252,8 @@ public final class ChangeJournal {
 
     private boolean hasOverrides(ChangeSubject subject) {
         return subject.getKind() == ChangeSubject.Kind.KIND_SERVICE
-                && target.services().overridden().contains(Subjects.service(subject));
+                && (target.services().overridden().contains(Subjects.service(subject))
+                        || !target.services().held().isEmpty());
     }
 
     private boolean isRecording() {
@@ -291,7 +295,8 @@ public final class ChangeJournal {
         afterIndex = -1;
         records++;
         Subjects.allIn(target).filter(this::isMirrored).forEach(subject -> {
-            for (SubjectData.Edit edit : SubjectData.of(target, subject).editsSince(SubjectData.EMPTY, Set.of())) {
+            for (SubjectData.Edit edit :
+                    SubjectData.of(target, subject, zones).editsSince(SubjectData.EMPTY, Set.of())) {
                 pending.put(PendingChange.newBuilder()
                         .setSubject(subject)
                         .setPart(edit.part())
@@ -329,7 +334,7 @@ public final class ChangeJournal {
         if ((isOpening && pending.size() > 0) || index < othersIndex) {
             throw RegistryException.unavailable("this server has not applied the whole Raft log yet");
         }
-        return new View(SubjectData.of(shown, subject), Map.copyOf(pending.of(subject)));
+        return new View(SubjectData.of(shown, subject, zones), Map.copyOf(pending.of(subject)));
     }
 
     /** A change need not go to the source any more. If the value was changed again meanwhile, its entry stays. */

@@ -17,6 +17,7 @@ import io.roster.proto.storage.v1.StoredOverrides;
 import io.roster.proto.storage.v1.StoredRemoval;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.HistoryLimits;
+import io.roster.server.core.command.DrainCommand;
 import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.command.DurableCommand.ConfigureCluster;
 import io.roster.server.core.command.DurableCommand.ConfigureService;
@@ -37,6 +38,7 @@ import io.roster.server.security.AccountCommand;
 import io.roster.server.storage.AccountMapper;
 import io.roster.server.storage.ConfigMapper;
 import io.roster.server.storage.StoredMapper;
+import io.roster.server.storage.TrafficMapper;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -113,6 +115,7 @@ final class CommandMapper {
         Optional.ofNullable(configure.protectionThreshold()).ifPresent(stored::setProtectionThreshold);
         Optional.ofNullable(configure.healthChecked()).ifPresent(stored::setHealthChecked);
         Optional.ofNullable(configure.expectedRevision()).ifPresent(stored::setExpectedRevision);
+        TrafficMapper.stored(configure.rules()).ifPresent(stored::setRules);
         if (configure.declared() != null) {
             stored.setDeclared(StoredMapper.metadata(configure.declared()))
                     .setSelector(StoredMapper.metadata(configure.selector()));
@@ -134,6 +137,7 @@ final class CommandMapper {
                 .putAllSelector(declare.selector())
                 .setProtectionThreshold(declare.protectionThreshold())
                 .setCondition(stored(declare.condition()));
+        TrafficMapper.stored(declare.rules()).ifPresent(stored::setRules);
         Optional.ofNullable(declare.expectedRevision()).ifPresent(stored::setExpectedRevision);
         return stored.build();
     }
@@ -195,6 +199,13 @@ final class CommandMapper {
                     return index;
                 };
             case CONFIG -> change(ConfigMapper.command(stored.getConfig()), ConfigMapper.limits(stored.getConfig()));
+            case DRAIN -> {
+                DrainCommand command = TrafficMapper.command(stored.getDrain());
+                yield (state, index) -> {
+                    state.services().apply(command);
+                    return 0;
+                };
+            }
             case PUT_ACCOUNT -> change(new AccountCommand.PutAccount(AccountMapper.account(stored.getPutAccount())));
             case REMOVE_ACCOUNT -> change(new AccountCommand.RemoveAccount(stored.getRemoveAccount()));
             case PUT_ROLE -> change(new AccountCommand.PutRole(AccountMapper.role(stored.getPutRole())));
@@ -296,6 +307,7 @@ final class CommandMapper {
                         configure.hasHealthChecked() ? (Boolean) configure.getHealthChecked() : null,
                         configure.hasDeclared() ? configure.getDeclared().getEntriesMap() : null,
                         configure.getSelector().getEntriesMap(),
+                        TrafficMapper.rules(configure.getRules()),
                         configure.hasExpectedRevision() ? (Long) configure.getExpectedRevision() : null);
             }
             case CONFIGURE_CLUSTER -> {
@@ -312,6 +324,7 @@ final class CommandMapper {
                         service,
                         declare.getMetadataMap(),
                         declare.getSelectorMap(),
+                        TrafficMapper.rules(declare.getRules()),
                         declare.getProtectionThreshold(),
                         condition(declare.getCondition()),
                         declare.hasExpectedRevision() ? (Long) declare.getExpectedRevision() : null);
@@ -329,6 +342,7 @@ final class CommandMapper {
                     PUT_ROLE,
                     REMOVE_ROLE,
                     CONFIG,
+                    DRAIN,
                     BODY_NOT_SET ->
                 throw new IllegalArgumentException("no command about a service: " + stored.getBodyCase());
         };

@@ -2,14 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.roster.proto.storage.v1.Record;
 import io.roster.server.client.PrincipalQuota;
+import io.roster.server.core.command.DrainCommand;
 import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.command.DurableCommand.ConfigureCluster;
 import io.roster.server.core.command.DurableCommand.ConfigureService;
 import io.roster.server.core.command.DurableCommand.DeclareService;
 import io.roster.server.core.command.DurableCommand.EditMetadata;
 import io.roster.server.core.command.DurableCommand.RegisterPersistentInstances;
+import io.roster.server.core.command.DurableCommand.RemoveOverride;
 import io.roster.server.core.command.DurableCommand.RemoveService;
 import io.roster.server.core.command.DurableCommand.ReplaceOverrides;
 import io.roster.server.core.command.DurableCommand.SetOverride;
@@ -19,8 +23,10 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.MemoryLimits;
+import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
+import io.roster.server.core.model.TrafficPolicy;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.RegistryShard;
 import io.roster.server.outcome.Ack;
@@ -29,6 +35,8 @@ import io.roster.server.outcome.RegistryException;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -59,6 +67,10 @@ public final class DurableCommands {
         return store.journal();
     }
 
+    public DurableDrains drains() {
+        return new DurableDrains(store, this, registry);
+    }
+
     /** Applies a command of any kind; its outcome comes after every reader can see the effect. */
     public <T extends @Nullable Object> void write(RegistryCommand<T> command, Ack<T> ack) {
         if (command instanceof EphemeralCommand<T> ephemeral) {
@@ -84,7 +96,16 @@ public final class DurableCommands {
     @SuppressWarnings("unchecked") // T is the type that each command returns.
     private <T extends @Nullable Object> void check(DurableCommand<T> command, Ack<T> ack) {
         if (command instanceof SetOverride set) {
-            override(set, (Ack<InstanceOverride>) ack);
+            afterConversion(
+                    set.service(),
+                    List.of(set.key()),
+                    ack,
+                    () -> override(withoutMarks(set), (Ack<InstanceOverride>) ack));
+        } else if (command instanceof RemoveOverride remove) {
+            afterConversion(remove.service(), List.of(remove.key()), ack, () -> store.submit(command, ack));
+        } else if (command instanceof ConfigureService configure) {
+            registry.checkRoom(command.service(), 0, MemoryLimits.of(configure.declared()));
+            submitSettings(configure, configure.expectedRevision(), (Ack<ServiceSettings>) ack);
         } else if (command instanceof EditMetadata edit) {
             edit(edit, (Ack<List<InstanceKey>>) ack);
         } else if (command instanceof ReplaceOverrides replace
@@ -100,14 +121,51 @@ public final class DurableCommands {
         }
     }
 
+    /** Goes on when the overrides of some instances hold no drains any more, or an older member prevents that. */
+    private <T extends @Nullable Object> void afterConversion(
+            ServiceName service, List<InstanceKey> keys, Ack<T> ack, Runnable next) {
+        if (!hasMarks(service, keys)) {
+            next.run();
+            return;
+        }
+        store.submit(DrainCommand.about(DrainCommand.Action.CONVERT, service, keys, null), outcome -> {
+            RegistryException refusal = outcome.refusal();
+            if (refusal == null || refusal.code() == RegistryException.Code.FAILED_PRECONDITION) {
+                refusable(ack, next);
+            } else {
+                ack.done(Outcome.refused(refusal));
+            }
+        });
+    }
+
+    private boolean hasMarks(ServiceName service, List<InstanceKey> keys) {
+        ServiceData data = store.services().about(service, keys);
+        return keys.stream().anyMatch(key -> !data.marks(key).isEmpty());
+    }
+
+    /** The marks in a request do not count. Those that are still stored outlive a change of the metadata. */
+    private SetOverride withoutMarks(SetOverride command) {
+        InstanceOverride patch = ReleasedForm.withoutMarks(command.patch());
+        ServiceData data = store.services().about(command.service(), List.of(command.key()));
+        if (patch.metadata() != null
+                && patch.enabled() == null
+                && !data.marks(command.key()).isEmpty()) {
+            InstanceOverride own = data.ownOverride(command.key());
+            patch = new InstanceOverride(
+                    null,
+                    patch.weight(),
+                    ReleasedForm.override(own == null ? patch : own.patchedWith(patch), data.marks(command.key()))
+                            .metadata());
+        }
+        return new SetOverride(command.service(), command.key(), patch, command.condition());
+    }
+
     private void checkRoom(DurableCommand<?> command) {
         if (command instanceof RegisterPersistentInstances register) {
             checkRoom(register);
         } else if (command instanceof ConfigureCluster configure) {
             registry.checkRoom(
                     command.service(), 0, MemoryLimits.of(configure.settings().metadata()));
-        } else if (command instanceof ConfigureService configure) {
-            registry.checkRoom(command.service(), 0, MemoryLimits.of(configure.declared()));
         }
     }
 
@@ -136,21 +194,56 @@ public final class DurableCommands {
     /** The service may exist by its ephemeral instances alone. */
     private void declare(DeclareService command, Ack<ServiceSettings> ack) {
         registry.checkRoom(command.service(), 0, MemoryLimits.of(command.metadata()));
-        if (!registry.exists(command.service())) {
-            store.submit(command, ack);
-        } else if (command.condition() == DeclareService.Condition.NEW) {
+        boolean exists = registry.exists(command.service());
+        if (exists && command.condition() == DeclareService.Condition.NEW) {
             throw RegistryException.precondition("service " + command.service() + " exists already");
-        } else {
-            store.submit(
-                    new DeclareService(
-                            command.service(),
-                            command.metadata(),
-                            command.selector(),
-                            command.protectionThreshold(),
-                            DeclareService.Condition.ALWAYS,
-                            command.expectedRevision()),
-                    ack);
         }
+        // Rules that are still stored in the metadata would be replaced with it.
+        Map<TrafficPolicy.Rule, String> rules = ReleasedForm.rulesIn(
+                store.services().about(command.service(), List.of()).settings.declared());
+        rules.putAll(command.rules());
+        submitSettings(
+                new DeclareService(
+                        command.service(),
+                        command.metadata(),
+                        command.selector(),
+                        rules,
+                        command.protectionThreshold(),
+                        exists ? DeclareService.Condition.ALWAYS : command.condition(),
+                        command.expectedRevision()),
+                command.expectedRevision(),
+                ack);
+    }
+
+    /** Writes a change of settings. If a member knows no traffic policies, writes the result in the released form. */
+    private void submitSettings(
+            DurableCommand<ServiceSettings> command, @Nullable Long expectedRevision, Ack<ServiceSettings> ack) {
+        ServiceName service = command.service();
+        store.submit(command, Ack.keyed(ack.requestKey(), outcome -> {
+            ServiceData copy = store.services().about(service, List.of());
+            boolean isTaken = command instanceof DeclareService declare
+                    && declare.condition() == DeclareService.Condition.NEW
+                    && store.services().has(service);
+            if (!outcome.isRefusedWith(RegistryException.Code.FAILED_PRECONDITION)
+                    || isTaken
+                    || !copy.settings.policy().isEmpty()) {
+                ack.done(outcome);
+                return;
+            }
+            refusable(ack, () -> {
+                var unused = command.applyTo(new ServiceDataEditor(service, copy, registry.limits(), 0));
+                ServiceSettings next = ReleasedForm.settings(copy.settings);
+                store.submit(
+                        new ConfigureService(
+                                service,
+                                next.protectionThreshold(),
+                                next.healthChecked(),
+                                Objects.requireNonNullElse(next.declared(), Map.of()),
+                                next.selector(),
+                                expectedRevision),
+                        ack);
+            });
+        }));
     }
 
     private void remove(RemoveService command, Ack<@Nullable Void> ack) {
@@ -197,17 +290,16 @@ public final class DurableCommands {
             List<InstanceKey> keys = command.among(registered);
             boolean hasEphemeral =
                     keys.stream().anyMatch(key -> store.services().instance(service, key) == null);
-            change(
-                    new EditMetadata(service, Set.copyOf(keys), command.edit(), command.entries(), hasEphemeral),
-                    keys,
-                    ack);
+            EditMetadata checked =
+                    new EditMetadata(service, Set.copyOf(keys), command.edit(), command.entries(), hasEphemeral);
+            afterConversion(service, keys, ack, () -> change(checked, keys, ack));
         });
     }
 
     /** Goes on with the registered instances of a service, on its loop. */
     private <T> void withInstances(ServiceName service, Ack<T> ack, Consumer<Set<InstanceKey>> next) {
         RegistryShard shard = registry.shardOf(service);
-        shard.loop().run(() -> refusable(ack, () -> next.accept(Set.copyOf(shard.keys(service)))));
+        shard.loop().run(() -> refusable(ack, () -> next.accept(Set.copyOf(shard.storedKeys(service)))));
     }
 
     /** Writes a change of the overrides of some instances if their present values and the limits allow it. */
@@ -243,11 +335,14 @@ public final class DurableCommands {
     private <T extends @Nullable Object> void submitResult(
             DurableCommand<T> command, List<InstanceKey> keys, Ack<T> ack) {
         ServiceName service = command.service();
-        ServiceDataEditor copy =
-                new ServiceDataEditor(service, store.services().about(service, keys), registry.limits(), 0);
-        T value = command.applyTo(copy);
+        ServiceData copy = store.services().about(service, keys);
+        T value = command.applyTo(new ServiceDataEditor(service, copy, registry.limits(), 0));
         store.submit(
-                new ReplaceOverrides(service, copy.change().overrides, copy.change().removedOverrides), outcome -> {
+                new ReplaceOverrides(
+                        service,
+                        Maps.transformValues(copy.overrides, KeptOverride::values),
+                        Sets.difference(Set.copyOf(keys), copy.overrides.keySet())),
+                outcome -> {
                     RegistryException refusal = outcome.refusal();
                     ack.done(refusal == null ? Outcome.applied(outcome.revision(), value) : Outcome.refused(refusal));
                 });
@@ -262,7 +357,16 @@ public final class DurableCommands {
         }
     }
 
-    /** The settings and overrides that belong into the saved state, because no log on disk has them. */
+    /** The same for a drain. */
+    public void restore(DrainCommand command, Ack<@Nullable Void> ack) {
+        if (store.isShared()) {
+            ack.done(Outcome.applied(0, null));
+        } else {
+            store.submit(command, ack);
+        }
+    }
+
+    /** The settings, overrides and drains that belong into the saved state, because no log on disk has them. */
     public Iterator<Record> unsaved() {
         return store.isOnDisk() ? Collections.emptyIterator() : store.state().records();
     }

@@ -3,6 +3,8 @@
 package io.roster.server.durable;
 
 import com.google.common.collect.FluentIterable;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
 import com.google.protobuf.UnsafeByteOperations;
 import io.roster.proto.storage.v1.Record;
 import io.roster.proto.storage.v1.StoredService;
@@ -31,6 +33,9 @@ final class DurableRecords {
 
     /** The estimated size of the instances in one record: each record must fit into one command. */
     private static final long BYTES_PER_RECORD = CommandLog.MAX_CHANGE_BYTES / 4;
+
+    /** An instance may have several drains with a long reason each. */
+    private static final int DRAINED_PER_RECORD = 100;
 
     private DurableRecords() {}
 
@@ -101,6 +106,15 @@ final class DurableRecords {
             }
             return Record.newBuilder().setService(stored).build();
         });
+    }
+
+    static Stream<Record> drainsOf(ServiceName name, ServiceData data) {
+        return Streams.stream(Iterables.partition(Map.copyOf(data.drains).entrySet(), DRAINED_PER_RECORD))
+                .map(part -> {
+                    StoredService.Builder stored = StoredMapper.service(name);
+                    part.forEach(each -> stored.addDrains(each.getValue().stored(each.getKey())));
+                    return Record.newBuilder().setService(stored).build();
+                });
     }
 
     /** Divides the instances into at least one part; each fits into one record, with its overrides. */

@@ -2,17 +2,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
-import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.roster.proto.storage.v1.Record;
+import io.roster.proto.storage.v1.StoredDrains;
 import io.roster.proto.storage.v1.StoredService;
+import io.roster.server.core.command.DrainCommand;
 import io.roster.server.core.command.DurableCommand;
+import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Limits;
+import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.Zones;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.storage.StoredMapper;
+import io.roster.server.storage.TrafficMapper;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,8 +47,15 @@ final class DurableServices {
     private long instanceBytes;
 
     private long overrideCount;
+    private long drainedCount;
 
-    /** The services that have overrides. Read without the monitor. */
+    /** The held drains of hosts, zones and applications. */
+    private List<Drain> held = List.of();
+
+    /** How many drains have been started. */
+    private long drainRevision;
+
+    /** The services that have overrides or drains. Read without the monitor. */
     private final Set<ServiceName> overridden = ConcurrentHashMap.newKeySet();
 
     /** The sum of the digests of all services. */
@@ -80,12 +97,98 @@ final class DurableServices {
         return new Applied<>(editor.change(), value);
     }
 
+    /**
+     * Applies a command about drains, and returns what it has changed in each service.
+     *
+     * @throws RegistryException if it is rejected; nothing was changed
+     */
+    synchronized Map<ServiceName, ServiceChange> apply(DrainCommand command) {
+        Map<ServiceName, Set<InstanceKey>> instances = instancesOf(command);
+        check(command, instances);
+        held = command.applyToHeld(held);
+        drainRevision += command.action() == DrainCommand.Action.START ? 1 : 0;
+        Map<ServiceName, ServiceChange> changes = new HashMap<>();
+        instances.forEach((name, keys) -> {
+            ServiceData data = services.computeIfAbsent(name, first -> new ServiceData());
+            ServiceData before = data.about(keys);
+            count(name, data, -1);
+            for (InstanceKey key : keys) {
+                long revision = command.action() == DrainCommand.Action.START
+                        ? drainRevision
+                        : data.drains.getOrDefault(key, KeptDrains.NONE).revision();
+                data.replaceDrains(key, new KeptDrains(command.applyTo(data.drainsOf(key)), revision));
+            }
+            count(name, data, 1);
+            changes.put(name, before.changeTo(data.about(keys)));
+            if (data.isEmpty()) {
+                services.remove(name);
+            }
+        });
+        return changes;
+    }
+
+    private void check(DrainCommand command, Map<ServiceName, Set<InstanceKey>> instances) {
+        Long expected = command.expectedRevision();
+        if (command.action() == DrainCommand.Action.END
+                && instances.isEmpty()
+                && command.applyToHeld(held).equals(held)) {
+            throw noDrain(command);
+        } else if (expected != null && command.action() == DrainCommand.Action.START && expected != drainRevision) {
+            throw RegistryException.aborted("another drain came first; nothing was drained");
+        } else if (expected != null && command.action() == DrainCommand.Action.EXPIRE) {
+            instances.forEach((name, keys) -> keys.forEach(key -> {
+                KeptDrains kept = data(name).drains.get(key);
+                if (kept == null || kept.revision() != expected) {
+                    throw RegistryException.aborted("the drains of " + key + " have changed");
+                }
+            }));
+        }
+    }
+
+    static RegistryException noDrain(DrainCommand command) {
+        return RegistryException.notFound("no drain of the " + command.drain() + " is in force");
+    }
+
+    /** The instances whose own drains a command changes. */
+    synchronized Map<ServiceName, Set<InstanceKey>> instancesOf(DrainCommand command) {
+        if (command.action() != DrainCommand.Action.END) {
+            return command.instances();
+        }
+        Map<ServiceName, Set<InstanceKey>> found = new HashMap<>();
+        for (ServiceName name :
+                command.instances().isEmpty() ? overridden : command.instances().keySet()) {
+            ServiceData data = data(name);
+            for (InstanceKey key : command.instances().getOrDefault(name, data.overriddenKeys())) {
+                List<Drain> drains = data.drainsOf(key);
+                if (command.drain().scope().has(name, key)
+                        && !command.applyTo(drains).equals(drains)) {
+                    found.computeIfAbsent(name, first -> new HashSet<>()).add(key);
+                }
+            }
+        }
+        return found;
+    }
+
+    synchronized List<Drain> held() {
+        return held;
+    }
+
+    synchronized long drainRevision() {
+        return drainRevision;
+    }
+
+    /** The number of instances with drains of their own. */
+    synchronized long drainedCount() {
+        return drainedCount;
+    }
+
     private void count(ServiceName name, ServiceData data, int sign) {
         servicesDigest += sign * data.digest(name);
         instanceCount += (long) sign * data.instances.size();
         instanceBytes += sign * data.instanceBytes;
         overrideCount += (long) sign * data.overrides.size();
-        if (data.overrides.isEmpty()) {
+        drainedCount += (long) sign * data.drains.size();
+        if (data.overriddenKeys().isEmpty()) {
             overridden.remove(name);
         } else {
             overridden.add(name);
@@ -117,13 +220,14 @@ final class DurableServices {
         return overrideCount;
     }
 
-    /** The services that have overrides; may be iterated while they change. */
+    /** The services that have overrides or drains; may be iterated while they change. */
     Set<ServiceName> overridden() {
         return overridden;
     }
 
-    synchronized Map<InstanceKey, KeptOverride> overrides(ServiceName service) {
-        return Map.copyOf(data(service).overrides);
+    /** A copy of what a service has about its instances with overrides or drains. */
+    synchronized ServiceData overrides(ServiceName service) {
+        return about(service, data(service).overriddenKeys());
     }
 
     /** A copy of what a service has about some instances. */
@@ -131,14 +235,27 @@ final class DurableServices {
         return data(service).about(keys);
     }
 
-    synchronized SubjectData copy(ServiceName service) {
+    /** A service as a source registry gets it: in the released form. */
+    synchronized SubjectData copy(ServiceName service, Zones zones) {
         ServiceData data = data(service);
+        Map<InstanceKey, InstanceOverride> overrides = new HashMap<>();
+        for (InstanceKey key : Sets.union(data.overriddenKeys(), held.isEmpty() ? Set.of() : data.instances.keySet())) {
+            InstanceOverride own = data.ownOverride(key);
+            List<Drain> drains = new ArrayList<>(data.drainsOf(key));
+            Instance instance = data.instances.get(key);
+            if (instance != null) {
+                String zone = zones.of(own == null ? instance : own.applyTo(instance));
+                String app = instance.metadata().getOrDefault("application", service.name());
+                held.stream()
+                        .filter(drain -> drain.matches(service, key, key.ip(), zone, app))
+                        .forEach(drains::add);
+            }
+            if (own != null || !drains.isEmpty()) {
+                overrides.put(key, ReleasedForm.override(own, drains));
+            }
+        }
         return new SubjectData(
-                null,
-                null,
-                data.settings,
-                Map.copyOf(data.instances),
-                Map.copyOf(Maps.transformValues(data.overrides, KeptOverride::values)));
+                null, null, ReleasedForm.settings(data.settings), Map.copyOf(data.instances), Map.copyOf(overrides));
     }
 
     synchronized Set<ServiceName> names() {
@@ -155,7 +272,7 @@ final class DurableServices {
     }
 
     synchronized long digest() {
-        return servicesDigest;
+        return servicesDigest + StateDigest.ofDrains(held, drainRevision);
     }
 
     /** Adds to a service what a record has of it. */
@@ -169,19 +286,39 @@ final class DurableServices {
         stored.getClaimsList().forEach(claim -> data.put(StoredMapper.persistentInstance(claim)));
         stored.getOverridesList()
                 .forEach(override -> data.putOverride(StoredMapper.key(override.getKey()), KeptOverride.of(override)));
+        stored.getDrainsList()
+                .forEach(drains -> data.putDrains(StoredMapper.key(drains.getKey()), KeptDrains.of(drains)));
         count(name, data, 1);
+    }
+
+    /** Replaces the held drains. */
+    synchronized void restore(StoredDrains stored) {
+        held = TrafficMapper.drains(stored);
+        drainRevision = stored.getRevision();
     }
 
     /** The records of each service. They are created lazily from a copy that is made now. */
     synchronized List<Stream<Record>> records() {
-        return services.entrySet().stream()
-                .map(each -> DurableRecords.of(each.getKey(), each.getValue()))
-                .toList();
+        List<Stream<Record>> all = new ArrayList<>();
+        if (drainRevision != 0) {
+            all.add(Stream.of(Record.newBuilder()
+                    .setHeldDrains(TrafficMapper.stored(held, drainRevision))
+                    .build()));
+        }
+        services.forEach((name, data) -> {
+            all.add(DurableRecords.of(name, data));
+            if (!data.drains.isEmpty()) {
+                all.add(DurableRecords.drainsOf(name, data));
+            }
+        });
+        return all;
     }
 
     synchronized void clear() {
         services.forEach((name, data) -> count(name, data, -1));
         services.clear();
         overridden.clear();
+        held = List.of();
+        drainRevision = 0;
     }
 }

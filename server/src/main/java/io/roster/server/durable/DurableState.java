@@ -237,6 +237,7 @@ final class DurableState {
             case CONFIG -> configs.restore(ConfigMapper.entry(record.getConfig()));
             case CONFIG_QUOTA -> configs.restore(ConfigMapper.quota(record.getConfigQuota()));
             case CONFIG_REVISION -> configs.restoreRevision(record.getConfigRevision());
+            case HELD_DRAINS -> services.restore(record.getHeldDrains());
             case SERVICE -> services.restore(record.getService());
             default -> throw new IllegalArgumentException("a record of an unknown kind");
         }

@@ -11,6 +11,7 @@ import io.roster.server.config.ConfigState;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ContentStore;
 import io.roster.server.config.HistoryLimits;
+import io.roster.server.core.command.DrainCommand;
 import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.command.NamespaceCommand;
 import io.roster.server.core.model.Budget;
@@ -23,6 +24,7 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccountCommand;
 import io.roster.server.security.AccountStore;
 import io.roster.server.security.Accounts;
+import io.roster.server.storage.TrafficMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -233,6 +235,10 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         return applier.state();
     }
 
+    CompletableFuture<Long> drainRevision() {
+        return applier.drainRevision();
+    }
+
     DurableServices services() {
         return state().services();
     }
@@ -264,6 +270,14 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
                 CommandMapper.stored(command).setRequestKey(ack.requestKey()),
                 CommandLog.MAX_CHANGE_BYTES,
                 new WaitingCommands.Waiting((index, key) -> applier.apply(command, index, key, ack), ack));
+    }
+
+    /** The same for a command about drains. */
+    void submit(DrainCommand command, Ack<@Nullable Void> ack) {
+        submit(
+                StoredCommand.newBuilder().setDrain(TrafficMapper.stored(command)),
+                CommandLog.MAX_COMMAND_BYTES,
+                new WaitingCommands.Waiting((index, key) -> applier.apply(command, key, ack), ack));
     }
 
     /** Writes a change of data that the registry does not show, and applies it. */

@@ -3,13 +3,19 @@
 package io.roster.server.durable;
 
 import io.roster.proto.storage.v1.StoredCommand;
+import io.roster.server.core.command.DrainCommand;
 import io.roster.server.core.command.DurableCommand;
+import io.roster.server.core.model.Drain;
+import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.storage.TrafficMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +40,9 @@ final class LogApplier implements CommandLog.Applier {
     private final ChangeJournal journal;
     private volatile DurableState state;
 
+    /** Completes with the revision of the drains when the registry shows them. */
+    private volatile CompletableFuture<Long> drainRevision = CompletableFuture.completedFuture(0L);
+
     /** What the log contains while it is opened; null otherwise. Written by the thread that opens it, like the next field. */
     private volatile @Nullable DurableState restored;
 
@@ -56,7 +65,8 @@ final class LogApplier implements CommandLog.Applier {
         this.commands = commands;
         this.waiting = waiting;
         this.state = newState.get();
-        this.journal = new ChangeJournal(journalFile, state);
+        this.journal = new ChangeJournal(
+                journalFile, state, registry.registry().traffic().zones());
     }
 
     ChangeJournal journal() {
@@ -65,6 +75,10 @@ final class LogApplier implements CommandLog.Applier {
 
     DurableState state() {
         return state;
+    }
+
+    CompletableFuture<Long> drainRevision() {
+        return drainRevision;
     }
 
     /** Opens a log. Its content replaces the present state at once. */
@@ -93,6 +107,7 @@ final class LogApplier implements CommandLog.Applier {
         restored = null;
         listeners.showDifference(before, next);
         registry.showDifference(before.services(), next.services());
+        drainRevision = CompletableFuture.completedFuture(next.services().drainRevision());
     }
 
     @Override
@@ -115,13 +130,15 @@ final class LogApplier implements CommandLog.Applier {
         }
         if (target != null) {
             target.replay(stored, index);
-        } else if (stored.getRestore().hasService()) {
+        } else if (stored.getRestore().hasService() || stored.getRestore().hasHeldDrains()) {
             // The log was made from a backup. The registry gets the difference, as after a restart.
             DurableState next = newState.get();
             state.records().forEachRemaining(next::restore);
             next.restore(stored.getRestore());
             journal.onReplaced(next, index);
             show(next);
+        } else if (stored.hasDrain()) {
+            return apply(TrafficMapper.command(stored.getDrain()), stored.getRequestKey(), Ack.ignored());
         } else if (CommandMapper.stateChange(stored) != null) {
             state.replay(stored, index);
             listeners.show(state);
@@ -231,5 +248,28 @@ final class LogApplier implements CommandLog.Applier {
             visible.complete(null);
         });
         return visible;
+    }
+
+    /** The same for a command about drains. */
+    CompletableFuture<?> apply(DrainCommand command, long requestKey, Ack<@Nullable Void> ack) {
+        DurableServices services = state.services();
+        List<Drain> held = services.held();
+        Map<ServiceName, ServiceChange> changes;
+        try {
+            changes = state.requests().revision(requestKey) == null ? services.apply(command) : Map.of();
+            state.requests().add(requestKey, 0);
+        } catch (RegistryException refusal) {
+            ack.doneSafely(Outcome.refused(refusal));
+            return CompletableFuture.completedFuture(null);
+        }
+        long revision = services.drainRevision();
+        CompletableFuture<?> visible =
+                CompletableFuture.allOf(drainRevision, registry.update(changes), registry.hold(held, services.held()));
+        drainRevision = visible.handle((done, failure) -> revision);
+        return drainRevision.thenRun(() -> ack.doneSafely(
+                visible.isCompletedExceptionally()
+                        ? Outcome.refused(
+                                RegistryException.unavailable("the change was written, but is not visible here yet"))
+                        : Outcome.applied(0, null)));
     }
 }

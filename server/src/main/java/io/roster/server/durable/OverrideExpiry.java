@@ -2,21 +2,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
+import io.roster.server.core.command.DrainCommand;
 import io.roster.server.core.command.DurableCommand.RemoveOverride;
+import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.RegistryShard;
+import io.roster.server.outcome.Ack;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the overrides of one shard some time after their instances were removed: another program may get the address later. Each server
- * counts the time from its start on. The first one for which it is over writes the end to the log. Confined to the shard's loop.
+ * Ends the overrides and drains of one shard some time after their instances were removed: another program may get the
+ * address later. Each server counts the time from its start on. The first one for which it is over writes the end to
+ * the log. Confined to the shard's loop.
  */
 final class OverrideExpiry {
 
@@ -35,8 +41,8 @@ final class OverrideExpiry {
     private final DurableStore store;
     private final DurableCommands commands;
 
-    /** How long each override has been without its instance. One that is set again begins anew. */
-    private Map<RemoveOverride, Long> unusedMs = Map.of();
+    /** How long each has been without its instance, by the command that ends it. A renewed one begins anew. */
+    private Map<Object, Long> unusedMs = Map.of();
 
     private int endsLeft;
 
@@ -49,7 +55,7 @@ final class OverrideExpiry {
 
     /** Lets time pass. */
     void pass(long elapsedMs) {
-        Map<RemoveOverride, Long> next = new HashMap<>();
+        Map<Object, Long> next = new HashMap<>();
         endsLeft = MAX_ENDS;
         shard.loop()
                 .inSlices(
@@ -59,26 +65,42 @@ final class OverrideExpiry {
                         () -> unusedMs = next);
     }
 
-    private int pass(ServiceName service, long elapsedMs, Map<RemoveOverride, Long> next) {
-        Map<InstanceKey, KeptOverride> overrides = store.services().overrides(service);
-        overrides.forEach((key, override) -> {
-            if (shard.checked(service, key) == null) {
-                RemoveOverride end = new RemoveOverride(service, key, override.revision());
-                long ms = unusedMs.getOrDefault(end, 0L) + elapsedMs;
-                next.put(end, ms);
-                if (ms
-                                >= (override.isLasting()
-                                        ? LASTING_MS
-                                        : registry.limits().overrides().expiryMs())
-                        && endsLeft-- > 0) {
-                    commands.submit(end, List.of(key), outcome -> {
-                        if (outcome.isApplied()) {
-                            log.info("the override of {} in {} ends: not registered for {} ms", key, service, ms);
-                        }
-                    });
+    private int pass(ServiceName service, long elapsedMs, Map<Object, Long> next) {
+        ServiceData data = store.services().overrides(service);
+        long expiryMs = registry.limits().overrides().expiryMs();
+        BiPredicate<Object, Long> isDue = (end, limitMs) -> {
+            long ms = unusedMs.getOrDefault(end, 0L) + elapsedMs;
+            next.put(end, ms);
+            return ms >= limitMs && endsLeft-- > 0;
+        };
+        data.overrides.forEach((key, override) -> {
+            RemoveOverride end = new RemoveOverride(service, key, override.revision());
+            long limitMs = override.isLasting() ? LASTING_MS : expiryMs;
+            if (isGone(service, key) && isDue.test(end, limitMs)) {
+                commands.submit(end, List.of(key), logged("override", service, key, limitMs));
+            }
+        });
+        data.drains.forEach((key, drains) -> {
+            if (isGone(service, key) && !drains.all().stream().allMatch(Drain::isHeld)) {
+                DrainCommand end =
+                        DrainCommand.about(DrainCommand.Action.EXPIRE, service, List.of(key), drains.revision());
+                if (isDue.test(end, expiryMs)) {
+                    store.submit(end, logged("drain", service, key, expiryMs));
                 }
             }
         });
-        return 1 + overrides.size();
+        return 1 + data.overrides.size() + data.drains.size();
+    }
+
+    private boolean isGone(ServiceName service, InstanceKey key) {
+        return !shard.isRegistered(service, key);
+    }
+
+    private static Ack<@Nullable Void> logged(String what, ServiceName service, InstanceKey key, long ms) {
+        return outcome -> {
+            if (outcome.isApplied()) {
+                log.info("the {} of {} in {} ends: not registered for {} ms", what, key, service, ms);
+            }
+        };
     }
 }

@@ -2,23 +2,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
-import com.google.common.collect.Maps;
 import io.roster.server.client.ClientManager;
 import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.DurableChange;
+import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Limits;
+import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.core.model.ServiceSettings;
-import io.roster.server.core.model.TrafficPolicy;
 import io.roster.server.core.state.AddressClients;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.RegistryStats;
 import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Futures;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,8 +37,21 @@ record RegistryUpdater(Registry registry, ClientManager clients) {
         registry.applyDurable(service, visible(service, change), ack);
     }
 
+    /** Makes changes of several services visible. */
+    CompletableFuture<?> update(Map<ServiceName, ServiceChange> changes) {
+        return CompletableFuture.allOf(changes.entrySet().stream()
+                .map(each -> Futures.<@Nullable Void>applied(ack -> update(each.getKey(), each.getValue(), ack)))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Makes a change of the held drains visible. */
+    CompletableFuture<?> hold(List<Drain> before, List<Drain> next) {
+        return before.equals(next) ? CompletableFuture.completedFuture(null) : registry.hold(next);
+    }
+
     /** Makes everything visible in which two states differ, and waits for it. */
     void showDifference(DurableServices before, DurableServices next) {
+        hold(before.held(), next.held()).join();
         Set<ServiceName> services = new HashSet<>(before.names());
         services.addAll(next.names());
         Semaphore running = new Semaphore(RUNNING);
@@ -73,18 +86,12 @@ record RegistryUpdater(Registry registry, ClientManager clients) {
                 .map(key -> new ClaimKey(AddressClients.persistentId(service, key), key))
                 .toList();
         return new DurableChange(
-                change.settings == null ? null : withPolicy(change.settings),
+                change.settings == null ? null : ReleasedForm.typed(change.settings),
                 List.copyOf(change.registered.values()),
                 key -> clients.persistent(AddressClients.persistentId(service, key), registry.nowMs()),
                 deregistered,
                 change.overrides,
                 change.removedOverrides,
-                Map.of());
-    }
-
-    private static ServiceSettings withPolicy(ServiceSettings settings) {
-        Map<String, String> metadata = Objects.requireNonNullElse(settings.declared(), Map.of());
-        return settings.withPolicy(TrafficPolicy.NONE.with(
-                Maps.toMap(List.of(TrafficPolicy.Rule.values()), rule -> metadata.getOrDefault(rule.key(), ""))));
+                change.drains);
     }
 }

@@ -4,19 +4,28 @@ package io.roster.server.durable;
 
 import com.google.common.collect.Sets;
 import io.roster.server.core.model.Digest;
+import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.MemoryLimits;
+import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** The durable data of one service. Guarded by its {@link DurableServices}. */
+/**
+ * The durable data of one service. Its settings and overrides may still have rules and drains in the {@link
+ * ReleasedForm}. Guarded by its {@link DurableServices}.
+ */
 final class ServiceData {
 
     ServiceSettings settings = ServiceSettings.DEFAULT;
@@ -27,7 +36,7 @@ final class ServiceData {
     /** The estimated memory of the instances. */
     long instanceBytes;
 
-    /** The sum of the digests of all instances and overrides. */
+    /** The sum of the digests of all instances, overrides and drains. */
     private long digest;
 
     /**
@@ -35,8 +44,11 @@ final class ServiceData {
      */
     final Map<InstanceKey, KeptOverride> overrides = new HashMap<>(2);
 
+    /** Only {@link #putDrains} changes it. */
+    final Map<InstanceKey, KeptDrains> drains = new HashMap<>(2);
+
     boolean isEmpty() {
-        return instances.isEmpty() && overrides.isEmpty() && settings.isDefault();
+        return drains.isEmpty() && instances.isEmpty() && overrides.isEmpty() && settings.isDefault();
     }
 
     void put(Instance instance) {
@@ -60,13 +72,59 @@ final class ServiceData {
         digest += digest(key, override);
     }
 
-    /** Returns whether there was one. */
-    boolean removeOverride(InstanceKey key) {
+    void removeOverride(InstanceKey key) {
         KeptOverride removed = overrides.remove(key);
         if (removed != null) {
             digest -= digest(key, removed);
         }
-        return removed != null;
+    }
+
+    void putDrains(InstanceKey key, KeptDrains next) {
+        KeptDrains former = next.all().isEmpty() ? drains.remove(key) : drains.put(key, next);
+        digest += digest(key, next) - digest(key, former == null ? KeptDrains.NONE : former);
+    }
+
+    /** Replaces all drains of an instance, also those that have marked its override. */
+    void replaceDrains(InstanceKey key, KeptDrains next) {
+        KeptOverride kept = overrides.get(key);
+        InstanceOverride own = ownOverride(key);
+        if (kept == null || own == null) {
+            removeOverride(key);
+        } else {
+            putOverride(key, new KeptOverride(own, kept.revision(), kept.isLasting()));
+        }
+        putDrains(key, next);
+    }
+
+    /** The override of an instance without the effect of drains. */
+    @Nullable
+    InstanceOverride ownOverride(InstanceKey key) {
+        KeptOverride kept = overrides.get(key);
+        return kept == null ? null : ReleasedForm.withoutDrains(kept.values());
+    }
+
+    /** The drains that have marked the override of an instance. */
+    List<Drain> marks(InstanceKey key) {
+        KeptOverride kept = overrides.get(key);
+        return kept == null ? List.of() : ReleasedForm.drainsIn(kept.values());
+    }
+
+    /** The drains of an instance, in whichever form they are stored. */
+    List<Drain> drainsOf(InstanceKey key) {
+        return Stream.concat(drains.getOrDefault(key, KeptDrains.NONE).all().stream(), marks(key).stream())
+                .toList();
+    }
+
+    /** The instances with an override or a drain. */
+    Set<InstanceKey> overriddenKeys() {
+        return Sets.union(overrides.keySet(), drains.keySet());
+    }
+
+    private static long digest(InstanceKey key, KeptDrains kept) {
+        return kept.all().isEmpty()
+                ? 0
+                : StateDigest.of(
+                        key.ip(), key.port(), key.cluster(), StateDigest.ofDrains(kept.all(), kept.revision()));
     }
 
     private static long digest(Instance instance) {
@@ -91,6 +149,7 @@ final class ServiceData {
         return isEmpty()
                 ? 0
                 : Digest.mix(digest
+                        + StateDigest.ofPolicy(settings.policy())
                         + StateDigest.of(
                                 name.namespace(),
                                 name.group(),
@@ -109,12 +168,14 @@ final class ServiceData {
                 .sum();
     }
 
-    /** A copy of what there is about some instances. */
+    /** A copy of the settings, and of what there is about some instances. */
     ServiceData about(Collection<InstanceKey> keys) {
         ServiceData part = new ServiceData();
+        part.settings = settings;
         for (InstanceKey key : keys) {
             Optional.ofNullable(instances.get(key)).ifPresent(part::put);
             Optional.ofNullable(overrides.get(key)).ifPresent(override -> part.putOverride(key, override));
+            part.putDrains(key, drains.getOrDefault(key, KeptDrains.NONE));
         }
         return part;
     }
@@ -131,12 +192,9 @@ final class ServiceData {
             }
         });
         change.deregistered.addAll(Sets.difference(instances.keySet(), next.instances.keySet()));
-        next.overrides.forEach((key, override) -> {
-            if (!Objects.equals(override, overrides.get(key))) {
-                change.overrides.put(key, override.values());
-            }
-        });
-        change.removedOverrides.addAll(Sets.difference(overrides.keySet(), next.overrides.keySet()));
+        for (InstanceKey key : Sets.union(overriddenKeys(), next.overriddenKeys())) {
+            change.compare(key, this, next);
+        }
         return change;
     }
 }

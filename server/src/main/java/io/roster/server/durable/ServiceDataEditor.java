@@ -5,6 +5,7 @@ package io.roster.server.durable;
 import io.roster.server.core.command.DurableCommand.SetOverride;
 import io.roster.server.core.command.DurablePart;
 import io.roster.server.core.command.InstanceMatch;
+import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
@@ -13,9 +14,11 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +33,9 @@ final class ServiceDataEditor implements DurablePart {
     private final long index;
     private final ServiceChange change = new ServiceChange();
 
+    /** The overrides and drains that the command has touched, as they were before. */
+    private final Map<InstanceKey, ServiceData> touched = new LinkedHashMap<>(2);
+
     /**
      * @param index the position of the command in the log
      */
@@ -41,7 +47,12 @@ final class ServiceDataEditor implements DurablePart {
     }
 
     ServiceChange change() {
+        touched.forEach((key, before) -> change.compare(key, before, data));
         return change;
+    }
+
+    private void touch(InstanceKey key) {
+        touched.computeIfAbsent(key, first -> data.about(List.of(key)));
     }
 
     @Override
@@ -73,6 +84,9 @@ final class ServiceDataEditor implements DurablePart {
             // It belonged to an ephemeral instance with the same address.
             dropOverride(instance.key());
         }
+        if (!data.instances.containsKey(instance.key())) {
+            endDrains(instance.key(), drain -> !drain.isHeld());
+        }
         data.put(instance);
         change.registered.put(instance.key(), instance);
     }
@@ -81,13 +95,27 @@ final class ServiceDataEditor implements DurablePart {
         data.remove(key);
         change.registered.remove(key);
         change.deregistered.add(key);
+        endDrains(key, drain -> !drain.isHeld());
         dropOverride(key);
     }
 
     private void dropOverride(InstanceKey key) {
-        if (data.removeOverride(key)) {
-            change.removedOverrides.add(key);
+        if (data.overrides.containsKey(key)) {
+            touch(key);
+            data.removeOverride(key);
         }
+    }
+
+    @Override
+    public boolean endDrains(InstanceKey key, Predicate<Drain> which) {
+        KeptDrains kept = data.drains.get(key);
+        if (kept == null || kept.all().stream().noneMatch(which)) {
+            return false;
+        }
+        touch(key);
+        data.putDrains(
+                key, new KeptDrains(kept.all().stream().filter(which.negate()).toList(), kept.revision()));
+        return true;
     }
 
     private List<InstanceKey> same(InstanceKey key, InstanceMatch match) {
@@ -145,9 +173,9 @@ final class ServiceDataEditor implements DurablePart {
                 boolean isLasting = former.isLasting() || condition == SetOverride.Condition.LASTING;
                 next = new KeptOverride(values, after(former.revision()), isLasting);
             }
+            touch(key);
             data.putOverride(key, next);
         });
-        change.overrides.putAll(overrides);
     }
 
     /** The next revision. The log of a restored backup begins again at index 1. */
@@ -159,7 +187,11 @@ final class ServiceDataEditor implements DurablePart {
     public void removeOverride(InstanceKey key, @Nullable Long expectedRevision) {
         KeptOverride override = data.overrides.get(key);
         if (override == null) {
-            throw RegistryException.notFound("no override of " + key + " in " + name);
+            List<Drain> drains = data.drainsOf(key);
+            throw RegistryException.notFound("no override of " + key + " in " + name
+                    + (drains.isEmpty()
+                            ? ""
+                            : "; it is drained with the " + drains.get(0).selector() + " (expected: undrain)"));
         }
         if (expectedRevision != null && expectedRevision != override.revision()) {
             throw RegistryException.aborted("the override of " + key + " was set again");
@@ -188,6 +220,7 @@ final class ServiceDataEditor implements DurablePart {
             throw RegistryException.notFound("service " + name + " does not exist");
         }
         List.copyOf(data.overrides.keySet()).forEach(this::dropOverride);
+        List.copyOf(data.drains.keySet()).forEach(key -> endDrains(key, drain -> true));
         data.settings = ServiceSettings.DEFAULT;
         change.settings = data.settings;
     }

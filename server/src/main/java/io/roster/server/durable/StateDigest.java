@@ -4,9 +4,12 @@ package io.roster.server.durable;
 
 import io.roster.server.config.ConfigState;
 import io.roster.server.core.model.Digest;
+import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Namespace;
+import io.roster.server.core.model.TrafficPolicy;
 import io.roster.server.security.Accounts;
 import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -44,5 +47,31 @@ final class StateDigest {
             digest += of("quota", quota.namespace(), quota.group(), quota.configs(), quota.contentBytes());
         }
         return digest;
+    }
+
+    /** The digest of drains with their revision. */
+    static long ofDrains(List<Drain> drains, long revision) {
+        long digest = revision;
+        for (Drain drain : drains) {
+            Drain.Scope scope = drain.scope();
+            digest += of(
+                    drain.selector().by().name(),
+                    drain.selector().value(),
+                    scope.namespace(),
+                    scope.group(),
+                    scope.cluster(),
+                    drain.author(),
+                    drain.reason(),
+                    drain.sinceMs(),
+                    drain.isHeld(),
+                    drain.keepsListed());
+        }
+        return digest;
+    }
+
+    static long ofPolicy(TrafficPolicy policy) {
+        return policy.written().entrySet().stream()
+                .mapToLong(rule -> of(rule.getKey().key(), rule.getValue()))
+                .sum();
     }
 }

@@ -13,6 +13,7 @@ import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Namespace;
 import io.roster.server.core.model.ServiceSettings;
+import io.roster.server.core.model.Zones;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -62,7 +63,7 @@ public record SubjectData(
         return "override of " + key;
     }
 
-    static SubjectData of(DurableState state, ChangeSubject subject) {
+    static SubjectData of(DurableState state, ChangeSubject subject, Zones zones) {
         return switch (subject.getKind()) {
             case KIND_CONFIG ->
                 new SubjectData(
@@ -74,7 +75,7 @@ public record SubjectData(
             case KIND_NAMESPACE ->
                 new SubjectData(
                         null, state.namespace(subject.getNamespace()), ServiceSettings.DEFAULT, Map.of(), Map.of());
-            case KIND_SERVICE -> state.services().copy(Subjects.service(subject));
+            case KIND_SERVICE -> state.services().copy(Subjects.service(subject), zones);
             case KIND_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalArgumentException("a subject of an unknown kind");
         };
     }

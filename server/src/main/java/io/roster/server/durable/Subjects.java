@@ -8,9 +8,11 @@ import io.roster.proto.storage.v1.StoredCommand;
 import io.roster.proto.storage.v1.StoredConfigCommand;
 import io.roster.proto.storage.v1.StoredConfigKey;
 import io.roster.server.config.ConfigKey;
+import io.roster.server.core.command.DrainCommand;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.storage.ConfigMapper;
 import io.roster.server.storage.StoredMapper;
+import io.roster.server.storage.TrafficMapper;
 import java.util.stream.Stream;
 
 /** Names the configurations, services and namespaces in a {@link ChangeJournal}. Stateless; thread: any. */
@@ -45,10 +47,17 @@ public final class Subjects {
     }
 
     /** Those that a command may change. A record of a backup is no change. */
-    static Stream<ChangeSubject> namedBy(StoredCommand command) {
+    static Stream<ChangeSubject> namedBy(StoredCommand command, DurableState state) {
         return switch (command.getBodyCase()) {
             case CONFIG ->
                 keys(command.getConfig()).distinct().map(ConfigMapper::key).map(Subjects::of);
+            case DRAIN -> {
+                DrainCommand drain = TrafficMapper.command(command.getDrain());
+                yield (drain.instances().isEmpty()
+                                ? state.services().names()
+                                : drain.instances().keySet())
+                        .stream().filter(drain.drain().scope()::has).map(Subjects::of);
+            }
             case PUT_NAMESPACE ->
                 Stream.of(ofNamespace(command.getPutNamespace().getNamespace().getId()));
             case REMOVE_NAMESPACE -> Stream.of(ofNamespace(command.getRemoveNamespace()));

@@ -5,6 +5,7 @@ package io.roster.server.snapshot;
 import io.roster.proto.storage.v1.Record;
 import io.roster.proto.storage.v1.StoredClaim;
 import io.roster.proto.storage.v1.StoredClient;
+import io.roster.proto.storage.v1.StoredDrains;
 import io.roster.proto.storage.v1.StoredKey;
 import io.roster.proto.storage.v1.StoredOverride;
 import io.roster.proto.storage.v1.StoredService;
@@ -17,6 +18,7 @@ import io.roster.server.client.IpPortBasedClient;
 import io.roster.server.client.RestoredClients;
 import io.roster.server.client.SessionHash;
 import io.roster.server.core.command.ClaimKey;
+import io.roster.server.core.command.DrainCommand;
 import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.command.DurableCommand.ConfigureCluster;
 import io.roster.server.core.command.DurableCommand.ConfigureService;
@@ -24,6 +26,7 @@ import io.roster.server.core.command.DurableCommand.DeclareService;
 import io.roster.server.core.command.DurableCommand.SetOverride;
 import io.roster.server.core.command.EphemeralCommand.RegisterInstances;
 import io.roster.server.core.command.RegistrationRequest;
+import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
@@ -37,10 +40,12 @@ import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.storage.StoredMapper;
+import io.roster.server.storage.TrafficMapper;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -91,6 +96,7 @@ final class WarmStart {
         try {
             switch (stored.getKindCase()) {
                 case CLIENT -> client(stored.getClient());
+                case HELD_DRAINS -> drains(stored.getHeldDrains(), Map.of());
                 case SERVICE -> service(stored.getService());
                 default -> refused.incrementAndGet();
             }
@@ -181,6 +187,16 @@ final class WarmStart {
             settings(name, stored.getSettings());
         }
         stored.getOverridesList().forEach(override -> override(name, override, waits(override, stored)));
+        stored.getDrainsList().forEach(drains -> drains(drains, Map.of(name, Set.of(key(drains.getKey())))));
+    }
+
+    private void drains(StoredDrains stored, Map<ServiceName, Set<InstanceKey>> instances) {
+        for (Drain drain : TrafficMapper.drains(stored)) {
+            running.acquireUninterruptibly();
+            durable.restore(
+                    new DrainCommand(DrainCommand.Action.START, drain, instances, null),
+                    outcome -> finish(outcome, running::release));
+        }
     }
 
     /** Registers all instances; one after the other if they exceed a limit, so that those beyond it are counted. */
@@ -226,7 +242,14 @@ final class WarmStart {
         stored.getClustersMap()
                 .forEach((cluster, settings) -> execute(new ConfigureCluster(
                         name, read(present -> present.cluster(cluster)), StoredMapper.cluster(settings))));
-        execute(new ConfigureService(name, threshold, stored.getHealthChecked()));
+        execute(new ConfigureService(
+                name,
+                threshold,
+                stored.getHealthChecked(),
+                null,
+                Map.of(),
+                TrafficMapper.rules(stored.getRules()),
+                null));
     }
 
     /** Released servers did not save how long an override waits. One without its instance was probably set in advance. */

@@ -20,6 +20,7 @@ import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Namespace;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
+import io.roster.server.core.model.TrafficPolicy;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -48,6 +49,7 @@ public final class StoredMapper {
                 .putAllSelector(settings.selector())
                 .setRevision(settings.revision());
         settings.clusters().forEach((name, cluster) -> stored.putClusters(name, cluster(cluster)));
+        TrafficMapper.stored(settings.policy().written()).ifPresent(stored::setRules);
         Map<String, String> declared = settings.declared();
         if (declared != null) {
             stored.setDeclared(metadata(declared));
@@ -64,6 +66,7 @@ public final class StoredMapper {
                 stored.hasDeclared() ? stored.getDeclared().getEntriesMap() : null,
                 stored.getSelectorMap(),
                 clusters,
+                TrafficPolicy.NONE.with(TrafficMapper.rules(stored.getRules())),
                 stored.getRevision());
     }
 

@@ -10,7 +10,9 @@ import io.roster.proto.storage.v1.StoredCommand;
 import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.command.InstanceMatch;
 import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.NetworkMap;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.Zones;
 import io.roster.server.outcome.Ack;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,7 +42,7 @@ class ChangeJournalTest {
         long index;
 
         Run(String server, StoredCommand... log) {
-            journal = new ChangeJournal(folder.resolve(server), state);
+            journal = new ChangeJournal(folder.resolve(server), state, new Zones(NetworkMap.EMPTY));
             journal.load(true);
             journal.onOpening(state);
             apply(log);

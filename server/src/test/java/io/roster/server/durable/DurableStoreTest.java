@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.server.client.PrincipalQuota;
 import io.roster.server.config.HistoryLimits;
+import io.roster.server.core.command.DrainCommand;
 import io.roster.server.core.command.DurableCommand.ConfigureService;
 import io.roster.server.core.command.DurableCommand.DeclareService;
 import io.roster.server.core.command.DurableCommand.EditMetadata;
@@ -15,9 +16,11 @@ import io.roster.server.core.command.DurableCommand.SetOverride;
 import io.roster.server.core.command.InstanceMatch;
 import io.roster.server.core.command.NamespaceCommand;
 import io.roster.server.core.model.Budget;
+import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Namespace;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.TrafficPolicy;
 import io.roster.server.core.state.OverrideView;
 import io.roster.server.durable.ratis.RatisLog;
 import io.roster.server.fixture.InstanceText;
@@ -25,14 +28,17 @@ import io.roster.server.fixture.TestNode;
 import io.roster.server.outcome.Ack;
 import io.roster.server.security.AccountCommand;
 import io.roster.server.security.UserRole;
+import io.roster.server.storage.VersionTable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -187,6 +193,90 @@ class DurableStoreTest {
         commands.write(override(new InstanceOverride(false, null, null)), Ack.ignored());
         log.applyNext();
         assertThat(log.writer).isEqualTo("roster-durable-write");
+    }
+
+    @Test
+    void aDrainThatWasCheckedBeforeAnotherIsRejected() throws Exception {
+        CompletableFuture<?> first = commands.drains().execute(drain("a", false, 0L));
+        CompletableFuture<?> second = commands.drains().execute(drain("b", false, 0L));
+        log.applyNext();
+        log.applyNext();
+        assertThat(commands.drains().revision())
+                .as("before the registry shows the first")
+                .isNotDone();
+        node.settle();
+
+        assertThat(first).isCompleted();
+        assertThatThrownBy(second::join).hasMessageContaining("another drain came first");
+        assertThat(commands.drains().revision()).isCompletedWithValue(1L);
+        assertThat(drains()).containsExactly("zone a");
+    }
+
+    @Test
+    void aDrainExpiresUnlessItIsHeldOrStartedAgain() throws Exception {
+        commands.expireOverrides(60_000, () -> true);
+        store.submit(drain("a", false, null), Ack.ignored());
+        log.applyNext();
+        store.submit(drain("b", true, null), Ack.ignored());
+        node.advance(60_000);
+        log.applyNext();
+        log.applyNext();
+        assertThat(drains()).containsExactly("zone a", "zone b");
+
+        node.advance(60_000);
+        log.applyNext();
+        assertThat(drains()).containsExactly("zone b");
+    }
+
+    @Test
+    void besideAnOlderServerDrainsAndRulesKeepTheReleasedFormUntilTheirNextChange() throws Exception {
+        log.version = 2;
+        assertThatThrownBy(commands.drains().execute(drain("a", true, null))::join)
+                .hasMessageContaining("update the other server");
+        var unused = commands.drains().execute(drain("a", false, 0L));
+        log.applyNext();
+        commands.write(override(new InstanceOverride(null, null, Map.of("note", "x"))), Ack.ignored());
+        log.applyNext();
+        commands.write(
+                new ConfigureService(
+                        SERVICE, null, null, Map.of(), Map.of(), Map.of(TrafficPolicy.Rule.SAME_ZONE, "2"), null),
+                Ack.ignored());
+        log.applyNext();
+        node.settle();
+        assertThat(store.state().records()).toIterable().allMatch(each -> VersionTable.KNOWN.of(each) <= 2);
+        assertThat(drains()).containsExactly("zone a");
+        assertThat(node.registry().settings(SERVICE).declared()).isNull();
+
+        log.version = 3;
+        commands.write(
+                new DeclareService(SERVICE, Map.of(), Map.of(), 0.3, DeclareService.Condition.EXISTING, null),
+                Ack.ignored());
+        log.applyNext();
+        commands.write(override(new InstanceOverride(false, null, null)), Ack.ignored());
+        log.applyNext();
+        node.settle();
+        log.applyNext();
+        assertThat(drains()).containsExactly("zone a");
+        assertThat(overrides()).containsExactly(new InstanceOverride(false, null, Map.of("note", "x")));
+        assertThat(node.registry().settings(SERVICE).policy().sameZone()).isEqualTo(2);
+
+        DurableState restored = new DurableState(DurableStore.contentsIn(folder));
+        store.state().records().forEachRemaining(restored::restore);
+        assertThat(restored.digest()).isEqualTo(store.state().digest());
+    }
+
+    private static DrainCommand drain(String zone, boolean isHeld, @Nullable Long revision) {
+        return new DrainCommand(
+                DrainCommand.Action.START,
+                new Drain(new Drain.Selector(Drain.By.ZONE, zone), Drain.Scope.ALL, "ann", "", 1, isHeld, false),
+                Map.of(SERVICE, Set.of(InstanceText.key(ADDRESS))),
+                revision);
+    }
+
+    private List<String> drains() {
+        return commands.drains().entry(SERVICE, InstanceText.key(ADDRESS)).drains().stream()
+                .map(Drain::toString)
+                .toList();
     }
 
     private static SetOverride override(InstanceOverride patch) {

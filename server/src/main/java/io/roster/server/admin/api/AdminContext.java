@@ -7,6 +7,7 @@ import io.roster.server.client.StartupGrace;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.state.Registry;
+import io.roster.server.durable.DurableDrains;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record AdminContext(
         AuthorizedRegistry commands,
+        DurableDrains drains,
         ClientManager clients,
         Fanouts fanouts,
         StartupGrace startupGrace,
@@ -45,6 +47,7 @@ public record AdminContext(
     /** The context of a server that starts now. */
     public static AdminContext of(
             AuthorizedRegistry commands,
+            DurableDrains drains,
             ClientManager clients,
             Fanouts fanouts,
             StartupGrace startupGrace,
@@ -55,6 +58,7 @@ public record AdminContext(
         });
         return new AdminContext(
                 commands,
+                drains,
                 clients,
                 fanouts,
                 startupGrace,

@@ -9,7 +9,7 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.TrafficRules;
 import io.roster.server.core.state.ClaimView;
-import io.roster.server.core.state.OverrideView;
+import io.roster.server.durable.DurableDrains;
 import java.util.Optional;
 
 /** Converts registrations and overrides to messages. Stateless; thread: any. */
@@ -17,7 +17,7 @@ public final class ServiceEncoder {
 
     private ServiceEncoder() {}
 
-    /** @param listed the list of its service */
+    /** A registration, with its share in the list of its service. */
     public static Claim claim(ClaimView claim, ServiceSnapshot listed) {
         Instance registered = claim.registration().instance();
         Instance shown = registered.isPersistent() && claim.isFailing() ? registered.withHealthy(false) : registered;
@@ -35,22 +35,29 @@ public final class ServiceEncoder {
             message.setMember(remote.home().member());
         }
         Optional.ofNullable(claim.silenceMs()).ifPresent(message::setSinceHeartbeatMs);
-        if (claim.override() != null) {
-            message.setOverride(override(new OverrideView(
+        if (claim.override() != null || !claim.drains().isEmpty()) {
+            message.setOverride(override(new DurableDrains.Entry(
                     claim.registration().service(),
                     claim.registration().instance().key(),
-                    claim.override())));
+                    claim.override(),
+                    claim.drains())));
         }
         return message.build();
     }
 
-    public static InstanceOverride override(OverrideView view) {
+    /** An override with the effect of the drains. */
+    public static InstanceOverride override(DurableDrains.Entry view) {
+        var shown = view.shown();
         InstanceOverride.Builder message = InstanceOverride.newBuilder()
                 .setService(NativeEncoder.ref(view.service()))
                 .setInstance(NativeEncoder.key(view.key()));
-        Optional.ofNullable(view.override().enabled()).ifPresent(message::setEnabled);
-        Optional.ofNullable(view.override().weight()).ifPresent(message::setWeight);
-        Optional.ofNullable(view.override().metadata()).ifPresent(message::putAllMetadata);
+        Optional.ofNullable(shown.enabled()).ifPresent(message::setEnabled);
+        Optional.ofNullable(shown.weight()).ifPresent(message::setWeight);
+        Optional.ofNullable(shown.metadata()).ifPresent(message::putAllMetadata);
+        view.drains().stream()
+                .map(drain -> drain.selector().toString())
+                .distinct()
+                .forEach(message::addDrains);
         return message.build();
     }
 }

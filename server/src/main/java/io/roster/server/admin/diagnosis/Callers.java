@@ -16,6 +16,7 @@ import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.NativeEncoder;
 import io.roster.server.admin.api.Question;
 import io.roster.server.admin.configs.ConfigOperations;
+import io.roster.server.client.Client;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.state.Registry;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -39,6 +41,7 @@ import java.util.stream.Stream;
 public final class Callers {
 
     private static final int MAX_CALLERS = 1_000;
+    private static final int MAX_VIEWS = 10;
     private static final int MAX_MISSING = 100;
     private static final int MAX_UNUSED = 5_000;
     private static final int MAX_CALLERS_OF_MISSING = 10;
@@ -47,6 +50,8 @@ public final class Callers {
     private static final int MAX_COMPARED = 20_000;
 
     private static final long DEFAULT_UNUSED_MS = TimeUnit.DAYS.toMillis(30);
+
+    private static final Pattern IGNORES_EMPTY_LISTS = Pattern.compile("(?i)nacos-(go|python)");
 
     private final AdminContext context;
     private final ConfigOperations configs;
@@ -108,18 +113,33 @@ public final class Callers {
                                         each.client().application(),
                                         each.client().info().ownHost(),
                                         each.service().namespace()),
-                                Collectors.mapping(SubscriptionView::client, Collectors.toSet())))
+                                Collectors.toList()))
                         .entrySet()
                         .stream()
-                        .map(each -> ServiceCaller.newBuilder()
+                        .map(each -> caller(each.getValue())
                                 .setApp(each.getKey().app())
                                 .setHost(each.getKey().host())
                                 .setNamespace(each.getKey().namespace())
-                                .setClients(each.getValue().size())
                                 .build())
                         .sorted(Comparator.comparing(ServiceCaller::getApp).thenComparing(ServiceCaller::getHost))
                         .limit(MAX_CALLERS)
                         .toList());
+    }
+
+    private static ServiceCaller.Builder caller(List<SubscriptionView> subscriptions) {
+        Set<Client> clients =
+                subscriptions.stream().map(SubscriptionView::client).collect(Collectors.toSet());
+        return ServiceCaller.newBuilder()
+                .setClients(clients.size())
+                .addAllViews(subscriptions.stream()
+                        .map(SubscriptionView::view)
+                        .distinct()
+                        .limit(MAX_VIEWS)
+                        .map(NativeEncoder::view)
+                        .toList())
+                .setIgnoresEmptyLists(clients.stream()
+                        .anyMatch(client ->
+                                IGNORES_EMPTY_LISTS.matcher(client.info().sdk()).lookingAt()));
     }
 
     /** A service is unused if it is so on each server. Waits. */

@@ -4,319 +4,448 @@ package io.roster.server.admin.drain;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
 import io.grpc.ServerServiceDefinition;
 import io.roster.proto.v1.DrainAllRequest;
 import io.roster.proto.v1.DrainEffect;
+import io.roster.proto.v1.DrainRequest;
+import io.roster.proto.v1.DrainResponse;
 import io.roster.proto.v1.DrainsGrpc;
 import io.roster.proto.v1.InstanceSelector;
-import io.roster.proto.v1.ListDrainsRequest;
-import io.roster.proto.v1.ListDrainsResponse;
+import io.roster.proto.v1.ListCallersResponse;
 import io.roster.proto.v1.ServiceEffect;
-import io.roster.proto.v1.ServiceEffect.Loss;
+import io.roster.proto.v1.SingleInstance;
 import io.roster.proto.v1.UndrainRequest;
 import io.roster.server.admin.api.AdminContext;
-import io.roster.server.admin.api.NativeEncoder;
+import io.roster.server.admin.api.ServiceEncoder;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.admin.diagnosis.Callers;
-import io.roster.server.core.command.DurableCommand.ReplaceOverrides;
-import io.roster.server.core.model.Instance;
+import io.roster.server.core.command.DrainCommand;
+import io.roster.server.core.model.Drain;
+import io.roster.server.core.model.InstanceFacts;
 import io.roster.server.core.model.InstanceKey;
-import io.roster.server.core.model.InstanceOverride;
+import io.roster.server.core.model.Lineage;
+import io.roster.server.core.model.ServiceFacts;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.core.model.ServiceSnapshot;
-import io.roster.server.core.model.Zones;
-import io.roster.server.core.state.ClaimView;
-import io.roster.server.core.state.OverrideView;
-import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.ScannedService;
+import io.roster.server.durable.DurableDrains;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.security.AccessControl;
 import io.roster.server.security.Caller;
-import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** The Drains service. Its calls run on threads that may wait. */
+/** The Drains service, whose calls run on threads that may wait, and the call Drain of the Operator service. */
 public final class DrainCalls {
 
     private static final int MAX_SERVICES = 1_000;
     private static final int MAX_WITH_CALLERS = 100;
-    private static final int MAX_NAMED = 10;
 
-    /** Services that are changed or waited for at the same time. */
+    /** Services that are asked about or waited for at the same time. */
     private static final int AT_ONCE = 50;
 
-    /** The overrides of one command: each may have a kilobyte of metadata. */
-    private static final int MAX_OVERRIDES = 200;
+    /** How often a drain is checked. Each further check means that another drain has started meanwhile. */
+    private static final int MAX_CHECKS = 50;
 
     /** When the time is over, subscribers of the remaining services still get this long to confirm their lists. */
     private static final long LEAST_WAIT_MS = 100;
 
+    private static final ListCallersResponse NOT_ASKED = ListCallersResponse.newBuilder()
+            .setProblem("only those of " + MAX_WITH_CALLERS + " services are listed")
+            .build();
+
+    private static final Comparator<ServiceEffect.Builder> WORST_FIRST = Comparator.comparing(
+                    ServiceEffect.Builder::getLoss)
+            .reversed()
+            .thenComparing(each -> each.getNeedsForce().isEmpty());
+
     private final AdminContext context;
     private final PropagationOperations propagation;
-    private final AccessControl access;
     private final Registry registry;
     private final Callers callers;
 
-    /**
-     * The selected instances of one service.
-     *
-     * @param overrides for each of them its present override, or an empty one
-     * @param healthy how many instances of the service take calls
-     * @param left how many of these are not selected
-     */
-    private record Selected(
-            ServiceName service, Map<InstanceKey, Optional<InstanceOverride>> overrides, int healthy, int left) {
+    /** Held from the check of a drain until it is visible. Beside an older member, the log checks no revision. */
+    private final Object guard = new Object();
 
-        Loss loss() {
-            return healthy > 0 && left == 0
-                    ? Loss.LOSS_ALL
-                    : 2 * left < healthy ? Loss.LOSS_MORE_THAN_HALF : Loss.LOSS_UNSPECIFIED;
-        }
+    /** The services with selected instances, and the names that are almost selected. */
+    private record Found(List<Forecast> services, List<String> similar) {}
 
-        ServiceEffect.Builder effect() {
-            return ServiceEffect.newBuilder()
-                    .setService(NativeEncoder.ref(service))
-                    .setInstances(overrides.size())
-                    .setHealthyBefore(healthy)
-                    .setHealthyAfter(left)
-                    .setLoss(loss());
-        }
-    }
-
-    private DrainCalls(AdminContext context, PropagationOperations propagation, Callers callers) {
+    public DrainCalls(AdminContext context, PropagationOperations propagation, Callers callers) {
         this.context = context;
         this.propagation = propagation;
-        this.access = context.access();
         this.registry = context.registry();
         this.callers = callers;
     }
 
-    /** The service with all its calls. */
-    public static ServerServiceDefinition definition(
-            AdminContext context, PropagationOperations propagation, Callers callers) {
-        DrainCalls calls = new DrainCalls(context, propagation, callers);
+    /** The Drains service. */
+    public ServerServiceDefinition definition() {
         UnaryMethods methods = new UnaryMethods(context, DrainsGrpc.getServiceDescriptor());
         methods.waiting(DrainsGrpc.getRehearseMethod(), context.waiting(), (request, caller) -> {
-            Selection selection = calls.selection(caller, request.getSelector(), "Rehearse");
-            return calls.effect(
-                            selection,
-                            calls.find(selection).stream().map(Selected::effect).toList())
+            Selection selection = Selection.of(context, caller, request.getSelector(), "Rehearse");
+            Found found = find(selection);
+            return sum(selection, effects(found.services()).values())
+                    .addAllSimilar(found.similar())
                     .build();
         });
-        methods.waiting(DrainsGrpc.getDrainMethod(), context.waiting(), calls::drain);
-        methods.waiting(DrainsGrpc.getUndrainMethod(), context.waiting(), calls::undrain);
-        methods.waiting(DrainsGrpc.getListDrainsMethod(), context.waiting(), calls::list);
+        methods.waiting(DrainsGrpc.getDrainMethod(), context.waiting(), this::drain);
+        methods.waiting(DrainsGrpc.getUndrainMethod(), context.waiting(), this::undrain);
+        methods.waiting(
+                DrainsGrpc.getListDrainsMethod(),
+                context.waiting(),
+                (request, caller) -> DrainList.of(
+                        context,
+                        Selection.scope(
+                                context, caller, request.hasScope() ? request.getScope() : null, "ListDrains")));
         return methods.service().build();
     }
 
-    private Selection selection(Caller caller, InstanceSelector selector, String action) {
-        Scope scope = selector.hasScoped() ? Scope.of(selector.getScoped().getScope(), registry.limits()) : Scope.ALL;
-        scope.authorize(access, caller, action);
-        return Selection.of(selector, scope);
+    /** Drains one instance, even the last one. Does not block: a whole fleet may call it while it shuts down. */
+    public CompletableFuture<DrainResponse> drainOne(DrainRequest request, Caller caller) {
+        InstanceSelector selector = InstanceSelector.newBuilder()
+                .setInstance(SingleInstance.newBuilder()
+                        .setService(request.getService())
+                        .setKey(request.getInstance())
+                        .setKeepListed(request.getKeepListed()))
+                .build();
+        Selection selection = Selection.of(context, caller, selector, "Drain")
+                .startedBy(caller, request.getReason(), nowMs(), request.getHold());
+        long timeoutMs = PropagationOperations.timeoutMs(request.getTimeoutMs());
+        return findOne(selection)
+                .thenCompose(one -> start(caller, selection, List.of(one), null).thenCompose(done -> {
+                    DurableDrains.Entry entry = context.drains()
+                            .entry(one.service(), storedKey(one, one.selected().get(0)));
+                    return propagation
+                            .await(caller, one.service(), 0, timeoutMs)
+                            .thenCombine(
+                                    one.emptiesACluster()
+                                            ? callers.of(one.service())
+                                            : CompletableFuture.completedFuture(NOT_ASKED),
+                                    (report, asked) -> DrainResponse.newBuilder()
+                                            .setOverride(ServiceEncoder.override(entry))
+                                            .setPropagation(PropagationCalls.message(report))
+                                            .addAllIgnoringEmptyList(one.ignoringEmptyList(asked))
+                                            .build());
+                }));
     }
 
-    /** The services with selected instances, those with the greatest loss first. */
-    private List<Selected> find(Selection selection) {
-        Zones zones = registry.traffic().zones();
-        List<Selected> all = ScannedService.<Selected>scan(registry, (service, found) -> {
-                    Map<InstanceKey, Optional<InstanceOverride>> overrides = new HashMap<>();
-                    int healthy = 0;
-                    int left = 0;
-                    for (Registration claim : service.claims()) {
-                        Instance listed = service.listed(claim);
-                        int calls = listed != null && listed.takesCalls() ? 1 : 0;
-                        healthy += calls;
-                        if (selection.has(service.name(), claim, service.override(claim), zones)) {
-                            overrides.put(claim.instance().key(), Optional.ofNullable(service.override(claim)));
-                        } else {
-                            left += calls;
+    private CompletableFuture<Forecast> findOne(Selection selection) {
+        return registry.facts(Objects.requireNonNull(selection.service())).thenApply(facts -> {
+            facts.checkNotInherited(Objects.requireNonNull(selection.key()));
+            Forecast one = Forecast.of(selection, facts, nowMs());
+            if (one.selected().isEmpty()) {
+                throw RegistryException.notFound(selection + " is not registered");
+            } else if (one.selected().size() > 1) {
+                throw RegistryException.precondition(
+                        "several hosts have registered the " + selection + " (expected: a listed address, such as "
+                                + one.selected().get(0).key().ip() + ")");
+            }
+            return one;
+        });
+    }
+
+    private Found find(Selection selection) {
+        if (selection.drain().isSingle()) {
+            return new Found(List.of(findOne(selection).join()), List.of());
+        }
+        Set<String> names = new ConcurrentSkipListSet<>();
+        List<ServiceName> services = ScannedService.<ServiceName>scan(registry, (service, found) -> {
+                    if (selection.covers(service.name())) {
+                        ServiceFacts facts = service.facts();
+                        selection.similarIn(facts).forEach(names::add);
+                        if (!selection.in(facts).isEmpty()) {
+                            found.accept(service.name());
                         }
-                    }
-                    if (!overrides.isEmpty()) {
-                        found.accept(new Selected(service.name(), overrides, healthy, left));
                     }
                 })
                 .join();
-        if (all.isEmpty()) {
-            throw RegistryException.notFound("no instance has the " + selection);
-        }
-        return all.stream()
-                .sorted(Comparator.comparing(Selected::loss).reversed().thenComparing(Selected::service))
+        List<Forecast> all = forEach(services, registry::facts).values().stream()
+                .map(facts -> Forecast.of(selection, facts, nowMs()))
+                .filter(each -> !each.selected().isEmpty())
+                .sorted(Comparator.comparing(Forecast::service))
                 .toList();
+        List<String> similar = names.stream().limit(Forecast.MAX_NAMED).toList();
+        if (all.isEmpty() && !selection.drain().isHeld()) {
+            throw RegistryException.notFound("no instance has the " + selection
+                    + (similar.isEmpty() ? "" : "; similar: \"" + String.join("\", \"", similar) + '"'));
+        }
+        return new Found(all, similar);
     }
 
     private DrainEffect drain(DrainAllRequest request, Caller caller) {
-        Selection selection = selection(caller, request.getSelector(), "Drain");
+        Selection selection = Selection.of(context, caller, request.getSelector(), "Drain")
+                .startedBy(caller, request.getReason(), nowMs(), request.getHold());
         long deadlineMs = registry.nowMs() + PropagationOperations.timeoutMs(request.getTimeoutMs());
-        List<Selected> all = find(selection);
-        List<String> emptied = all.stream()
-                .filter(each -> each.loss() == Loss.LOSS_ALL)
-                .map(each -> each.service().toString())
-                .toList();
-        if (!emptied.isEmpty() && !request.getForce()) {
-            throw RegistryException.precondition("no healthy instance would be left in "
-                    + String.join(", ", emptied.subList(0, Math.min(MAX_NAMED, emptied.size())))
-                    + (emptied.size() > MAX_NAMED ? " and " + (emptied.size() - MAX_NAMED) + " more" : "")
-                    + "; nothing was drained (expected: force)");
+        Found found;
+        if (request.getForce()) {
+            found = find(selection);
+            start(caller, selection, found.services(), null).join();
+        } else {
+            synchronized (guard) {
+                found = startIfSafe(caller, selection);
+            }
         }
-        forEach(all, each -> {
-            Map<InstanceKey, Optional<InstanceOverride>> changed = new HashMap<>();
-            each.overrides().forEach((key, present) -> {
-                InstanceOverride drained = selection.drained(present.orElse(null));
-                if (drained != null && !drained.equals(present.orElse(null))) {
-                    changed.put(key, Optional.of(drained));
-                }
-            });
-            return replace(caller, each.service(), changed);
-        });
-        List<ServiceEffect.Builder> effects = forEach(
-                all,
-                each -> propagation
-                        .await(caller, each.service(), 0, Math.max(LEAST_WAIT_MS, deadlineMs - registry.nowMs()))
-                        .thenApply(report -> each.effect()
-                                .setBehind(report.subscribers().behind())
-                                .setProblem(report.subscribers().problem())));
-        long alreadyDrained = all.stream()
-                .flatMap(each -> each.overrides().values().stream())
-                .flatMap(Optional::stream)
-                .filter(selection::hasDrained)
+        Map<ServiceName, PropagationReport> reports = forEach(
+                Lists.transform(found.services(), Forecast::service),
+                service ->
+                        propagation.await(caller, service, 0, Math.max(LEAST_WAIT_MS, deadlineMs - registry.nowMs())));
+        Map<ServiceName, ServiceEffect.Builder> effects = effects(found.services());
+        reports.forEach((service, report) -> Objects.requireNonNull(effects.get(service))
+                .setBehind(report.subscribers().behind())
+                .setProblem(report.subscribers().problem()));
+        long alreadyDrained = found.services().stream()
+                .flatMap(each -> each.selected().stream())
+                .filter(each -> selection.isAmong(each.drains()))
                 .count();
-        return effect(selection, effects)
+        return sum(selection, effects.values())
+                .addAllSimilar(found.similar())
+                .setDetails(Selection.details(selection.drain()))
                 .setAlreadyDrained((int) alreadyDrained)
-                .setComplete(effects.stream()
+                .setComplete(effects.values().stream()
                         .allMatch(each ->
                                 each.getBehind() == 0 && each.getProblem().isEmpty()))
                 .build();
     }
 
-    private DrainEffect undrain(UndrainRequest request, Caller caller) {
-        Selection selection = selection(caller, request.getSelector(), "Undrain");
-        Map<ServiceName, Map<InstanceKey, Optional<InstanceOverride>>> changed = new TreeMap<>();
-        for (OverrideView each : overridesIn(selection.scope())) {
-            if (selection.hasDrained(each.override())) {
-                changed.computeIfAbsent(each.service(), first -> new HashMap<>())
-                        .put(each.key(), Optional.ofNullable(selection.undrained(each.override())));
+    /** The log rejects a drain if another has started since its check. It is then checked again. */
+    private Found startIfSafe(Caller caller, Selection selection) {
+        for (int checks = 1; ; checks++) {
+            long revision = context.drains().revision().join();
+            Found found = find(selection);
+            check(found.services());
+            try {
+                start(caller, selection, found.services(), revision).join();
+                return found;
+            } catch (CompletionException failure) {
+                boolean isStale = failure.getCause() instanceof RegistryException refusal
+                        && refusal.code() == RegistryException.Code.ABORTED;
+                if (!isStale || checks == MAX_CHECKS) {
+                    throw failure;
+                }
             }
         }
-        if (changed.isEmpty()) {
-            throw RegistryException.notFound("no drain of the " + selection + " is in force");
+    }
+
+    private void check(List<Forecast> all) {
+        Map<ServiceName, ListCallersResponse> asked = forEach(
+                all.stream()
+                        .filter(Forecast::hasClusters)
+                        .map(Forecast::service)
+                        .toList(),
+                callers::of);
+        Map<String, List<ServiceName>> harmed = all.stream()
+                .collect(Collectors.groupingBy(
+                        each -> each.effect(asked.getOrDefault(each.service(), NOT_ASKED))
+                                .getNeedsForce(),
+                        TreeMap::new,
+                        Collectors.mapping(Forecast::service, Collectors.toList())));
+        harmed.remove("");
+        if (!harmed.isEmpty()) {
+            throw RegistryException.precondition(harmed.entrySet().stream()
+                            .map(each -> each.getKey() + " in " + some(each.getValue()))
+                            .collect(Collectors.joining("; "))
+                    + "; nothing was drained (expected: force)");
         }
-        return effect(selection, forEach(List.copyOf(changed.entrySet()), each -> {
-                    int before = healthy(each.getKey());
-                    return replace(caller, each.getKey(), each.getValue())
-                            .thenCompose(done -> registry.claims(each.getKey()))
-                            .thenApply(claims -> new Selected(each.getKey(), each.getValue(), before, before)
-                                    .effect()
-                                    .setProblem(stillDisabled(
-                                            claims, each.getValue().keySet()))
-                                    .setHealthyAfter(healthy(each.getKey())));
-                }))
-                .build();
     }
 
-    /** Empty unless undrained instances are disabled by their registrations, as after an edit in a source registry. */
-    private static String stillDisabled(List<ClaimView> claims, Set<InstanceKey> undrained) {
-        long count = claims.stream()
-                .filter(claim ->
-                        claim.isNewest() && undrained.contains(claim.effective().key()))
-                .filter(claim -> !claim.effective().isEnabled()
-                        && !claim.registration().instance().isEnabled())
-                .count();
-        return count == 0
-                ? ""
-                : count + " of " + undrained.size()
-                        + " instances stay disabled: they are registered with enabled=false";
+    private static String some(List<ServiceName> services) {
+        int more = services.size() - Forecast.MAX_NAMED;
+        return services.stream()
+                        .limit(Forecast.MAX_NAMED)
+                        .map(ServiceName::toString)
+                        .collect(Collectors.joining(", "))
+                + (more > 0 ? " and " + more + " more" : "");
     }
 
-    private List<OverrideView> overridesIn(Scope scope) {
-        return registry.overrides().join().stream()
-                .filter(each -> scope.has(each.service(), each.key()))
+    private CompletableFuture<?> start(
+            Caller caller, Selection selection, List<Forecast> all, @Nullable Long revision) {
+        Drain drain = selection.drain();
+        Map<ServiceName, Set<InstanceKey>> instances = new HashMap<>();
+        if (drain.isSingle() || !drain.isHeld()) {
+            all.forEach(one -> instances.put(
+                    one.service(),
+                    one.selected().stream().map(each -> storedKey(one, each)).collect(Collectors.toSet())));
+        }
+        return execute(
+                caller, "Drain", selection, new DrainCommand(DrainCommand.Action.START, drain, instances, revision));
+    }
+
+    /** The name of an instance that has its override or drains already, unless others share it; else its listed key. */
+    private InstanceKey storedKey(Forecast service, InstanceFacts instance) {
+        return instance.otherKeys().stream()
+                .filter(key -> !context.drains().entry(service.service(), key).isEmpty()
+                        && service.before().named(key).equals(List.of(instance)))
+                .findFirst()
+                .orElse(instance.key());
+    }
+
+    private CompletableFuture<?> execute(Caller caller, String action, Selection selection, DrainCommand command) {
+        return context.drains()
+                .execute(command)
+                .whenComplete((done, failure) -> context.access()
+                        .auditOperation(
+                                caller,
+                                action,
+                                selection.toString(),
+                                failure == null
+                                        ? "OK"
+                                        : String.valueOf(Futures.cause(failure).getMessage())));
+    }
+
+    private DrainEffect undrain(UndrainRequest request, Caller caller) {
+        Selection selection = Selection.of(context, caller, request.getSelector(), "Undrain");
+        Drain drain = selection.drain();
+        Map<ServiceName, Set<InstanceKey>> drained = drain.isSingle()
+                ? drainedOne(selection)
+                : DrainList.instances(context, drain.scope()).stream()
+                        .filter(each -> each.drain().selector().equals(drain.selector()))
+                        .collect(Collectors.groupingBy(
+                                DrainList.Drained::service,
+                                Collectors.mapping(DrainList.Drained::key, Collectors.toSet())));
+        Map<ServiceName, ServiceFacts> before = forEach(drained.keySet(), registry::facts);
+        execute(
+                        caller,
+                        "Undrain",
+                        selection,
+                        new DrainCommand(DrainCommand.Action.END, drain, drain.isSingle() ? drained : Map.of(), null))
+                .join();
+        List<Forecast> all = forEach(drained.keySet(), registry::facts).values().stream()
+                .map(after ->
+                        new Forecast(Objects.requireNonNull(before.get(after.service())), after, List.of(), nowMs()))
+                .toList();
+        Map<ServiceName, ServiceEffect.Builder> effects = effects(all);
+        for (Forecast each : all) {
+            Set<InstanceKey> keys = drained.getOrDefault(each.service(), Set.of());
+            Objects.requireNonNull(effects.get(each.service()))
+                    .setInstances(keys.size())
+                    .clearLoss()
+                    .clearNeedsForce()
+                    .setProblem(stillOut(each.after(), keys));
+        }
+        return sum(selection, effects.values()).build();
+    }
+
+    /** The names under which a single instance is drained. It need not be registered any more. */
+    private Map<ServiceName, Set<InstanceKey>> drainedOne(Selection selection) {
+        ServiceName service = Objects.requireNonNull(selection.service());
+        List<InstanceFacts> named = selection.in(registry.facts(service).join());
+        Set<InstanceKey> keys = new HashSet<>(Set.of(Objects.requireNonNull(selection.key())));
+        if (named.size() == 1) {
+            keys.add(named.get(0).key());
+            keys.addAll(named.get(0).otherKeys());
+        }
+        keys.removeIf(
+                key -> !selection.isAmong(context.drains().entry(service, key).drains()));
+        if (keys.isEmpty()) {
+            String hint = named.size() > 1
+                    ? "; several hosts have registered it (expected: a listed address)"
+                    : named.stream()
+                            .flatMap(each -> each.drains().stream())
+                            .map(drain -> "; it is drained with the " + drain.selector())
+                            .findFirst()
+                            .orElse(
+                                    named.stream().anyMatch(each -> each.override() != null)
+                                            ? "; it has an override, which override --remove ends"
+                                            : "");
+            throw RegistryException.notFound("no drain of the " + selection + " is in force" + hint);
+        }
+        return Map.of(service, keys);
+    }
+
+    /** Why undrained instances stay out of traffic; empty if none does. */
+    private static String stillOut(ServiceFacts facts, Set<InstanceKey> undrained) {
+        Multiset<String> causes = TreeMultiset.create();
+        for (InstanceFacts each : facts.instances()) {
+            if (undrained.contains(each.key()) || !Collections.disjoint(undrained, each.otherKeys())) {
+                if (!each.drains().isEmpty()) {
+                    causes.add("drained: another drain has them");
+                } else if (!each.effective().isEnabled()) {
+                    causes.add(
+                            each.instance().isEnabled()
+                                    ? "disabled: they have an override"
+                                    : "disabled: they are registered with enabled=false");
+                }
+            }
+        }
+        return causes.entrySet().stream()
+                .map(each -> each.getCount() + " of " + undrained.size() + " instances stay " + each.getElement())
+                .collect(Collectors.joining("; "));
+    }
+
+    /** The subscribers are asked for where the loss is greatest, and where their cluster filters matter. */
+    private Map<ServiceName, ServiceEffect.Builder> effects(List<Forecast> all) {
+        Map<ServiceName, ServiceEffect.Builder> effects = new TreeMap<>();
+        all.forEach(each -> effects.put(each.service(), each.effect(NOT_ASKED)));
+        Set<ServiceName> wanted = Stream.concat(
+                        effects.entrySet().stream()
+                                .sorted(Map.Entry.comparingByValue(WORST_FIRST))
+                                .limit(MAX_WITH_CALLERS)
+                                .map(Map.Entry::getKey),
+                        all.stream().filter(Forecast::hasClusters).map(Forecast::service))
+                .collect(Collectors.toSet());
+        Map<ServiceName, ListCallersResponse> asked = forEach(wanted, callers::of);
+        for (Forecast each : all) {
+            ListCallersResponse subscribers = asked.get(each.service());
+            if (subscribers != null) {
+                effects.put(each.service(), each.effect(subscribers).addAllInheritedBy(heirs(each.service())));
+            }
+        }
+        return effects;
+    }
+
+    /** The namespaces that have no nearer instances of a service. */
+    private List<String> heirs(ServiceName service) {
+        Lineage lineage = registry.inheritance().lineage();
+        return lineage.descendants(service.namespace()).stream()
+                .filter(child -> lineage.withAncestors(child).stream()
+                        .takeWhile(each -> !each.equals(service.namespace()))
+                        .map(each -> registry.snapshot(service.in(each)))
+                        .allMatch(list ->
+                                list.origin() != null || list.all().instances().isEmpty()))
+                .limit(Forecast.MAX_NAMED)
                 .toList();
     }
 
-    private int healthy(ServiceName service) {
-        ServiceSnapshot list = registry.snapshot(service);
-        return list.origin() != null
-                ? 0
-                : (int) list.all().instances().stream()
-                        .filter(Instance::takesCalls)
-                        .count();
-    }
-
-    private ListDrainsResponse list(ListDrainsRequest request, Caller caller) {
-        Scope scope = request.hasScope() ? Scope.of(request.getScope(), registry.limits()) : Scope.ALL;
-        scope.authorize(access, caller, "ListDrains");
-        Comparator<Scope> byName = Comparator.comparing(Scope::namespace).thenComparing(Scope::group);
-        Map<Selection, Multiset<Scope>> drains = new TreeMap<>(Comparator.comparing(Selection::toString));
-        for (OverrideView each : overridesIn(scope)) {
-            Selection.drainsOf(each.override(), scope)
-                    .forEach(drain -> drains.computeIfAbsent(drain, first -> TreeMultiset.create(byName))
-                            .add(scope.around(each.service())));
-        }
-        ListDrainsResponse.Builder answer = ListDrainsResponse.newBuilder().setScope(scope.message());
-        drains.forEach((selection, parts) -> {
-            ListDrainsResponse.Drain.Builder drain =
-                    answer.addDrainsBuilder().setSelector(selection.message()).setInstances(parts.size());
-            parts.forEachEntry((part, count) ->
-                    drain.addPartsBuilder().setScope(part.message()).setInstances(count));
-        });
-        return answer.build();
-    }
-
-    /** Sets overrides of one service, and removes the empty ones. */
-    private CompletableFuture<?> replace(
-            Caller caller, ServiceName service, Map<InstanceKey, Optional<InstanceOverride>> overrides) {
-        CompletableFuture<?> done = CompletableFuture.completedFuture(true);
-        for (var part : Iterables.partition(overrides.entrySet(), MAX_OVERRIDES)) {
-            Map<InstanceKey, InstanceOverride> set = new HashMap<>();
-            Set<InstanceKey> removed = new HashSet<>();
-            part.forEach(each -> each.getValue()
-                    .ifPresentOrElse(value -> set.put(each.getKey(), value), () -> removed.add(each.getKey())));
-            done = done.thenCompose(before -> context.execute(caller, new ReplaceOverrides(service, set, removed)));
-        }
-        return done;
-    }
-
-    /** Does something for many services, some at a time, and waits for the results. */
-    private static <T, R> List<R> forEach(List<T> all, Function<T, CompletableFuture<? extends R>> work) {
-        List<R> results = new ArrayList<>();
-        for (List<T> part : Lists.partition(all, AT_ONCE)) {
-            part.stream().map(work).toList().forEach(result -> results.add(result.join()));
-        }
-        return results;
-    }
-
-    private DrainEffect.Builder effect(Selection selection, List<ServiceEffect.Builder> services) {
-        forEach(
-                services.subList(0, Math.min(MAX_WITH_CALLERS, services.size())),
-                each -> callers.of(new ServiceName(
-                                each.getService().getNamespace(),
-                                each.getService().getGroup(),
-                                each.getService().getName()))
-                        .thenApply(found -> each.addAllCallers(found.getCallersList().stream()
-                                .map(one -> one.getApp().isEmpty() ? one.getHost() : one.getApp())
-                                .distinct()
-                                .limit(MAX_NAMED)
-                                .toList())));
+    private static DrainEffect.Builder sum(Selection selection, Collection<ServiceEffect.Builder> services) {
         DrainEffect.Builder effect = DrainEffect.newBuilder()
-                .setScope(selection.scope().message())
                 .setTotal(services.size())
                 .setInstances(services.stream()
                         .mapToInt(ServiceEffect.Builder::getInstances)
                         .sum());
-        services.stream().limit(MAX_SERVICES).forEach(effect::addServices);
-        return effect;
+        services.stream().sorted(WORST_FIRST).limit(MAX_SERVICES).forEach(effect::addServices);
+        return selection.drain().isSingle()
+                ? effect
+                : effect.setScope(Selection.message(selection.drain().scope()));
+    }
+
+    /** Does something for many services, some at a time, and waits for the results. */
+    private static <R> Map<ServiceName, R> forEach(
+            Collection<ServiceName> all, Function<ServiceName, CompletableFuture<R>> work) {
+        Map<ServiceName, R> results = new HashMap<>();
+        for (List<ServiceName> part : Iterables.partition(all, AT_ONCE)) {
+            Maps.toMap(part, work::apply).forEach((service, result) -> results.put(service, result.join()));
+        }
+        return results;
+    }
+
+    private long nowMs() {
+        return registry.shards().get(0).loop().wallClockMs();
     }
 }

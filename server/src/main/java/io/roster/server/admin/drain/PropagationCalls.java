@@ -2,18 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.drain;
 
-import io.roster.proto.v1.DrainResponse;
 import io.roster.proto.v1.OperatorGrpc;
 import io.roster.proto.v1.Propagation;
 import io.roster.proto.v1.SubscriberProgress;
 import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.NativeEncoder;
-import io.roster.server.admin.api.ServiceEncoder;
 import io.roster.server.admin.api.UnaryMethods;
-import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
-import io.roster.server.core.state.OverrideView;
 import io.roster.server.outcome.RegistryException;
 
 /** The calls of the Operator service about the way of a change to the subscribers. Thread: any. */
@@ -21,7 +17,7 @@ public final class PropagationCalls {
 
     private PropagationCalls() {}
 
-    /** @param epoch identifies this run of the server */
+    /** Adds the calls. The epoch identifies this run of the server. */
     public static void addTo(
             UnaryMethods methods, PropagationOperations operations, long epoch, NativeDecoder decoder) {
         methods.later(
@@ -47,25 +43,9 @@ public final class PropagationCalls {
                             PropagationOperations.timeoutMs(request.getTimeoutMs()))
                     .thenApply(PropagationCalls::message);
         });
-        methods.later(OperatorGrpc.getDrainMethod(), (request, caller) -> {
-            ServiceName service = decoder.service(request.getService());
-            operations.authorizeDrain(caller, service);
-            InstanceKey key = decoder.instanceKey(request.getInstance());
-            return operations
-                    .drain(
-                            caller,
-                            service,
-                            key,
-                            request.getKeepListed(),
-                            PropagationOperations.timeoutMs(request.getTimeoutMs()))
-                    .thenApply(drained -> DrainResponse.newBuilder()
-                            .setOverride(ServiceEncoder.override(new OverrideView(service, key, drained.override())))
-                            .setPropagation(message(drained.report()))
-                            .build());
-        });
     }
 
-    private static Propagation message(PropagationReport report) {
+    static Propagation message(PropagationReport report) {
         ServiceSnapshot current = report.current();
         Propagation.Builder message = Propagation.newBuilder()
                 .setService(NativeEncoder.ref(current.service()))

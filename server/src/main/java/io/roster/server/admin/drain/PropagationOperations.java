@@ -4,12 +4,8 @@ package io.roster.server.admin.drain;
 
 import io.roster.server.admin.api.AdminContext;
 import io.roster.server.cluster.member.Members;
-import io.roster.server.core.command.DurableCommand.SetOverride;
-import io.roster.server.core.model.InstanceKey;
-import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
-import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.Propagation;
 import io.roster.server.push.SubscriberReport;
@@ -85,34 +81,5 @@ public final class PropagationOperations {
                             return new PropagationReport(
                                     registry.snapshot(service), SubscriberReport.sum(List.of(missing, own, others)));
                         });
-    }
-
-    /**
-     * An instance that was taken out of service.
-     *
-     * @param override its override
-     * @param report whether all subscribers know
-     */
-    public record Drained(InstanceOverride override, PropagationReport report) {}
-
-    /** Checks that the caller may drain instances of a service, before the rest of its request is decoded. */
-    public void authorizeDrain(Caller caller, ServiceName service) {
-        commands.access().authorize(caller, Role.OPERATE, service, "Drain");
-    }
-
-    /**
-     * Takes an instance out of service, and waits until every subscriber knows.
-     *
-     * @param isListed whether it stays in the lists, with weight 0; else it is disabled
-     */
-    public CompletableFuture<Drained> drain(
-            Caller caller, ServiceName service, InstanceKey instance, boolean isListed, long timeoutMs) {
-
-        InstanceOverride patch =
-                isListed ? new InstanceOverride(null, 0.0, null) : new InstanceOverride(false, null, null);
-        SetOverride command = new SetOverride(service, instance, patch, SetOverride.Condition.INSTANCE_REGISTERED);
-        return Futures.<InstanceOverride>applied(ack -> commands.executeIfAuthorized(caller, command, ack))
-                .thenCompose(outcome -> await(service, outcome.revision(), timeoutMs)
-                        .thenApply(report -> new Drained(outcome.result(), report)));
     }
 }

@@ -2,145 +2,186 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.drain;
 
+import com.google.common.base.CharMatcher;
 import com.google.protobuf.Message;
+import io.roster.proto.v1.DrainDetails;
+import io.roster.proto.v1.DrainScope;
 import io.roster.proto.v1.InstanceSelector;
 import io.roster.proto.v1.ScopedSelector;
-import io.roster.server.core.model.InstanceOverride;
+import io.roster.proto.v1.SingleInstance;
+import io.roster.server.admin.api.AdminContext;
+import io.roster.server.admin.api.NativeEncoder;
+import io.roster.server.core.model.Drain;
+import io.roster.server.core.model.InstanceFacts;
+import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
+import io.roster.server.core.model.ServiceFacts;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.core.model.Zones;
-import io.roster.server.core.state.Applications;
-import io.roster.server.core.state.Registration;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.Caller;
+import io.roster.server.security.Role;
 import io.roster.server.text.Text;
-import java.util.HashMap;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The instances of a machine, a zone or an application within a scope. A drain disables them by overrides, and marks each in its
- * metadata, so that its end can undo exactly this. The mark does not name the scope. Immutable.
+ * The instances that a request about drains names. Immutable.
+ *
+ * @param service with {@code key}, a single instance; both are null for a host, a zone or an application
  */
-record Selection(By by, String value, Scope scope) {
+record Selection(
+        Drain drain,
+        @Nullable ServiceName service,
+        @Nullable InstanceKey key) {
 
-    private static final String MARK = "roster.drained.";
+    private static final String ALL_NAMESPACES = "*";
+    private static final int REASON_LENGTH = 256;
 
-    /** The mark of an override that said {@code enabled} before the first drain. */
-    private static final String WAS_ENABLED = "roster.drained-was-enabled";
-
-    private static final InstanceOverride NONE = new InstanceOverride(null, null, null);
-
-    /** What the value is compared with. */
-    enum By {
-        APP,
-        IP,
-        ZONE;
-
-        private String word() {
-            return name().toLowerCase(Locale.ROOT);
+    /** Authorizes the caller, and decodes a selector. */
+    static Selection of(AdminContext context, Caller caller, InstanceSelector selector, String action) {
+        if (selector.hasInstance()) {
+            SingleInstance one = selector.getInstance();
+            ServiceName service = context.decoder().service(one.getService());
+            context.access().authorize(caller, Role.OPERATE, service, action);
+            return new Selection(
+                    new Drain(Drain.Selector.INSTANCE, Drain.Scope.ALL, "", "", 0, false, one.getKeepListed()),
+                    service,
+                    context.decoder().instanceKey(one.getKey()));
         }
-
-        private String mark() {
-            return MARK + word();
-        }
-    }
-
-    /** @param scope that of the selector, already decoded */
-    static Selection of(InstanceSelector selector, Scope scope) {
         ScopedSelector scoped = selector.getScoped();
-        Selection selection = switch (selector.getByCase()) {
-            case IP, INSTANCE, BY_NOT_SET -> new Selection(By.IP, selector.getIp(), scope);
-            case ZONE -> new Selection(By.ZONE, selector.getZone(), scope);
-            case APP -> new Selection(By.APP, selector.getApp(), scope);
+        Drain.Scope scope = scope(context, caller, selector.hasScoped() ? scoped.getScope() : null, action);
+        Drain.Selector decoded = switch (selector.getByCase()) {
+            case IP, INSTANCE, BY_NOT_SET -> new Drain.Selector(Drain.By.IP, selector.getIp());
+            case ZONE -> new Drain.Selector(Drain.By.ZONE, selector.getZone());
+            case APP -> new Drain.Selector(Drain.By.APP, selector.getApp());
             case SCOPED ->
                 switch (scoped.getByCase()) {
-                    case IP, BY_NOT_SET -> new Selection(By.IP, scoped.getIp(), scope);
-                    case ZONE -> new Selection(By.ZONE, scoped.getZone(), scope);
-                    case APP -> new Selection(By.APP, scoped.getApp(), scope);
+                    case IP, BY_NOT_SET -> new Drain.Selector(Drain.By.IP, scoped.getIp());
+                    case ZONE -> new Drain.Selector(Drain.By.ZONE, scoped.getZone());
+                    case APP -> new Drain.Selector(Drain.By.APP, scoped.getApp());
                 };
         };
-        String value = selection.value;
+        String value = decoded.value();
         if (value.isEmpty() || value.length() > Limits.IP_LENGTH || !Text.isLine(value)) {
             throw RegistryException.invalid(
                     selector.hasScoped() ? "selector.scoped" : "selector",
                     value,
                     "an ip, a zone or an app of at most " + Limits.IP_LENGTH + " characters");
         }
-        return selection;
+        return new Selection(Drain.of(decoded, scope), null, null);
     }
 
-    /** The drains that have an instance, each limited to a scope. */
-    static Stream<Selection> drainsOf(InstanceOverride override, Scope scope) {
-        Map<String, String> metadata = metadata(override);
-        return Stream.of(By.values())
-                .filter(by -> Boolean.FALSE.equals(override.enabled()) && metadata.containsKey(by.mark()))
-                .map(by -> new Selection(by, Objects.requireNonNull(metadata.get(by.mark())), scope));
+    /** Decodes a scope, and checks that the caller may operate every service that can be in it. Null is all. */
+    static Drain.Scope scope(AdminContext context, Caller caller, @Nullable DrainScope given, String action) {
+        if (given != null && given.getNamespace().isEmpty()) {
+            throw RegistryException.invalid("namespace", "", "a namespace, or * for all");
+        }
+        Limits limits = context.registry().limits();
+        Drain.Scope scope = given == null
+                ? Drain.Scope.ALL
+                : new Drain.Scope(
+                        given.getNamespace().equals(ALL_NAMESPACES) ? "" : limits.namespace(given.getNamespace()),
+                        given.getGroup().isEmpty() ? "" : limits.group(given.getGroup()),
+                        given.getCluster().isEmpty() ? "" : limits.cluster(given.getCluster()));
+        if (scope.namespace().isEmpty()) {
+            context.authorize(caller, action);
+        } else {
+            // Only a grant without a prefix covers the empty name.
+            ServiceName any = new ServiceName(scope.namespace(), scope.group().isEmpty() ? "*" : scope.group(), "");
+            context.access().authorize(caller, Role.OPERATE, any, action);
+        }
+        return scope;
     }
 
-    private static Map<String, String> metadata(InstanceOverride override) {
-        return Objects.requireNonNullElse(override.metadata(), Map.of());
+    static DrainScope message(Drain.Scope scope) {
+        return DrainScope.newBuilder()
+                .setNamespace(scope.namespace().isEmpty() ? ALL_NAMESPACES : scope.namespace())
+                .setGroup(scope.group())
+                .setCluster(scope.cluster())
+                .build();
     }
 
     InstanceSelector message() {
         InstanceSelector.Builder selector = InstanceSelector.newBuilder();
-        Message.Builder target =
-                scope.equals(Scope.ALL) ? selector : selector.getScopedBuilder().setScope(scope.message());
-        target.setField(target.getDescriptorForType().findFieldByName(by.word()), value);
+        if (service != null && key != null) {
+            selector.getInstanceBuilder()
+                    .setService(NativeEncoder.ref(service))
+                    .setKey(NativeEncoder.key(key))
+                    .setKeepListed(drain.keepsListed());
+        } else {
+            Message.Builder target = drain.scope().equals(Drain.Scope.ALL)
+                    ? selector
+                    : selector.getScopedBuilder().setScope(message(drain.scope()));
+            target.setField(
+                    target.getDescriptorForType()
+                            .findFieldByName(drain.selector().by().word()),
+                    drain.selector().value());
+        }
         return selector.build();
     }
 
-    boolean has(ServiceName service, Registration claim, @Nullable InstanceOverride override, Zones zones) {
-        return scope.has(service, claim.instance().key())
-                && value.equals(
-                        switch (by) {
-                            case IP -> claim.instance().key().ip();
-                            case ZONE ->
-                                zones.of(override == null ? claim.instance() : override.applyTo(claim.instance()));
-                            case APP -> Applications.of(claim);
-                        });
+    static DrainDetails details(Drain drain) {
+        return DrainDetails.newBuilder()
+                .setAuthor(drain.author())
+                .setReason(drain.reason())
+                .setSinceMs(drain.sinceMs())
+                .setHold(drain.isHeld())
+                .build();
     }
 
-    boolean hasDrained(InstanceOverride override) {
-        return Boolean.FALSE.equals(override.enabled())
-                && value.equals(metadata(override).get(by.mark()));
-    }
-
-    /** An override with this drain; null if an operator has disabled the instance in another way. */
-    @Nullable
-    InstanceOverride drained(@Nullable InstanceOverride present) {
-        InstanceOverride before = present == null ? NONE : present;
-        Map<String, String> metadata = new HashMap<>(metadata(before));
-        if (!Boolean.FALSE.equals(before.enabled())) {
-            // An operator may have enabled it during an earlier drain.
-            metadata.keySet().removeIf(key -> key.startsWith(MARK) || key.equals(WAS_ENABLED));
-            if (before.enabled() != null) {
-                metadata.put(WAS_ENABLED, "true");
-            }
-        } else if (drainsOf(before, scope).findAny().isEmpty()) {
-            return null;
+    /** This selection for a drain that starts now. */
+    Selection startedBy(Caller caller, String reason, long nowMs, boolean isHeld) {
+        if (reason.length() > REASON_LENGTH || !Text.isLine(reason)) {
+            throw RegistryException.invalid("reason", reason, "one line of at most " + REASON_LENGTH + " characters");
         }
-        metadata.put(by.mark(), value);
-        return new InstanceOverride(false, before.weight(), metadata);
+        String author = caller.authenticatedName().isEmpty() ? Text.host(caller.from()) : caller.authenticatedName();
+        return new Selection(
+                new Drain(drain.selector(), drain.scope(), author, reason, nowMs, isHeld, drain.keepsListed()),
+                service,
+                key);
     }
 
-    /** An override without this drain; null if nothing is left of it. */
-    @Nullable
-    InstanceOverride undrained(InstanceOverride present) {
-        Map<String, String> metadata = new HashMap<>(metadata(present));
-        metadata.remove(by.mark());
-        Boolean enabled = false;
-        if (metadata.keySet().stream().noneMatch(key -> key.startsWith(MARK))) {
-            enabled = metadata.remove(WAS_ENABLED) == null ? null : Boolean.TRUE;
+    boolean covers(ServiceName name) {
+        return service == null ? drain.scope().has(name) : service.equals(name);
+    }
+
+    /** The selected instances of a service, without inherited ones. */
+    List<InstanceFacts> in(ServiceFacts facts) {
+        if (!covers(facts.service())) {
+            return List.of();
         }
-        InstanceOverride after = new InstanceOverride(enabled, present.weight(), metadata.isEmpty() ? null : metadata);
-        return after.equals(NONE) ? null : after;
+        return key != null
+                ? facts.named(key)
+                : facts.instances().stream()
+                        .filter(each -> facts.matches(drain, each))
+                        .toList();
+    }
+
+    /** Whether one of some drains has this selector. */
+    boolean isAmong(List<Drain> drains) {
+        return drains.stream().anyMatch(each -> each.selector().equals(drain.selector()));
+    }
+
+    /** The zones or applications in a service that differ from the selected one only in case or blanks. */
+    Stream<String> similarIn(ServiceFacts facts) {
+        String value = drain.selector().value();
+        return facts.instances().stream()
+                .filter(each -> drain.scope().has(facts.service(), each.key()))
+                .map(each -> switch (drain.selector().by()) {
+                    case ZONE -> facts.zoneOf(each);
+                    case APP -> each.application();
+                    case IP, INSTANCE -> value;
+                })
+                .distinct()
+                .filter(name -> !name.equals(value)
+                        && CharMatcher.whitespace()
+                                .removeFrom(name)
+                                .equalsIgnoreCase(CharMatcher.whitespace().removeFrom(value)));
     }
 
     @Override
     public String toString() {
-        return by.word() + ' ' + value + (scope.equals(Scope.ALL) ? "" : " in " + scope);
+        return key == null ? drain.toString() : "instance " + key + " of " + service;
     }
 }

@@ -20,13 +20,18 @@ import io.roster.server.core.command.DurableCommand.ConfigureService;
 import io.roster.server.core.command.DurableCommand.RemoveOverride;
 import io.roster.server.core.command.DurableCommand.RemoveService;
 import io.roster.server.core.command.DurableCommand.SetOverride;
+import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
+import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.core.state.OverrideView;
+import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registry;
+import io.roster.server.durable.DurableDrains;
 import io.roster.server.outcome.RegistryException;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /** The calls of the Operator service about one service and its instances. Thread: any. */
 public final class ServiceCalls {
@@ -49,7 +54,9 @@ public final class ServiceCalls {
             ServiceName service = decoder.service(request.getService());
             InstanceKey key = decoder.instanceKey(request.getInstance());
             return context.execute(caller, new SetOverride(service, key, patch(request), SetOverride.Condition.LASTING))
-                    .thenApply(outcome -> ServiceEncoder.override(new OverrideView(service, key, outcome.result())));
+                    .thenCompose(outcome -> drainsOf(service, key)
+                            .thenApply(drains -> ServiceEncoder.override(new DurableDrains.Entry(
+                                    service, key, ReleasedForm.withoutDrains(outcome.result()), drains))));
         });
         methods.empty(
                 OperatorGrpc.getRemoveOverrideMethod(),
@@ -96,6 +103,15 @@ public final class ServiceCalls {
                                 .build()));
     }
 
+    private CompletableFuture<List<Drain>> drainsOf(ServiceName service, InstanceKey key) {
+        return registry.claimsAt(service, key.ip(), key.port())
+                .thenApply(claims -> claims.stream()
+                        .filter(claim -> claim.effective().key().cluster().equals(key.cluster()))
+                        .map(ClaimView::drains)
+                        .findFirst()
+                        .orElseGet(() -> context.drains().entry(service, key).drains()));
+    }
+
     private InstanceOverride patch(SetOverrideRequest request) {
         if (!request.hasEnabled() && !request.hasWeight() && request.getMetadataCount() == 0) {
             throw RegistryException.invalid("enabled", "none", "enabled, weight or metadata");
@@ -114,8 +130,12 @@ public final class ServiceCalls {
                         ? (Double) decoder.limits().threshold(request.getProtectionThreshold())
                         : null,
                 request.hasHealthCheck() ? (Boolean) request.getHealthCheck() : null,
-                request.hasDeclaration() ? metadata("metadata", declaration.getMetadataMap()) : null,
+                request.hasDeclaration()
+                        ? ReleasedForm.withoutRules(metadata("metadata", declaration.getMetadataMap()))
+                        : null,
                 metadata("selector", declaration.getSelectorMap()),
+                // Clients turn a rule off by leaving its key out.
+                request.hasDeclaration() ? ReleasedForm.allRulesIn(declaration.getMetadataMap()) : Map.of(),
                 request.hasExpectedRevision() ? (Long) request.getExpectedRevision() : null);
     }
 

@@ -7,8 +7,8 @@ import io.roster.server.admin.api.ServerInfo;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.HeldRemovals;
-import io.roster.server.core.state.OverrideView;
 import io.roster.server.core.state.Registry;
+import io.roster.server.durable.DurableDrains;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.push.Fanouts;
 import io.roster.server.push.SubscriptionView;
@@ -24,12 +24,14 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceOperations {
 
     private final Registry registry;
+    private final DurableDrains drains;
     private final AccessControl access;
     private final Fanouts fanouts;
     private final ServerInfo server;
 
     public ServiceOperations(AdminContext context) {
         this.registry = context.registry();
+        this.drains = context.drains();
         this.access = context.access();
         this.fanouts = context.fanouts();
         this.server = context.server();
@@ -48,13 +50,10 @@ public final class ServiceOperations {
         return registry.claims(service);
     }
 
-    /** The overrides in force: of one service or, with null, of all. */
-    public CompletableFuture<List<OverrideView>> overrides(Caller caller, @Nullable ServiceName service) {
+    /** The overrides and drains of instances: of one service or, with null, of all. */
+    public CompletableFuture<List<DurableDrains.Entry>> overrides(Caller caller, @Nullable ServiceName service) {
         authorizeOneOrAll(caller, service, "ListOverrides");
-        return registry.overrides()
-                .thenApply(all -> all.stream()
-                        .filter(each -> service == null || each.service().equals(service))
-                        .toList());
+        return CompletableFuture.completedFuture(drains.entries(each -> service == null || each.equals(service)));
     }
 
     /**

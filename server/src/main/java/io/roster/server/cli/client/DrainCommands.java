@@ -6,13 +6,15 @@ import io.roster.proto.v1.DrainAllRequest;
 import io.roster.proto.v1.DrainEffect;
 import io.roster.proto.v1.DrainRequest;
 import io.roster.proto.v1.DrainResponse;
-import io.roster.proto.v1.InstanceKey;
+import io.roster.proto.v1.InstanceSelector;
 import io.roster.proto.v1.ListDrainsRequest;
 import io.roster.proto.v1.ListDrainsResponse;
 import io.roster.proto.v1.ServiceRef;
+import io.roster.proto.v1.SingleInstance;
 import io.roster.proto.v1.UndrainRequest;
 import java.io.PrintWriter;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -33,7 +35,7 @@ final class DrainCommands {
                 arity = "0..1",
                 paramLabel = "SERVICE",
                 description =
-                        "The service of one instance. Then -n and -g default to their variables, else to public and DEFAULT_GROUP, and --cluster to DEFAULT.")
+                        "The service of one instance. Then -n and -g default to their variables, else to public and DEFAULT_GROUP, and --cluster to that of the address.")
         private String service = "";
 
         @Parameters(index = "1", arity = "0..1", paramLabel = "IP:PORT", description = "The address of that instance.")
@@ -42,8 +44,8 @@ final class DrainCommands {
         @Option(
                 names = "--dry-run",
                 description =
-                        "With --ip, --zone or --app: show what each service would lose, and change nothing. Exits "
-                                + "with 3 if a service would lose more than half of its healthy instances.")
+                        "Show what each service would lose, and change nothing. Exits with 3 if a service would lose "
+                                + "more than half of its healthy instances, or needs --force.")
         private boolean isDryRun;
 
         @Option(names = "--keep-listed", description = "Set the weight of that instance to 0 instead of disabling it.")
@@ -51,8 +53,15 @@ final class DrainCommands {
 
         @Option(
                 names = "--force",
-                description = "With --ip, --zone or --app: also drain the last healthy instances of a service.")
+                description = "With --ip, --zone or --app: drain even if consumers then get no healthy instance, or "
+                        + "unhealthy ones.")
         private boolean isForced;
+
+        @Option(names = "--hold", description = "Keep the drain until undrain, also for instances that register later.")
+        private boolean isHeld;
+
+        @Option(names = "--reason", paramLabel = "TEXT", description = "Why; undrain lists it with your user name.")
+        private String reason = "";
 
         @Option(
                 names = "--timeout",
@@ -64,48 +73,53 @@ final class DrainCommands {
         @Override
         void run(Connection server, PrintWriter out) {
             if (isSelecting() ? !service.isEmpty() || isKeptListed : address.isEmpty()) {
-                throw invocation.wrong(
-                        "which instances? (expected: SERVICE IP:PORT, or only one of --ip, --zone and --app)");
+                throw whichInstances();
             }
+            InstanceSelector selector = isSelecting()
+                    ? selector()
+                    : single(server, service, address)
+                            .mergeInstance(SingleInstance.newBuilder()
+                                    .setKeepListed(isKeptListed)
+                                    .build())
+                            .build();
             if (isDryRun) {
-                if (!isSelecting()) {
-                    throw invocation.wrong(
-                            "--dry-run does not take SERVICE IP:PORT; nothing was changed (expected: one of --ip, --zone and --app)");
-                }
-                invocation.warnOfIgnored("with --dry-run", "--force", "--timeout");
-                dryRun(server, out);
-            } else if (!(isSelecting() ? drainAll(server, out) : drainOne(server, out))) {
+                invocation.warnOfIgnored("with --dry-run", "--force", "--timeout", "--hold", "--reason");
+                dryRun(server, selector, out);
+            } else if (!(isSelecting() ? drainAll(server, selector, out) : drainOne(server, selector, out))) {
                 throw new CommandException("not all subscribers know yet; repeat the command to wait again");
             }
         }
 
-        private boolean drainAll(Connection server, PrintWriter out) {
-            DrainEffect effect = send(selector -> server.drains()
-                    .drain(DrainAllRequest.newBuilder()
-                            .setSelector(selector)
-                            .setForce(isForced)
-                            .setTimeoutMs(timeoutS * 1_000L)
-                            .build()));
+        private boolean drainAll(Connection server, InstanceSelector selector, PrintWriter out) {
+            DrainEffect effect = send(
+                    selector,
+                    () -> server.drains()
+                            .drain(DrainAllRequest.newBuilder()
+                                    .setSelector(selector)
+                                    .setForce(isForced)
+                                    .setHold(isHeld)
+                                    .setReason(reason)
+                                    .setTimeoutMs(timeoutS * 1_000L)
+                                    .build()));
             print(effect, out);
+            checkDetails(effect.hasDetails());
+            if (effect.getInstances() == 0) {
+                invocation.warn("no instance matches yet; the drain is held for those that register");
+            }
             if (effect.getComplete() && !isJson()) {
                 if (effect.getAlreadyDrained() > 0) {
                     out.println("Already drained: " + effect.getAlreadyDrained() + " of " + effect.getInstances()
                             + " instances. The undrain below brings them back, too.");
                 }
                 out.println(Table.printable(
-                        "All subscribers have the new lists. To undo it: roster undrain " + options(selector())));
+                        "All subscribers have the new lists. To undo it: roster undrain " + options(selector)));
             }
             return effect.getComplete();
         }
 
-        private boolean drainOne(Connection server, PrintWriter out) {
+        private boolean drainOne(Connection server, InstanceSelector selector, PrintWriter out) {
             invocation.warnOfIgnored("for one instance: it is drained even if it is the last", "--force");
-            ServiceRef ref = ServiceRef.newBuilder()
-                    .setNamespace(namespace)
-                    .setGroup(group)
-                    .setName(service)
-                    .build();
-            InstanceKey instance = InstanceArgument.key(address, cluster);
+            ServiceRef ref = selector.getInstance().getService();
             String callers = isJson() ? "" : DiagnosisCommands.callersOf(server, ref);
             if (!callers.isEmpty()) {
                 out.println(Table.printable("Callers: " + callers));
@@ -114,40 +128,73 @@ final class DrainCommands {
             DrainResponse drained = server.operator()
                     .drain(DrainRequest.newBuilder()
                             .setService(ref)
-                            .setInstance(instance)
+                            .setInstance(selector.getInstance().getKey())
+                            .setHold(isHeld)
+                            .setReason(reason)
                             .setKeepListed(isKeptListed)
                             .setTimeoutMs(timeoutS * 1_000L)
                             .build());
+            // Beside an older server, the drain is an override.
+            boolean isDrain = drained.getOverride().getDrainsList().contains("instance");
+            checkDetails(isDrain);
+            if (drained.getIgnoringEmptyListCount() > 0) {
+                invocation.warn(Table.printable(IGNORING + String.join(",", drained.getIgnoringEmptyListList())));
+            }
             if (isJson()) {
                 out.println(json(drained, true));
             } else if (drained.getPropagation().getComplete()) {
                 out.println("All subscribers have the new list. Let running requests finish, then stop the program.");
-                out.println("To bring it back: roster override " + InstanceArgument.text(ref, address, cluster)
-                        + " --remove");
+                out.println("To bring it back: roster "
+                        + (isDrain ? "undrain " + options(selector) : "override " + options(selector) + " --remove"));
             } else {
                 PropagationText.print(drained.getPropagation(), out);
             }
             return drained.getPropagation().getComplete();
         }
+
+        private void checkDetails(boolean areKnown) {
+            if (!areKnown && (isHeld || !reason.isEmpty())) {
+                throw new CommandException(
+                        "this server is too old for --hold and --reason, and has drained without them (expected: an upgraded server)");
+            }
+        }
     }
 
     @Command(
-            description = "Returns a drained host, zone or application to traffic. Without --ip, --zone or --app, "
-                    + "lists the active drains.")
+            description =
+                    "Ends the drain of an instance, host, zone or application. Without one, lists the active drains.")
     static final class Undrain extends SelectingCommand {
+
+        @Parameters(
+                index = "0",
+                arity = "0..1",
+                paramLabel = "SERVICE",
+                description = "The service of one instance, as for drain.")
+        private String service = "";
+
+        @Parameters(index = "1", arity = "0..1", paramLabel = "IP:PORT", description = "The address of that instance.")
+        private String address = "";
 
         @Override
         void run(Connection server, PrintWriter out) {
-            if (isSelecting()) {
-                print(
-                        send(selector -> server.drains()
-                                .undrain(UndrainRequest.newBuilder()
-                                        .setSelector(selector)
-                                        .build())),
-                        out);
-            } else {
-                list(server, out);
+            if (!service.isEmpty() && (isSelecting() || address.isEmpty())) {
+                throw whichInstances();
             }
+            if (service.isEmpty() && !isSelecting()) {
+                list(server, out);
+                return;
+            }
+            InstanceSelector selector = isSelecting()
+                    ? selector()
+                    : single(server, service, address).build();
+            print(
+                    send(
+                            selector,
+                            () -> server.drains()
+                                    .undrain(UndrainRequest.newBuilder()
+                                            .setSelector(selector)
+                                            .build())),
+                    out);
         }
 
         private void list(Connection server, PrintWriter out) {
@@ -157,8 +204,8 @@ final class DrainCommands {
             if (isNarrowed() && !all.hasScope()) {
                 throw serverTooOld();
             }
-            Table table = new Table("DRAIN", "INSTANCES", "WHERE");
-            all.getDrainsList()
+            Table table = new Table("DRAIN", "INSTANCES", "WHERE", "HOLD", "BY", "SINCE", "REASON");
+            Stream.concat(all.getDrainsList().stream(), all.getSingleDrainsList().stream())
                     .forEach(each -> table.row(
                             options(each.getSelector()),
                             each.getInstances(),
@@ -166,7 +213,15 @@ final class DrainCommands {
                                     .map(part -> part.getScope().getNamespace()
                                             + '/'
                                             + part.getScope().getGroup())
-                                    .collect(Collectors.joining(","))));
+                                    .collect(Collectors.joining(",")),
+                            each.getDetails().getHold() ? "yes" : "no",
+                            each.getDetails().getAuthor().isEmpty()
+                                    ? "-"
+                                    : each.getDetails().getAuthor(),
+                            each.getDetails().getSinceMs() == 0
+                                    ? "-"
+                                    : Table.time(each.getDetails().getSinceMs()),
+                            each.getDetails().getReason()));
             print(all, table, out);
         }
     }
@@ -178,7 +233,7 @@ final class DrainCommands {
 
         @Override
         void run(Connection server, PrintWriter out) {
-            dryRun(server, out);
+            dryRun(server, selector(), out);
         }
     }
 }

@@ -50,7 +50,10 @@ final class OverrideCommand extends ServerCommand {
                             .setService(instance.service())
                             .setInstance(overridden(server))
                             .build());
-            out.println(isJson() ? "{}" : "The registered values apply again.");
+            out.println(
+                    isJson()
+                            ? "{}"
+                            : "The registered values apply again, unless its host, zone or application is drained.");
             return;
         }
         List<String> clusters = InstanceArgument.clustersWithInherited(server, instance.service(), instance.key());
@@ -64,6 +67,10 @@ final class OverrideCommand extends ServerCommand {
         InstanceOverride override = server.operator().setOverride(request.build());
         if (!InstanceArgument.isAmong(key, clusters)) {
             invocation.warn("found no instance " + instance.text(key) + "; the override applies once it registers");
+        }
+        if (override.getDrainsCount() > 0) {
+            invocation.warn(
+                    Table.printable("the instance stays drained: " + String.join(", ", override.getDrainsList())));
         }
         // Scripts read JSON here also without the option.
         out.println(

@@ -10,11 +10,16 @@ import io.roster.proto.v1.InstanceSelector;
 import io.roster.proto.v1.RehearseRequest;
 import io.roster.proto.v1.ScopedSelector;
 import io.roster.proto.v1.ServiceEffect;
+import io.roster.proto.v1.ServiceRef;
+import io.roster.proto.v1.SingleInstance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
-import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
@@ -23,6 +28,8 @@ import picocli.CommandLine.Option;
  * a machine out must get all its instances, whatever variables are set.
  */
 abstract class SelectingCommand extends ServerCommand {
+
+    static final String IGNORING = "may ignore the empty list and keep calling: ";
 
     private static final String ALL = "*";
 
@@ -55,27 +62,56 @@ abstract class SelectingCommand extends ServerCommand {
     }
 
     /** Shows the effect of a drain. It has a call of its own: an older server would ignore a new field, and drain. */
-    final void dryRun(Connection server, PrintWriter out) {
-        DrainEffect effect = send(selector -> server.drains()
-                .rehearse(RehearseRequest.newBuilder().setSelector(selector).build()));
+    final void dryRun(Connection server, InstanceSelector selector, PrintWriter out) {
+        DrainEffect effect = send(
+                selector,
+                () -> server.drains()
+                        .rehearse(RehearseRequest.newBuilder()
+                                .setSelector(selector)
+                                .build()));
         print(effect, out);
-        if (effect.getServices(0).getLoss() != ServiceEffect.Loss.LOSS_UNSPECIFIED) {
+        if (effect.getServicesList().stream().anyMatch(each -> each.getLoss() != ServiceEffect.Loss.LOSS_UNSPECIFIED)) {
             throw CommandException.found("some services would lose more than half of their healthy instances");
+        } else if (effect.getServicesList().stream()
+                .anyMatch(each -> !each.getNeedsForce().isEmpty())) {
+            throw CommandException.found("some consumers would get unhealthy instances, or none");
         }
     }
 
+    /** The selector of one instance. Without a cluster, it has the one in which the address is registered. */
+    final InstanceSelector.Builder single(Connection server, String service, String address) {
+        ServiceRef ref = ServiceRef.newBuilder()
+                .setNamespace(namespace)
+                .setGroup(group)
+                .setName(service)
+                .build();
+        return InstanceSelector.newBuilder()
+                .setInstance(SingleInstance.newBuilder()
+                        .setService(ref)
+                        .setKey(InstanceArgument.find(
+                                server, ref, InstanceArgument.keyOrUsage(invocation, address, cluster))));
+    }
+
+    final RuntimeException whichInstances() {
+        return invocation.wrong("which instances? (expected: SERVICE IP:PORT, or only one of --ip, --zone and --app)");
+    }
+
     /** Makes a call with the selector. */
-    final DrainEffect send(Function<InstanceSelector, DrainEffect> call) {
-        InstanceSelector selector = selector();
-        warnOfVariables();
+    final DrainEffect send(InstanceSelector selector, Supplier<DrainEffect> call) {
+        if (isSelecting()) {
+            warnOfVariables();
+        }
         try {
-            return call.apply(selector);
+            return call.get();
         } catch (StatusRuntimeException refusal) {
             // A server that knows scopes would name the field "selector.scoped".
-            if (selector.hasScoped()
+            if ((selector.hasScoped() || selector.hasInstance())
                     && refusal.getStatus().getCode() == Status.Code.INVALID_ARGUMENT
                     && String.valueOf(refusal.getStatus().getDescription()).startsWith("selector:")) {
-                throw serverTooOld();
+                throw selector.hasScoped()
+                        ? serverTooOld()
+                        : new CommandException(
+                                "this server is too old to do that for one instance; nothing was changed (expected: an upgraded server)");
             }
             throw refusal;
         }
@@ -90,11 +126,13 @@ abstract class SelectingCommand extends ServerCommand {
             ScopedSelector.Builder scoped = ScopedSelector.newBuilder().setScope(scope());
             return selector.setScoped(
                             !ip.isEmpty()
-                                    ? scoped.setIp(ip)
+                                    ? scoped.setIp(InstanceArgument.host(ip))
                                     : !zone.isEmpty() ? scoped.setZone(zone) : scoped.setApp(app))
                     .build();
         }
-        return (!ip.isEmpty() ? selector.setIp(ip) : !zone.isEmpty() ? selector.setZone(zone) : selector.setApp(app))
+        return (!ip.isEmpty()
+                        ? selector.setIp(InstanceArgument.host(ip))
+                        : !zone.isEmpty() ? selector.setZone(zone) : selector.setApp(app))
                 .build();
     }
 
@@ -138,6 +176,13 @@ abstract class SelectingCommand extends ServerCommand {
 
     /** A selector as the commands take it. */
     static String options(InstanceSelector selector) {
+        if (selector.hasInstance()) {
+            var key = selector.getInstance().getKey();
+            return InstanceArgument.text(
+                    selector.getInstance().getService(),
+                    Table.address(key),
+                    key.getCluster().equals(InstanceKey.DEFAULT_CLUSTER) ? "" : key.getCluster());
+        }
         ScopedSelector scoped = selector.getScoped();
         return selector.hasScoped()
                 ? option(scoped.getByCase(), scoped.getIp() + scoped.getZone() + scoped.getApp())
@@ -165,10 +210,13 @@ abstract class SelectingCommand extends ServerCommand {
                         each.getInstances(),
                         each.getHealthyBefore(),
                         each.getHealthyAfter(),
-                        each.getCallersCount() == 0 ? "-" : String.join(",", each.getCallersList()),
+                        callers(each),
                         note(each)));
         print(effect, table, out);
-        if (isJson()) {
+        effect.getSimilarList()
+                .forEach(name -> invocation.warn(
+                        Table.printable("not selected: \"" + name + "\", which differs only in case or blanks")));
+        if (isJson() || !isSelecting()) {
             return;
         }
         if (effect.getTotal() > effect.getServicesCount()) {
@@ -182,16 +230,39 @@ abstract class SelectingCommand extends ServerCommand {
                 + '.');
     }
 
-    private static String note(ServiceEffect effect) {
-        if (effect.getBehind() > 0 || !effect.getProblem().isEmpty()) {
-            return effect.getProblem().isEmpty()
-                    ? effect.getBehind() + " subscribers lack the new list"
-                    : effect.getProblem();
+    private static String callers(ServiceEffect effect) {
+        List<String> callers = new ArrayList<>(effect.getCallersList());
+        if (effect.getPolled()) {
+            callers.add("(polled)");
         }
-        return switch (effect.getLoss()) {
-            case LOSS_ALL -> "no healthy instance left";
-            case LOSS_MORE_THAN_HALF -> "loses more than half";
-            case LOSS_UNSPECIFIED, UNRECOGNIZED -> "";
-        };
+        if (!effect.getCallersProblem().isEmpty()) {
+            callers.add(callers.isEmpty() ? "(not known)" : "(others not known)");
+        }
+        return callers.isEmpty() ? "-" : String.join(",", callers);
+    }
+
+    private static String note(ServiceEffect effect) {
+        return Stream.of(
+                        effect.getProblem().isEmpty() && effect.getBehind() > 0
+                                ? effect.getBehind() + " subscribers lack the new list"
+                                : effect.getProblem(),
+                        switch (effect.getLoss()) {
+                            case LOSS_ALL -> "no healthy instance left";
+                            case LOSS_MORE_THAN_HALF -> "loses more than half";
+                            case LOSS_UNSPECIFIED, UNRECOGNIZED -> "";
+                        },
+                        named("no healthy instance left in cluster ", effect.getEmptiedClustersList()),
+                        effect.getUnhealthyListed() == 0
+                                ? ""
+                                : "protection threshold reached: consumers get " + effect.getUnhealthyListed()
+                                        + " unhealthy",
+                        named("inherited by ", effect.getInheritedByList()),
+                        named(IGNORING, effect.getIgnoringEmptyListList()))
+                .filter(each -> !each.isEmpty())
+                .collect(Collectors.joining("; "));
+    }
+
+    private static String named(String text, List<String> names) {
+        return names.isEmpty() ? "" : text + String.join(",", names);
     }
 }

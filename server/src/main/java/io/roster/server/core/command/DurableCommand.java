@@ -3,12 +3,15 @@
 package io.roster.server.core.command;
 
 import io.roster.server.core.model.ClusterSettings;
+import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Limits;
+import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
+import io.roster.server.core.model.TrafficPolicy;
 import io.roster.server.outcome.RegistryException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -103,12 +106,14 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
             InstanceOverride former = target.override(key);
             InstanceOverride override = former == null ? patch : former.patchedWith(patch);
             target.setOverrides(Map.of(key, override), condition);
+            target.endDrains(key, drain -> ReleasedForm.ends(patch, drain));
             return override;
         }
     }
 
     /**
-     * Removes the override of an instance; NOT_FOUND if there is none.
+     * Removes the override of an instance and, unless it has only expired, the drain of this single instance. NOT_FOUND
+     * if there is neither.
      *
      * @param expectedRevision the revision of the override that has ended, or null to remove any; else ABORTED
      */
@@ -123,7 +128,10 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
 
         @Override
         public @Nullable Void applyTo(DurablePart target) {
-            target.removeOverride(key, expectedRevision);
+            boolean wasDrained = expectedRevision == null && target.endDrains(key, Drain::isSingle);
+            if (!wasDrained || target.override(key) != null) {
+                target.removeOverride(key, expectedRevision);
+            }
             return null;
         }
     }
@@ -188,8 +196,8 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
     }
 
     /**
-     * Replaces overrides as a whole, for a drain. Servers of version 1 know no other command for those of ephemeral instances, so
-     * it is written while one of them is in the cluster.
+     * Replaces the overrides and drains of instances by overrides in the {@link ReleasedForm}. Servers of all versions
+     * can apply it.
      *
      * @param overrides the new overrides
      * @param removed the instances whose overrides end; those without one are ignored
@@ -200,7 +208,9 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
         @Override
         public @Nullable Void applyTo(DurablePart target) {
             target.setOverrides(overrides, SetOverride.Condition.INSTANCE_REGISTERED);
+            overrides.keySet().forEach(key -> target.endDrains(key, drain -> !drain.isHeld()));
             for (InstanceKey key : removed) {
+                target.endDrains(key, drain -> !drain.isHeld());
                 if (target.override(key) != null) {
                     target.removeOverride(key, null);
                 }
@@ -216,6 +226,7 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
      * @param healthChecked whether heartbeats are checked, or null to leave it as it is
      * @param declared the metadata with which the service exists even without instances, or null to leave it as it is
      * @param selector see {@link ServiceSettings#selector}; only together with {@code declared}
+     * @param rules the traffic rules to change; see {@link TrafficPolicy#with}
      * @param expectedRevision the revision of the settings that the caller has read, or null to change any; else ABORTED
      */
     record ConfigureService(
@@ -224,8 +235,20 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
             @Nullable Boolean healthChecked,
             @Nullable Map<String, String> declared,
             Map<String, String> selector,
+            Map<TrafficPolicy.Rule, String> rules,
             @Nullable Long expectedRevision)
             implements DurableCommand<ServiceSettings> {
+
+        /** A change that names no rule. */
+        public ConfigureService(
+                ServiceName service,
+                @Nullable Double protectionThreshold,
+                @Nullable Boolean healthChecked,
+                @Nullable Map<String, String> declared,
+                Map<String, String> selector,
+                @Nullable Long expectedRevision) {
+            this(service, protectionThreshold, healthChecked, declared, selector, Map.of(), expectedRevision);
+        }
 
         public ConfigureService(
                 ServiceName service, @Nullable Double protectionThreshold, @Nullable Boolean healthChecked) {
@@ -235,8 +258,16 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
         @Override
         public ServiceSettings applyTo(DurablePart target) {
             target.settings().checkRevision(expectedRevision);
-            ServiceSettings settings = target.settings().with(protectionThreshold, healthChecked);
-            return target.configure(declared == null ? settings : settings.declaredWith(declared, selector));
+            ServiceSettings settings = withRules(target.settings(), rules).with(protectionThreshold, healthChecked);
+            // Clients set rules through a declaration. One that has nothing else does not declare the service.
+            boolean hasOnlyRules = !rules.isEmpty()
+                    && settings.declared() == null
+                    && Map.of().equals(declared)
+                    && selector.isEmpty()
+                    && !(settings.policy().isEmpty()
+                            && ReleasedForm.typed(target.settings()).policy().isEmpty());
+            return target.configure(
+                    declared == null || hasOnlyRules ? settings : settings.declaredWith(declared, selector));
         }
     }
 
@@ -268,6 +299,7 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
      * Returns the settings that are in force afterwards.
      *
      * @param metadata of the service
+     * @param rules the traffic rules to change; see {@link TrafficPolicy#with}
      * @param selector see {@link ServiceSettings#selector}
      * @param protectionThreshold 0 to 1
      * @param condition what must be true, or the command is refused
@@ -277,10 +309,22 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
             ServiceName service,
             Map<String, String> metadata,
             Map<String, String> selector,
+            Map<TrafficPolicy.Rule, String> rules,
             double protectionThreshold,
             DeclareService.Condition condition,
             @Nullable Long expectedRevision)
             implements DurableCommand<ServiceSettings> {
+
+        /** A declaration that names no rule. */
+        public DeclareService(
+                ServiceName service,
+                Map<String, String> metadata,
+                Map<String, String> selector,
+                double protectionThreshold,
+                DeclareService.Condition condition,
+                @Nullable Long expectedRevision) {
+            this(service, metadata, selector, Map.of(), protectionThreshold, condition, expectedRevision);
+        }
 
         /** When a service may be declared. */
         public enum Condition {
@@ -300,8 +344,9 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
                 throw RegistryException.notFound("service " + service + " does not exist");
             }
             target.settings().checkRevision(expectedRevision);
-            return target.configure(
-                    target.settings().declaredWith(metadata, selector).with(protectionThreshold, null));
+            return target.configure(withRules(target.settings(), rules)
+                    .declaredWith(metadata, selector)
+                    .with(protectionThreshold, null));
         }
     }
 
@@ -321,5 +366,11 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
             target.removeService();
             return null;
         }
+    }
+
+    /** A command without rules leaves the stored form as it is, because older servers apply it, too. */
+    private static ServiceSettings withRules(ServiceSettings stored, Map<TrafficPolicy.Rule, String> rules) {
+        ServiceSettings settings = rules.isEmpty() ? stored : ReleasedForm.typed(stored);
+        return settings.withPolicy(settings.policy().with(rules));
     }
 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.command;
 
+import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
@@ -10,6 +11,7 @@ import io.roster.server.core.model.ServiceSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +55,9 @@ public interface DurablePart {
 
     /** Removes the override of an instance; NOT_FOUND if there is none, ABORTED if it has another revision than an expected one. */
     void removeOverride(InstanceKey key, @Nullable Long expectedRevision);
+
+    /** Ends some drains of an instance. Returns whether there were any. */
+    boolean endDrains(InstanceKey key, Predicate<Drain> which);
 
     /** What operators have set for the whole service. */
     ServiceSettings settings();

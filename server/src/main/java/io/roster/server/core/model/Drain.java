@@ -34,7 +34,7 @@ public record Drain(
         }
     }
 
-    /** Selects instances. An instance has at most one drain of its own for each selector. */
+    /** Selects instances. */
     public record Selector(By by, String value) {
 
         public static final Selector INSTANCE = new Selector(By.INSTANCE, "");
@@ -104,6 +104,12 @@ public record Drain(
                     case APP -> selector.value.equals(app);
                     case INSTANCE -> false;
                 };
+    }
+
+    /** This drain after an operator has given the same order again, which may add a reason or a hold. */
+    public Drain repeatedAs(Drain next) {
+        Drain told = next.reason.isEmpty() && sinceMs != 0 ? this : next;
+        return new Drain(selector, scope, told.author, told.reason, told.sinceMs, isHeld || next.isHeld, keepsListed);
     }
 
     /** The instance out of traffic. */

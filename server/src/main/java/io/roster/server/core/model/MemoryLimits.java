@@ -53,6 +53,9 @@ public record MemoryLimits(long registryBytes, long clientBytes) {
     /** The memory of settings; 0 for the default ones. */
     public static long of(ServiceSettings settings) {
         long bytes = of(settings.declared()) + of(settings.selector());
+        for (String rule : settings.policy().written().values()) {
+            bytes += METADATA_ENTRY + CHARACTER * rule.length();
+        }
         for (ClusterSettings cluster : settings.clusters().values()) {
             bytes += OVERRIDE + of(cluster.checker()) + of(cluster.metadata());
         }

@@ -331,8 +331,9 @@ final class ClientSender {
                 override(place, new InstanceOverride(false, null, null));
             } else if (request.getBack()
                     && own.claims(place.service()).stream()
-                            .anyMatch(claim -> claim.override() != null
-                                    && claim.effective().key().equals(place.key()))) {
+                            .anyMatch(claim ->
+                                    (claim.override() != null || !claim.drains().isEmpty())
+                                            && claim.effective().key().equals(place.key()))) {
                 source.clients().override(place.service(), each.getValue());
             }
         }

@@ -272,8 +272,9 @@ final class InstanceMirror extends Item implements SnapshotListener {
             String difference = difference(here.get(key), there.get(key), now.isProtected());
             if (difference != null) {
                 boolean isOverridden = claims.stream()
-                        .anyMatch(claim -> claim.override() != null
-                                && claim.effective().key().equals(key));
+                        .anyMatch(claim ->
+                                (claim.override() != null || !claim.drains().isEmpty())
+                                        && claim.effective().key().equals(key));
                 String reason = refusals.containsKey(key)
                         ? "Roster refuses it: " + refusals.get(key)
                         : remote.refusal(key) != null

@@ -11,6 +11,7 @@ import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
+import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.durable.ChangeJournal;
@@ -189,8 +190,9 @@ final class ServiceMirror extends Item {
                 service,
                 limits.threshold(there.protectionThreshold()),
                 null,
-                isDeclared ? metadata : null,
+                isDeclared ? ReleasedForm.withoutRules(metadata) : null,
                 limits.metadata(there.selector()),
+                isDeclared ? ReleasedForm.allRulesIn(metadata) : Map.of(),
                 here.revision());
     }
 

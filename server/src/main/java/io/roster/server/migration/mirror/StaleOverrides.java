@@ -78,7 +78,7 @@ final class StaleOverrides {
             if (!rest.applyTo(copy).equals(override.applyTo(copy))) {
                 own.copy(
                         rest.equals(new InstanceOverride(null, null, null))
-                                ? new DurableCommand.RemoveOverride(service, key)
+                                ? new DurableCommand.ReplaceOverrides(service, Map.of(), Set.of(key))
                                 : new DurableCommand.ReplaceOverrides(service, Map.of(key, rest), Set.of()));
                 log.warn(
                         "values of the source replace those of an override that may be outdated: {}",

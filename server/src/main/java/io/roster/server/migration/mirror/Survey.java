@@ -15,6 +15,7 @@ import io.roster.server.core.model.Copies;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Namespace;
+import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.durable.Namespaces;
@@ -161,7 +162,7 @@ final class Survey {
 
     private void surveySettings(ServiceName service, ServiceSettings there) {
         String subject = "service " + service;
-        ServiceSettings here = own.registry().settings(service);
+        ServiceSettings here = ReleasedForm.settings(own.registry().settings(service));
         check(subject + ", settings", () -> ServiceMirror.command(own, service, here, there));
         compare(subject, "settings", ServiceMirror.digest(here), ServiceMirror.digest(there));
         if (!there.selector().isEmpty()) {

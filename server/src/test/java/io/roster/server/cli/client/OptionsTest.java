@@ -178,7 +178,7 @@ class OptionsTest {
             assertThat(works("drain --dry-run --force " + options).exitCode()).isEqualTo(3);
             assertThat(replay("drain --dry-run " + options)).isEqualTo(replay("rehearse stop " + options));
         }
-        assertThat(replay("drain orders 127.0.0.9:1 --dry-run").isRejected()).isTrue();
+        assertThat(works("drain orders 127.0.0.9:1 --dry-run").exitCode()).isEqualTo(3);
         assertThat(replay("drain --zone x -n --dry-run").isRejected()).isTrue();
         assertThat(works("service get orders").out()).containsPattern("instances +1 enabled, 1 healthy");
     }

@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.model;
 
+import com.google.common.collect.Maps;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
+import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
 import io.roster.server.outcome.RegistryException;
@@ -100,6 +102,21 @@ public record NacosDecoder(Limits limits) {
      * which some clients send for absent metadata, means none.
      */
     public Map<String, String> metadata(String text) {
+        return metadata(entries(text));
+    }
+
+    /** The same for a service, whose metadata may also turn traffic rules off. */
+    public Map<String, String> serviceMetadata(String text) {
+        Map<String, String> all = entries(text);
+        Map<String, String> checked = new HashMap<>(all);
+        Maps.filterValues(ReleasedForm.rulesIn(all), String::isEmpty)
+                .keySet()
+                .forEach(off -> checked.remove(off.key()));
+        var unused = metadata(checked);
+        return all;
+    }
+
+    private Map<String, String> entries(String text) {
         if (text.equals(NULL)) {
             return Map.of();
         }
@@ -121,7 +138,7 @@ public record NacosDecoder(Limits limits) {
                 metadata.put(pair.substring(0, split), pair.substring(split + 1));
             }
         }
-        return metadata(metadata);
+        return metadata;
     }
 
     private Map<String, String> metadata(Map<String, String> metadata) {

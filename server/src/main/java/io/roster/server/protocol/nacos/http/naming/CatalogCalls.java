@@ -4,6 +4,7 @@ package io.roster.server.protocol.nacos.http.naming;
 
 import com.google.common.collect.Streams;
 import io.roster.server.core.model.ListConsumer;
+import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.SelectedInstances;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
@@ -183,7 +184,8 @@ final class CatalogCalls extends NacosCalls {
                 .collect(Collectors.groupingBy(Host::cluster, TreeMap::new, Collectors.toList()));
         Map<String, FullCluster> map = new TreeMap<>();
         clusters.forEach((name, hosts) -> map.put(name, new FullCluster(name, hosts)));
-        Map<String, String> metadata = registry.settings(snapshot.service()).declared();
+        Map<String, String> metadata =
+                ReleasedForm.settings(registry.settings(snapshot.service())).declared();
         return new Full(
                 snapshot.service().name(), snapshot.service().group(), map, metadata == null ? Map.of() : metadata);
     }

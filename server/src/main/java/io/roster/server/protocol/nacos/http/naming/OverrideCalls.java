@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.roster.server.core.command.DurableCommand.RemoveOverride;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.core.state.OverrideView;
+import io.roster.server.durable.DurableDrains;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
 import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.protocol.nacos.http.call.NacosError;
@@ -25,16 +25,16 @@ final class OverrideCalls extends NacosCalls {
     }
 
     /** One override. Values that the operator has not set are absent. */
-    private static ObjectNode detail(OverrideView view) {
+    private static ObjectNode detail(DurableDrains.Entry view) {
         ObjectNode detail = object().put("namespaceId", view.service().namespace())
                 .put("groupName", view.service().group())
                 .put("serviceName", view.service().name())
                 .put("ip", view.key().ip())
                 .put("port", view.key().port())
                 .put("clusterName", view.key().cluster());
-        Optional.ofNullable(view.override().enabled()).ifPresent(enabled -> detail.put("enabled", enabled));
-        Optional.ofNullable(view.override().weight()).ifPresent(weight -> detail.put("weight", weight));
-        Optional.ofNullable(view.override().metadata()).ifPresent(metadata -> detail.putPOJO("metadata", metadata));
+        Optional.ofNullable(view.shown().enabled()).ifPresent(enabled -> detail.put("enabled", enabled));
+        Optional.ofNullable(view.shown().weight()).ifPresent(weight -> detail.put("weight", weight));
+        Optional.ofNullable(view.shown().metadata()).ifPresent(metadata -> detail.putPOJO("metadata", metadata));
         return detail;
     }
 
@@ -51,7 +51,7 @@ final class OverrideCalls extends NacosCalls {
         boolean hasCluster = reader.hasCluster(exchange.parameters());
         exchange.answerWhen(operator.services().overrides(exchange.caller(), service), overrides -> {
             List<InstanceKey> found = overrides.stream()
-                    .map(OverrideView::key)
+                    .map(DurableDrains.Entry::key)
                     .filter(each -> hasCluster ? each.equals(key) : InstanceSearch.isAt(key, each))
                     .toList();
             if (found.isEmpty()) {

@@ -7,6 +7,7 @@ import io.roster.server.core.command.DurableCommand.DeclareService;
 import io.roster.server.core.command.DurableCommand.RemoveService;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.model.ClusterSettings;
+import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
@@ -38,14 +39,25 @@ final class ServiceCalls extends NacosCalls {
     }
 
     private void declare(Exchange exchange, ServiceName service, DeclareService.Condition condition) {
-        Map<String, String> given = reader.metadata(exchange.parameters());
-        Map<String, String> metadata = given == null ? Map.of() : given;
+        String text = exchange.parameters().find("metadata");
+        Map<String, String> metadata =
+                text == null ? Map.of() : reader.decoder().serviceMetadata(text);
         double threshold = reader.threshold(exchange.parameters());
         Map<String, String> selector = reader.selector(exchange.parameters());
         Long expected = reader.expectedRevision(exchange.parameters());
         NacosError exists = NacosError.badRequest(
                 ErrorCode.SERVICE_EXISTS, "specified service " + GroupedName.of(service) + " already exists!");
-        change(exchange, new DeclareService(service, metadata, selector, threshold, condition, expected), exists);
+        change(
+                exchange,
+                new DeclareService(
+                        service,
+                        ReleasedForm.withoutRules(metadata),
+                        selector,
+                        ReleasedForm.rulesIn(metadata),
+                        threshold,
+                        condition,
+                        expected),
+                exists);
     }
 
     /** @param conflict the answer if the service does not allow the change */
@@ -84,7 +96,7 @@ final class ServiceCalls extends NacosCalls {
     }
 
     void get(Exchange exchange, ServiceName service) {
-        if (!registry.exists(service)) {
+        if (!registry.inheritance().exists(service)) {
             throw NacosError.badRequest(
                     ErrorCode.SERVICE_NOT_FOUND,
                     "service not found, namespace: " + service.namespace() + ", serviceName: "

@@ -3,6 +3,7 @@
 package io.roster.server.protocol.nacos.http.naming;
 
 import io.roster.server.core.model.ClusterSettings;
+import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.ServiceSnapshot;
@@ -63,8 +64,10 @@ record ServiceDetail(
 
     static ServiceDetail of(Registry registry, ServiceName service) {
         ServiceSnapshot snapshot = registry.snapshot(service);
-        ServiceSettings settings = registry.settings(service);
-        Map<String, String> declared = settings.declared();
+        ServiceName source =
+                registry.exists(service) ? service : registry.inheritance().source(service);
+        ServiceSettings settings = registry.settings(source);
+        Map<String, String> declared = ReleasedForm.settings(settings).declared();
         Map<String, Cluster> clusters = new TreeMap<>();
         snapshot.all()
                 .instances()
@@ -80,7 +83,7 @@ record ServiceDetail(
                 declared == null ? Map.of() : declared,
                 settings.protectionThreshold(),
                 settings.selector().isEmpty() ? NO_SELECTOR : settings.selector(),
-                isEphemeral(registry, service, declared != null),
+                isEphemeral(registry, source, settings.declared() != null),
                 settings.revision());
     }
 

@@ -1,0 +1,266 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.roster.proto.v1.Hello;
+import io.roster.proto.v1.Instance;
+import io.roster.proto.v1.View;
+import io.roster.proto.v1.WatchRequest;
+import io.roster.server.cli.client.ClientCommands;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine.ParameterException;
+
+/** Drains and traffic rules beside the other features, through the commands. Each test has its own services and zones. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class DrainTest {
+
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private Site site;
+
+    @BeforeAll
+    void start(@TempDir Path folder) throws IOException {
+        site = new Site(folder, Map.of());
+    }
+
+    @AfterAll
+    void stop() {
+        site.close();
+    }
+
+    @Test
+    void aRuleDoesNotListADeadInstanceAsHealthy() throws Exception {
+        site.register("dead", Site.instance(1).setHealthy(false));
+        for (String time : List.of("1m", "off")) {
+            run(0, "service set dead --slow-start " + time);
+            assertThat(run(0, "service set dead")).containsPattern("slow-start +" + time);
+            assertThat(nacos("GET", "instance/list?serviceName=dead&healthyOnly=true"))
+                    .contains("\"hosts\":[]");
+        }
+    }
+
+    @Test
+    void aNacosUpdateChangesOnlyTheRulesThatItNames() throws Exception {
+        site.register("ruled", 1);
+        run(0, "service set ruled --slow-start 10m --same-zone 2 --addresses 127.0.0.9=127.0.0.8");
+        String update = "service?serviceName=ruled&protectThreshold=0.3";
+        nacos("PUT", update);
+        nacos("PUT", update + "&metadata=team%3Dpay");
+        assertThat(site.list("ruled")).extracting(Instance::getIp).containsExactly("127.0.0.8");
+        assertThat(nacos("GET", "service?serviceName=ruled")).contains("\"roster.slow-start\":\"10m\"", "pay");
+
+        nacos("PUT", update + "&metadata=roster.slow-start%3Doff,roster.same-zone%3D3");
+        assertThat(run(0, "service set ruled")).containsPattern("slow-start +off\\Rsame-zone +3\\Raddresses +127");
+    }
+
+    @Test
+    void overridesNeitherEndNorHideADrainAndOutliveIt() {
+        register("kept", "rest", "k", "k", "k", "k", "k");
+        run(0, "drain --zone k");
+        run(0, "override kept 127.0.0.9:2 --metadata note=x --weight 3");
+        run(0, "override kept 127.0.0.9:3 --enabled false");
+        run(0, "drain kept 127.0.0.9:4");
+        assertThat(run(0, "override kept 127.0.0.9:5 --enabled true")).contains("stays drained: zone k");
+        assertThat(run(1, "override kept 127.0.0.9:6 --remove")).contains("expected: undrain");
+        assertThat(site.ports("kept")).containsExactly(1);
+        assertThat(run(0, "undrain")).containsPattern("--zone k +5");
+
+        assertThat(run(0, "undrain --zone k")).contains("1 of 5 instances stay drained", "an override");
+
+        assertThat(site.ports("kept")).containsExactly(1, 2, 5, 6);
+        assertThat(site.list("kept").get(1).getWeight()).isEqualTo(3);
+        assertThat(site.list("kept").get(1).getMetadataMap()).containsEntry("note", "x");
+    }
+
+    @Test
+    void marksThatAreSentBackDoNotTurnAnOverrideIntoADrain() {
+        register("echo", "rest", "e");
+        run(0, "drain --zone e");
+        run(0, "override echo 127.0.0.9:2 --enabled false --metadata roster.drained.zone=e");
+        run(0, "undrain --zone e");
+        assertThat(site.ports("echo")).containsExactly(1);
+    }
+
+    @Test
+    void aHeldDrainCoversLaterInstancesAndSaysWhoAndWhy() {
+        register("held", "rest", "h");
+        run(0, "drain --zone h --hold --reason rewiring");
+        run(0, "drain --zone h --hold");
+        register("held", "rest", "h", "h");
+        register("test/later", "h");
+        assertThat(site.ports("held")).containsExactly(1);
+        assertThat(run(0, "undrain")).containsPattern("--zone h +3 .* yes +127.0.0.1 .* rewiring");
+        assertThat(run(1, "undrain --zone h -n test")).contains("is held in all namespaces");
+        assertThat(site.ports("test/later")).isEmpty();
+
+        run(0, "undrain --zone h");
+
+        assertThat(site.ports("held")).containsExactly(1, 2, 3);
+        assertThat(site.ports("test/later")).containsExactly(1);
+        assertThat(run(0, "drain --zone nowhere --hold")).contains("no instance matches yet");
+        run(0, "undrain --zone nowhere");
+        run(1, "drain --zone h --force --reason " + "x".repeat(257));
+    }
+
+    @Test
+    void oneInstanceHasADryRunAndAnUndrain() {
+        register("one", "rest");
+        run(0, "override one 127.0.0.9:1 --weight 7");
+        assertThatThrownBy(() -> run(0, "drain one 127.0.0.9"))
+                .as("a usage error")
+                .isInstanceOf(ParameterException.class);
+        assertThat(run(3, "drain one 127.0.0.9:1 --dry-run")).containsPattern("one +1 +1 +0");
+        run(1, "undrain one 127.0.0.9:1");
+
+        assertThat(run(0, "drain one 127.0.0.9:1 --reason leak")).contains("roster undrain one 127.0.0.9:1");
+        assertThat(site.ports("one")).isEmpty();
+        assertThat(run(0, "undrain")).containsPattern("one 127.0.0.9:1 .* leak");
+        run(0, "undrain one 127.0.0.9:1");
+        assertThat(site.list("one")).extracting(Instance::getWeight).containsExactly(7.0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', --remove",
+        "'', --enabled true",
+        "--keep-listed, --remove",
+        "--keep-listed, --weight 1",
+        "'', PUT",
+        "--keep-listed, PUT"
+    })
+    void theReleasedWaysEndASingleDrain(String option, String way) throws Exception {
+        register("ways", "rest");
+        run(0, "drain ways 127.0.0.9:1 " + option);
+        assertThat(site.list("ways")).noneMatch(each -> each.getWeight() > 0);
+        assertThat(run(0, "call ListOverrides {\"service\":{\"name\":\"ways\"}}"))
+                .contains(option.isEmpty() ? "\"enabled\": false" : "\"weight\": 0");
+        if (way.equals("PUT")) {
+            nacos("PUT", "instance?serviceName=ways&ip=127.0.0.9&port=1");
+        } else {
+            run(0, "override ways 127.0.0.9:1 " + way);
+        }
+        assertThat(site.list("ways")).extracting(Instance::getWeight).containsExactly(1.0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"127.0.0.9, 127.0.0.7", "127.0.0.7, 127.0.0.9"})
+    void aCorrectedInstanceIsDrainedAndReturnedByEitherAddress(String one, String other) {
+        register("moved", "rest");
+        run(0, "service set moved --addresses 127.0.0.9=127.0.0.7");
+        for (String end :
+                List.of("undrain moved %s:1", "override moved %s:1 --enabled true", "override moved %s:1 --remove")) {
+            run(0, "drain moved " + one + ":1");
+            assertThat(site.ports("moved")).isEmpty();
+            run(0, end.formatted(other));
+            assertThat(site.ports("moved")).as(end).containsExactly(1);
+        }
+        run(0, "drain moved " + one + ":1");
+        run(0, "service set moved --addresses off");
+        assertThat(site.ports("moved")).isEmpty();
+        run(0, "undrain moved 127.0.0.9:1");
+        assertThat(site.ports("moved")).containsExactly(1);
+    }
+
+    @Test
+    void aDrainThatReachesTheProtectionThresholdNeedsForce() throws Exception {
+        register("guarded", "rest", "rest", "g");
+        site.register("guarded", Site.instance(4).setHealthy(false));
+        nacos("PUT", "service?serviceName=guarded&protectThreshold=0.7");
+        assertThat(run(3, "drain --zone g --dry-run")).contains("consumers get 1 unhealthy");
+        assertThat(run(1, "drain --zone g")).contains("protection threshold", "expected: force");
+        assertThat(site.ports("guarded")).hasSize(4);
+    }
+
+    @Test
+    void aDrainThatEmptiesTheClusterOfASubscriberNeedsForce() {
+
+        site.register("parent/split", Site.instance(1).setCluster("bj"));
+        site.register("parent/split", Site.instance(2).setCluster("sh"));
+        site.inherit("child", "parent");
+        assertThat(run(0, "drain --zone sh --dry-run"))
+                .contains("no healthy instance left in cluster sh", "inherited by child");
+
+        site.registry()
+                .watch(WatchRequest.newBuilder()
+                        .setService(Site.service("child/split"))
+                        .setView(View.newBuilder().addClusters("sh"))
+                        .build())
+                .next();
+
+        run(3, "drain --zone sh --dry-run");
+        assertThat(run(1, "drain --zone sh")).contains("subscribers of cluster sh", "expected: force");
+        run(0, "drain --zone bj");
+    }
+
+    @Test
+    void aForcedDrainNamesTheSubscribersThatIgnoreAnEmptyList() {
+        register("last", "l");
+        try (Program go = new Program(
+                        site, "127.0.0.31", Hello.newBuilder().setApp("cart").setSdkName("Nacos-Go-Client:v2.3.5"));
+                Program java = new Program(site, "127.0.0.32", "shop")) {
+            go.subscribes("last");
+            java.subscribes("last");
+            assertThat(run(0, "drain --zone l --force")).containsPattern("keep calling: cart\\R");
+            assertThat(run(0, "drain last 127.0.0.9:1")).containsPattern("keep calling: cart\\R");
+        }
+    }
+
+    @Test
+    void zonesThatDifferOnlyInCaseOrBlanksAreNamed() {
+        register("spelled", "hz", "HZ", "hz ");
+        assertThat(run(0, "drain --zone hz")).contains("not selected: \"HZ\"", "not selected: \"hz \"");
+        assertThat(run(1, "drain --zone Hz")).contains("no instance has the zone Hz", "\"HZ\"");
+    }
+
+    /** Registers an instance in each zone, with ports from 1 on. */
+    private void register(String service, String... zones) {
+        for (int i = 0; i < zones.length; i++) {
+            site.register(service, Site.instance(i + 1).putMetadata("zone", zones[i]));
+        }
+    }
+
+    private String nacos(String method, String path) throws IOException, InterruptedException {
+        HttpResponse<String> response = http.send(
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + site.port() + "/nacos/v1/ns/" + path))
+                        .method(method, HttpRequest.BodyPublishers.noBody())
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return response.body();
+    }
+
+    private String run(int exitCode, String line) {
+        return run(site, exitCode, line);
+    }
+
+    /** All that a command prints. */
+    static String run(Site site, int exitCode, String line) {
+        List<String> arguments = List.of((line + " --server=127.0.0.1:" + site.port()).split(" +", -1));
+        StringWriter printed = new StringWriter();
+        PrintWriter out = new PrintWriter(printed);
+        assertThat(ClientCommands.run(Objects.requireNonNull(ClientCommands.nameIn(arguments)), arguments, out, out))
+                .as("%s: %s", line, printed)
+                .isEqualTo(exitCode);
+        return printed.toString();
+    }
+}
