@@ -46,7 +46,7 @@ final class RecordWriter {
         RecordWriter writer = new RecordWriter(services);
         return Stream.concat(
                         IntStream.range(0, writer.clients.size()).mapToObj(writer::client),
-                        services.stream().flatMap(writer::parts))
+                        services.stream().flatMap(service -> Stream.concat(writer.parts(service), traffic(service))))
                 .iterator();
     }
 
@@ -81,5 +81,17 @@ final class RecordWriter {
             }
             return Record.newBuilder().setService(stored).build();
         });
+    }
+
+    private static Stream<Record> traffic(ServiceRecord service) {
+        return Lists.partition(List.copyOf(service.traffic().entrySet()), CLAIMS_PER_RECORD).stream()
+                .map(part -> {
+                    StoredService.Builder stored = StoredMapper.service(service.name());
+                    part.forEach(each -> stored.addTrafficBuilder()
+                            .setKey(StoredMapper.key(each.getKey()))
+                            .setInTrafficSinceMs(each.getValue().inTrafficSinceMs())
+                            .addAllFormerIps(each.getValue().formerIps()));
+                    return Record.newBuilder().setService(stored).build();
+                });
     }
 }

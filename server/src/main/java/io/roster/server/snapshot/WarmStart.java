@@ -26,6 +26,7 @@ import io.roster.server.core.command.DurableCommand.DeclareService;
 import io.roster.server.core.command.DurableCommand.SetOverride;
 import io.roster.server.core.command.EphemeralCommand.RegisterInstances;
 import io.roster.server.core.command.RegistrationRequest;
+import io.roster.server.core.command.TrafficRecord;
 import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
@@ -34,6 +35,7 @@ import io.roster.server.core.model.Lease;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
+import io.roster.server.core.state.RegistryShard;
 import io.roster.server.durable.DurableCommands;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Futures;
@@ -178,7 +180,13 @@ final class WarmStart {
         for (StoredClaim claim : stored.getClaimsList()) {
             addRequest(claim, requests);
         }
-        services++;
+        RegistryShard shard = registry.shardOf(name);
+        stored.getTrafficList().forEach(saved -> {
+            InstanceKey key = key(saved.getKey());
+            TrafficRecord traffic = new TrafficRecord(saved.getInTrafficSinceMs(), saved.getFormerIpsList());
+            shard.loop().execute(() -> shard.restore(name, key, traffic));
+        });
+        services += stored.getTrafficCount() == 0 ? 1 : 0;
         claims += requests.size();
         if (!requests.isEmpty()) {
             register(name, List.copyOf(requests.values()));

@@ -5,6 +5,8 @@ package io.roster.server.core.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.core.model.AddressRules;
+import io.roster.server.core.model.ListConsumer;
+import io.roster.server.core.model.Listing;
 import io.roster.server.core.model.NetworkMap;
 import io.roster.server.core.model.TrafficRules;
 import io.roster.server.core.model.TrafficSettings;
@@ -92,5 +94,36 @@ class SameZoneTest {
         node.advance(1_000);
 
         assertThat(listAt("192.0.2.1", View.ALL)).hasSize(3);
+    }
+
+    @Test
+    void aSubscriberGetsDiffsWhileItsZoneServesItself() {
+        provider.registers("shop", InstanceText.at("127.0.0.1:80", Map.of(Zones.KEY, "a")));
+        node.advance(1_000);
+        reader.subscribes("orders");
+        node.settle();
+
+        provider.registers("orders", "10.1.0.3:80");
+        assertThat(pushed()).hasSize(3);
+        assertThat(reader.received()).last().asString().matches("orders \\d+->\\d+ \\+10.1.0.3:80");
+        provider.registers("orders", "10.2.0.2:80");
+        assertThat(pushed()).containsExactly("10.1.0.1:80", "10.1.0.2:80", "10.1.0.3:80");
+    }
+
+    @Test
+    void theListingHasThePublishedListAndAReasonForEachInstance() {
+        provider.registers("orders", "10.1.0.3:80");
+        provider.registers("orders", InstanceText.at("10.1.0.4:80").withHealthy(false));
+        node.operator().disables("orders", "10.1.0.3:80");
+        node.settle();
+        var facts = node.registry().facts(InstanceText.service("orders"));
+        node.settle();
+
+        Listing listing = Listing.of(facts.join(), new ListConsumer("a", View.ALL, ListConsumer.Dialect.ROSTER), 0);
+
+        assertThat(InstanceText.texts(listing.selected().instances())).isEqualTo(listAt("10.1.7.7", View.ALL));
+        assertThat(listing.entries())
+                .extracting(each -> each.reason().name())
+                .containsExactly("IN_TRAFFIC", "IN_TRAFFIC", "DISABLED_BY_OVERRIDE", "UNHEALTHY", "OTHER_ZONE");
     }
 }

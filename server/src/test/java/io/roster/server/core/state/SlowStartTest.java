@@ -4,6 +4,7 @@ package io.roster.server.core.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.TrafficRules;
 import io.roster.server.fixture.InstanceText;
 import io.roster.server.fixture.StreamClient;
@@ -102,5 +103,51 @@ class SlowStartTest {
         node.advance(2_000);
 
         assertThat(pushed()).containsExactly(OLD, NEW + weight);
+    }
+
+    @Test
+    void itBeginsWhenAnUnhealthyInstanceCanTakeCalls() {
+        provider.registers("orders", InstanceText.at(NEW).withHealthy(false));
+        node.advance(60_000);
+        provider.registers("orders", NEW);
+
+        assertThat(pushed()).containsExactly(OLD, NEW + " weight 0.2");
+    }
+
+    @Test
+    void itBeginsWhenAHeldDrainEnds() {
+        var unused =
+                node.registry().hold(List.of(Drain.of(new Drain.Selector(Drain.By.IP, "10.0.0.2"), Drain.Scope.ALL)));
+        node.settle();
+        provider.registers("orders", NEW);
+        node.advance(60_000);
+        assertThat(pushed()).containsExactly(OLD);
+
+        unused = node.registry().hold(List.of());
+
+        assertThat(pushed()).containsExactly(OLD, NEW + " weight 0.2");
+    }
+
+    @Test
+    void turningTheRuleOffEndsItForGood() {
+        provider.registers("orders", NEW);
+        node.settle();
+
+        node.operator().declares("orders", Map.of());
+        assertThat(pushed()).containsExactly(OLD, NEW);
+        node.operator().declares("orders", Map.of(TrafficRules.SLOW_START, "40s"));
+        assertThat(pushed()).containsExactly(OLD, NEW);
+    }
+
+    @Test
+    void registeringWhatAListShowsDoesNotStoreTheShare() {
+        provider.registers("orders", NEW);
+        node.settle();
+        provider.registers(
+                "orders",
+                InstanceText.at(NEW, Map.of(TrafficRules.STARTING, "20%")).withWeight(0.2));
+        node.advance(40_000);
+
+        assertThat(node.instances("orders")).containsExactly(InstanceText.at(OLD), InstanceText.at(NEW));
     }
 }
