@@ -641,6 +641,8 @@ export const phrases = [
   [/^ForgetMember$/, '遗忘服务器'],
   [/^TransferLeader$/, '转移领导者'],
   [/^EndStartupGrace$/, '结束启动宽限期'],
+  [/ as far as is known: /, '（就目前所知）：'],
+  [/no answer from /, '以下服务器没有响应：'],
   [/^ResolveHeld(Removals|Loss)$/, '处理暂缓的剔除'],
   [/^SetLogLevel$/, '设置日志级别'],
   [/^Config\.Publish$/, '发布配置'],

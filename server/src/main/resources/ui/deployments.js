@@ -3,7 +3,7 @@
 
 // The page about deployments: deregistrations, and drains of machines, zones and applications.
 import { html, useRef, useState } from './preact.js';
-import { call, useCall } from './api.js';
+import { call, incomplete, useCall } from './api.js';
 import { Action, address, Failure, Form, NamespaceField, ServiceLink, Table } from './parts.js';
 import { clock, count, t } from './text.js';
 
@@ -77,7 +77,7 @@ function Rehearsal({ onDrained }) {
 
 function Deregistrations() {
   const { data } = useCall('Operator/GetServer', { allServers: true }, 'tick');
-  return data && html`<section class="card"><h2>${t('Deregistrations')}</h2>
+  return data && html`<section class="card"><h2>${t('Deregistrations')}</h2><${Failure} error=${incomplete(data)} />
     <p class="soft">${t('A deregistration completes when all subscribers have the new list, or after {0}.', t('{0} s', data.limits['deregistration-wait'] / 1000))}</p>
     <dl><dt>${t('Confirmed by all subscribers')}</dt><dd>${count(data.confirmedDeregistrations)}</dd>
       <dt>${t('Completed without confirmation')}</dt><dd class=${data.unconfirmedDeregistrations ? 'bad' : ''}>${count(data.unconfirmedDeregistrations)}</dd></dl></section>`;

@@ -83,7 +83,7 @@ public record Admin(
                 new ServerOperations(context, checks, configs, deregistrations),
                 new ServiceOperations(context),
                 new ClientOperations(context),
-                new DiscoveryClients(access),
+                new DiscoveryClients(),
                 new HealthOperations(context, checks),
                 new HistoryOperations(registry, access),
                 new PropagationOperations(context, propagation),
@@ -125,7 +125,7 @@ public record Admin(
         UnaryMethods methods = new UnaryMethods(context, OperatorGrpc.getServiceDescriptor());
         ServerCalls.addTo(methods, context, control);
         new ServiceCalls(context, services).addTo(methods);
-        EvictionCalls.addTo(methods, context, services);
+        EvictionCalls.addTo(methods, context);
         HealthCalls.addTo(methods, context, health);
         ClientCalls.addTo(methods, context, clients, discoveryClients);
         NamespaceCalls.addTo(methods, context, namespaces);

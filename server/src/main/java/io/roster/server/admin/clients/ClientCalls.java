@@ -75,7 +75,7 @@ public final class ClientCalls {
         var discovery = new Question<>(
                 context, OperatorGrpc.getListDiscoveryClientsMethod(), request -> discoveryClients.list());
         methods.later(OperatorGrpc.getListDiscoveryClientsMethod(), (request, caller) -> {
-            discoveryClients.authorize(caller);
+            context.authorize(caller, "ListDiscoveryClients");
             return request.getAllServers()
                     ? discovery.askAll(request).thenApply(ClientCalls::merged)
                     : discovery.askHere(request);

@@ -5,9 +5,6 @@ package io.roster.server.admin.clients;
 import io.roster.proto.v1.DiscoveryClient;
 import io.roster.proto.v1.ListDiscoveryClientsResponse;
 import io.roster.server.outcome.Futures;
-import io.roster.server.security.AccessControl;
-import io.roster.server.security.Caller;
-import io.roster.server.security.Role;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,16 +15,7 @@ public final class DiscoveryClients {
 
     private static final int MAX_LISTED = 1_000;
 
-    private final AccessControl access;
     private final Set<Supplier<CompletableFuture<DiscoveryClient>>> clients = ConcurrentHashMap.newKeySet();
-
-    public DiscoveryClients(AccessControl access) {
-        this.access = access;
-    }
-
-    void authorize(Caller caller) {
-        access.authorizeAll(caller, Role.OPERATE, "ListDiscoveryClients");
-    }
 
     /** Adds a client, which describes itself when operators ask. */
     public void add(Supplier<CompletableFuture<DiscoveryClient>> client) {

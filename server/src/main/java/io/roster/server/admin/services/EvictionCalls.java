@@ -39,7 +39,7 @@ public final class EvictionCalls {
     private EvictionCalls() {}
 
     /** Each of these calls also has its former name. */
-    public static void addTo(UnaryMethods methods, AdminContext context, ServiceOperations services) {
+    public static void addTo(UnaryMethods methods, AdminContext context) {
         NativeDecoder decoder = context.decoder();
         var held = new Question<>(context, OperatorGrpc.getListHeldRemovalsMethod(), request -> {
             ServiceName service = request.hasService() ? decoder.service(request.getService()) : null;

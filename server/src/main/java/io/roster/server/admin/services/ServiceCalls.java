@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.services;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.roster.proto.v1.ListClaimsResponse;
 import io.roster.proto.v1.ListOverridesResponse;
@@ -80,7 +81,9 @@ public final class ServiceCalls {
             return services.subscriptionsTo(caller, service)
                     .thenApply(all -> ListSubscribersResponse.newBuilder()
                             .setRevision(registry.snapshot(service).revision())
-                            .addAllSubscribers(Lists.transform(all, ClientEncoder::subscriber))
+                            .addAllSubscribers(
+                                    Iterables.transform(Iterables.concat(all.values()), ClientEncoder::subscriber))
+                            .setProblem(all.problem())
                             .build());
         });
         methods.later(

@@ -4,18 +4,16 @@ package io.roster.server.admin.services;
 
 import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.ServerInfo;
+import io.roster.server.cluster.member.Answers;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.ClaimView;
-import io.roster.server.core.state.HeldRemovals;
 import io.roster.server.core.state.Registry;
 import io.roster.server.durable.DurableDrains;
-import io.roster.server.loop.EventLoop;
 import io.roster.server.push.Fanouts;
 import io.roster.server.push.SubscriptionView;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -38,10 +36,12 @@ public final class ServiceOperations {
     }
 
     /** The subscriptions to a service, on all servers. */
-    public CompletableFuture<List<SubscriptionView>> subscriptionsTo(Caller caller, ServiceName service) {
+    public CompletableFuture<Answers<List<SubscriptionView>>> subscriptionsTo(Caller caller, ServiceName service) {
         access.authorize(caller, Role.OPERATE, service, "ListSubscribers");
-        return EventLoop.concatenate(List.of(
-                fanouts.subscriptionsTo(service), server.members().others().subscriptionsTo(service)));
+        return server.members()
+                .others()
+                .subscribers(service)
+                .thenCombine(fanouts.subscriptionsTo(service), Answers::withOwn);
     }
 
     /** All registrations of a service with their clients, visible to consumers or not. */
@@ -54,19 +54,6 @@ public final class ServiceOperations {
     public CompletableFuture<List<DurableDrains.Entry>> overrides(Caller caller, @Nullable ServiceName service) {
         authorizeOneOrAll(caller, service, "ListOverrides");
         return CompletableFuture.completedFuture(drains.entries(each -> service == null || each.equals(service)));
-    }
-
-    /**
-     * The services in which self-preservation holds removals back, those with the most first: one service or, with
-     * null, all.
-     */
-    public CompletableFuture<List<HeldRemovals>> heldRemovals(Caller caller, @Nullable ServiceName service) {
-        authorizeOneOrAll(caller, service, "ListHeldRemovals");
-        return registry.heldRemovals()
-                .thenApply(all -> all.stream()
-                        .filter(each -> service == null || each.service().equals(service))
-                        .sorted(Comparator.comparingInt(HeldRemovals::held).reversed())
-                        .toList());
     }
 
     private void authorizeOneOrAll(Caller caller, @Nullable ServiceName service, String action) {

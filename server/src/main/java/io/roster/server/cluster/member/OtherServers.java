@@ -21,11 +21,6 @@ public interface OtherServers {
 
     OtherServers NONE = new OtherServers() {};
 
-    default CompletableFuture<List<SubscriptionView>> subscriptionsTo(ServiceName service) {
-        return subscribers(service)
-                .thenApply(all -> all.values().stream().flatMap(List::stream).toList());
-    }
-
     /** Makes a call that only reads, and returns the encoded responses by the names of the servers. */
     default CompletableFuture<Answers<byte[]>> call(String method, byte[] request) {
         return CompletableFuture.completedFuture(Answers.none());

@@ -15,6 +15,7 @@ import io.roster.server.protocol.nacos.http.call.Page;
 import io.roster.server.push.SubscriptionView;
 import io.roster.server.text.Text;
 import io.roster.server.transport.http.Exchange;
+import java.util.List;
 
 /** The clients of the server, their registrations and subscriptions: versions 2 and 3. Thread: any. */
 final class ClientCalls extends NacosCalls {
@@ -80,7 +81,8 @@ final class ClientCalls extends NacosCalls {
         AddressFilter filter = AddressFilter.of(exchange.parameters());
         exchange.answerWhen(
                 operator.services().subscriptionsTo(exchange.caller(), service),
-                subscriptions -> exchange.data(subscriptions.stream()
+                subscriptions -> exchange.data(received(exchange, subscriptions)
+                        .flatMap(List::stream)
                         .map(SubscriptionView::client)
                         .distinct()
                         .filter(client -> filter.accepts(ClientAddress.ofSubscriber(client)))

@@ -49,8 +49,11 @@ final class SubscriberCalls extends NacosCalls {
             Exchange exchange, ServiceName service, Function<SubscriptionView, T> format, Consumer<List<T>> answer) {
         exchange.answerWhen(
                 operator.services().subscriptionsTo(exchange.caller(), service),
-                subscriptions -> answer.accept(
-                        subscriptions.stream().map(format).distinct().toList()));
+                subscriptions -> answer.accept(received(exchange, subscriptions)
+                        .flatMap(List::stream)
+                        .map(format)
+                        .distinct()
+                        .toList()));
     }
 
     private static ObjectNode subscriber(SubscriptionView subscription) {
