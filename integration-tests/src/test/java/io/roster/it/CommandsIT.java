@@ -90,7 +90,7 @@ class CommandsIT {
                 await().atMost(Timeouts.PROCESS)
                         .until(() -> Files.readString(watched).contains("= 10.0.0.1:8080"));
                 assertThat(ok(server, "drain", "orders", "10.0.0.1:8080"))
-                        .contains("All subscribers have the new list", "roster override orders 10.0.0.1:8080 --remove");
+                        .contains("All subscribers have the new list", "roster undrain orders 10.0.0.1:8080");
                 await().atMost(Timeouts.EVENT)
                         .until(() -> Files.readString(watched).contains("- 10.0.0.1:8080"));
             } finally {

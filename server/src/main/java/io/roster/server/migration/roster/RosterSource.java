@@ -22,19 +22,23 @@ import io.roster.proto.v1.RegistryGrpc;
 import io.roster.proto.v1.Reply;
 import io.roster.proto.v1.ServerMessage;
 import io.roster.proto.v1.ServerSummary;
+import io.roster.proto.v1.ServiceDeclaration;
 import io.roster.proto.v1.ServiceRef;
 import io.roster.proto.v1.ServiceSummary;
 import io.roster.proto.v1.SetNamespaceRequest;
 import io.roster.proto.v1.SetServiceRequest;
 import io.roster.proto.v1.Subscribe;
 import io.roster.proto.v1.Unsubscribe;
+import io.roster.proto.xds.Listener;
 import io.roster.server.admin.api.NativeEncoder;
 import io.roster.server.core.model.ClusterSettings;
 import io.roster.server.core.model.Copies;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
+import io.roster.server.core.model.Listing;
 import io.roster.server.core.model.Namespace;
+import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.Zones;
@@ -289,6 +293,13 @@ public final class RosterSource implements Source, ClientSource {
         Map<String, String> metadata = settings.declared();
         if (metadata != null) {
             request.getDeclarationBuilder().putAllMetadata(metadata).putAllSelector(settings.selector());
+        } else {
+            // The last rule was turned off, which leaves no declaration here.
+            Details there = details(service);
+            if (there != null
+                    && !ReleasedForm.rulesIn(there.settings().declared()).isEmpty()) {
+                request.setDeclaration(ServiceDeclaration.getDefaultInstance());
+            }
         }
         link.call(OperatorGrpc.getSetServiceMethod(), request.build());
     }
