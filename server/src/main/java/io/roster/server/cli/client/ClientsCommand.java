@@ -30,7 +30,8 @@ final class ClientsCommand extends ServerCommand {
                     out);
             return;
         }
-        Table table = new Table("ID", "PROTOCOL", "APP", "LIBRARY", "INSTANCES", "SUBSCRIPTIONS", "IDLE", "SERVER");
+        Table table = new Table(
+                "ID", "PROTOCOL", "APP", "LIBRARY", "INSTANCES", "SUBSCRIPTIONS", "IDLE", "SERVER", "ADDRESS");
         ListClientsRequest.Builder request =
                 ListClientsRequest.newBuilder().setPageSize(PAGE).setAllServers(true);
         ListClientsResponse page;
@@ -48,7 +49,8 @@ final class ClientsCommand extends ServerCommand {
                             each.getRegistrations(),
                             each.getSubscriptions(),
                             Table.duration(each.getIdleMs()),
-                            each.getServer().isEmpty() ? "-" : each.getServer()));
+                            each.getServer().isEmpty() ? "-" : each.getServer(),
+                            address(each)));
             request.setPageToken(page.getNextPageToken());
         } while (!page.getNextPageToken().isEmpty());
         if (!isJson()) {
@@ -64,7 +66,7 @@ final class ClientsCommand extends ServerCommand {
         }
         ClientSummary client = detail.getClient();
         Table table = new Table("Client", id);
-        table.row("Address", client.getAddress());
+        table.row("Address", address(client));
         table.row("Application", client.getApp());
         table.row("Library", client.getSdk());
         detail.getRegistrationsList()
@@ -73,5 +75,9 @@ final class ClientsCommand extends ServerCommand {
                         ServiceArgument.text(each.getService()) + ' ' + Table.address(each.getInstance())));
         detail.getSubscriptionsList().forEach(each -> table.row("Subscribed", ServiceArgument.text(each.getService())));
         table.print(out);
+    }
+
+    private static String address(ClientSummary client) {
+        return (client.getReportedIp().isEmpty() ? "" : client.getReportedIp() + " via ") + client.getAddress();
     }
 }

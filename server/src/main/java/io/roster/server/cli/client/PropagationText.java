@@ -19,14 +19,15 @@ final class PropagationText {
         if (propagation.getProgressCount() == 0) {
             return;
         }
-        Table table = new Table("CLIENT", "APP", "STATE", "BEHIND", "SERVER");
+        Table table = new Table("CLIENT", "APP", "STATE", "BEHIND", "SERVER", "ADDRESS");
         for (SubscriberProgress each : propagation.getProgressList()) {
             table.row(
                     each.getClientId(),
                     each.getApp(),
                     state(each.getState()),
                     each.getBehindMs() == 0 ? "-" : Table.duration(each.getBehindMs()),
-                    each.getServer().isEmpty() ? "-" : each.getServer());
+                    each.getServer().isEmpty() ? "-" : each.getServer(),
+                    each.getAddress());
         }
         table.print(out);
     }

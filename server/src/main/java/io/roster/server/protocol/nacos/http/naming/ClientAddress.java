@@ -33,7 +33,7 @@ public record ClientAddress(String ip, int port) {
         // The id of such a client is its address and "#false".
         String address = isPersistent
                 ? client.id().substring(0, client.id().indexOf('#'))
-                : client.info().address();
+                : client.info().ownAddress();
         int split = address.lastIndexOf(':');
         String digits = address.substring(split + 1);
         boolean hasPort = split >= 0

@@ -74,7 +74,7 @@ final class LoaderCalls extends NacosCalls {
                         .putObject("metaInfo")
                         .put("connectionId", client.id())
                         .put("connectType", "GRPC")
-                        .put("clientIp", Text.host(client.info().address()))
+                        .put("clientIp", client.info().ownHost())
                         .put("remoteIp", Text.host(client.info().address()))
                         .put("version", client.info().sdk())
                         .put("appName", client.info().app())
