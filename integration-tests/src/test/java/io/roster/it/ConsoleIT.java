@@ -81,6 +81,13 @@ class ConsoleIT {
     }
 
     @Test
+    void instancesBehindAProxyAreOneLineWithoutACorrection() throws Exception {
+        try (RosterProcess server = RosterProcess.start("--startup-grace", "0")) {
+            run("proxy", server.port());
+        }
+    }
+
+    @Test
     void aPersonMovesFromAnotherRegistry() throws Exception {
         try (RosterProcess source = RosterProcess.start("--startup-grace", "0");
                 RosterProcess server = RosterProcess.start("--startup-grace", "0")) {

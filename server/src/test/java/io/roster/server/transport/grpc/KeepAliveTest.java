@@ -59,6 +59,16 @@ class KeepAliveTest {
         assertThat(channel.isOpen()).isTrue();
     }
 
+    @Test
+    void aConnectionThatCannotBePingedIsClosed() {
+        EmbeddedChannel withoutHandler = new EmbeddedChannel();
+
+        new KeepAlive(loops.all()).add(GrpcConnection.of(Attributes.EMPTY), withoutHandler);
+        withoutHandler.runPendingTasks();
+
+        assertThat(withoutHandler.isOpen()).isFalse();
+    }
+
     private int pings() {
         int pings = 0;
         for (ByteBuf frame = channel.readOutbound(); frame != null; frame = channel.readOutbound()) {

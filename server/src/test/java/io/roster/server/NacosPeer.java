@@ -1,0 +1,49 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.roster.proto.nacos.BiRequestStreamGrpc;
+import io.roster.proto.nacos.Metadata;
+import io.roster.proto.nacos.Payload;
+import io.roster.proto.nacos.RequestGrpc;
+
+/** A connection of a Nacos client that reports an address. */
+final class NacosPeer {
+    private final ManagedChannel channel;
+    private final String reportedIp;
+
+    NacosPeer(ManagedChannel channel, String reportedIp) throws InterruptedException {
+        this.channel = channel;
+        this.reportedIp = reportedIp;
+        ReceivedStream<Payload> pushes = new ReceivedStream<>();
+        BiRequestStreamGrpc.newStub(channel)
+                .requestBiStream(pushes)
+                .onNext(payload("ConnectionSetupRequest", "{'abilityTable':{}}"));
+        pushes.next();
+    }
+
+    String subscribe(String service) {
+        return ask(
+                "SubscribeServiceRequest",
+                "{'serviceName':'" + service + "','groupName':'DEFAULT_GROUP','subscribe':true}");
+    }
+
+    /** Sends JSON that is written with single quotes; returns the body of the response. */
+    String ask(String type, String json) {
+        return RequestGrpc.newBlockingStub(channel)
+                .request(payload(type, json))
+                .getBody()
+                .getValue()
+                .toStringUtf8();
+    }
+
+    private Payload payload(String type, String json) {
+        return Payload.newBuilder()
+                .setMetadata(Metadata.newBuilder().setType(type).setClientIp(reportedIp))
+                .setBody(Any.newBuilder().setValue(ByteString.copyFromUtf8(json.replace('\'', '"'))))
+                .build();
+    }
+}
