@@ -208,7 +208,8 @@ class TrafficTest extends Sites {
         assertThat(why(asked, "shop", "127.0.0.11", story.getChanges(0).getAtMs() - 1)
                         .getText())
                 .contains("was in the list");
-        assertThat(why(asked, "127.0.0.99", "127.0.0.11", 0).getVerdict()).isEqualTo(Verdict.VERDICT_NOT_SUBSCRIBED);
+        assertThat(why(asked, "127.0.0.99", "127.0.0.11", 0).getUnknown())
+                .isEqualTo(WhyResponse.Unknown.UNKNOWN_CONSUMER);
         assertThat(why(asked, "shop", "127.0.0.11", 1).getVerdict()).isEqualTo(Verdict.VERDICT_UNSPECIFIED);
         assertRefused(
                 Status.Code.NOT_FOUND,

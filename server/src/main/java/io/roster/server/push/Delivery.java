@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.push;
 
-import io.roster.server.client.ClientInfo;
 import io.roster.server.core.model.ServiceName;
 import org.jspecify.annotations.Nullable;
 
@@ -11,8 +10,7 @@ final class Delivery {
 
     final ServiceName service;
     final long revision;
-    final String address;
-    final String app;
+    final String clientId;
     final long sentMs;
 
     /** -1 until the client confirms the list. */
@@ -25,11 +23,10 @@ final class Delivery {
     @Nullable
     Delivery earlier;
 
-    Delivery(ServiceName service, long revision, ClientInfo client, long sentMs) {
+    Delivery(ServiceName service, long revision, String clientId, long sentMs) {
         this.service = service;
         this.revision = revision;
-        this.address = client.address();
-        this.app = client.app();
+        this.clientId = clientId;
         this.sentMs = sentMs;
     }
 }

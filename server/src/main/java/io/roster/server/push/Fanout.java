@@ -285,6 +285,7 @@ public final class Fanout implements SnapshotListener {
     void leave(SubscriptionState subscription) {
         assert loop.inLoop();
         ServiceFeed feed = subscription.feed();
+        deliveries.end(subscription, loop.wallClockMs());
         feed.remove(subscription);
         subscriptions.decrementAndGet();
         if (feed.subscriptions().isEmpty()) {

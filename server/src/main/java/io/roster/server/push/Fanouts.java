@@ -7,6 +7,7 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -60,10 +61,13 @@ public final class Fanouts {
         return EventLoop.gather(all, Fanout::loop, fanout -> fanout.subscriptionsTo(service));
     }
 
-    /** The remembered deliveries of a service, of each loop. */
-    public CompletableFuture<List<Deliveries.OfService>> deliveries(ServiceName service) {
+    /** The remembered deliveries and subscriptions of a service in some namespaces, of each loop. */
+    public CompletableFuture<List<Deliveries.OfService>> deliveries(Set<ServiceName> services) {
         return EventLoop.gather(
-                all, Fanout::loop, fanout -> List.of(fanout.deliveries().of(service)));
+                all,
+                Fanout::loop,
+                fanout -> List.of(fanout.deliveries()
+                        .of(services, services.stream().flatMap(each -> fanout.subscriptions(each).stream()))));
     }
 
     /** Callers may have other zones now. */

@@ -3,6 +3,7 @@
 package io.roster.server.push;
 
 import io.roster.server.client.Client;
+import io.roster.server.client.ClientHosts;
 import io.roster.server.client.CloseReason;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.push.SubscriberProgress.State;
@@ -40,10 +41,10 @@ final class LostSubscribers {
 
     private final AtomicLong returned = new AtomicLong();
 
-    private record Key(ServiceName service, String host, String app) {
+    private record Key(ServiceName service, ClientHosts hosts, String app) {
 
         static Key of(ServiceName service, Client client) {
-            return new Key(service, client.info().ownHost(), client.info().app());
+            return new Key(service, client.info().hosts(), client.info().app());
         }
     }
 

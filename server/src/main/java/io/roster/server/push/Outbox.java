@@ -273,7 +273,7 @@ public final class Outbox {
 
     private void onDelivered(SubscriptionState subscription, long nowMs) {
         ServiceName service = subscription.feed().service();
-        Delivery delivery = new Delivery(service, subscription.sentRevision(), client.info(), nowMs);
+        Delivery delivery = new Delivery(service, subscription.sentRevision(), client.id(), nowMs);
         fanout.deliveries().add(delivery);
         if (confirms()) {
             delivery.receipt = receipts.isUnasked() ? receipts.forLast(service, subscription.view()) : null;
@@ -302,15 +302,18 @@ public final class Outbox {
 
     /** Sends the lists again that depend on the zone of the client, if it has another one now. */
     void updateZone() {
-        String before = zone;
-        zone = fanout.registry().lists().zoneOf(client);
-        if (before != null && !before.equals(zone)) {
-            for (SubscriptionState each : List.copyOf(subscriptions.values())) {
-                if (each.feed().latest().sameZone() > 0) {
-                    each.resend();
-                    push(each);
-                }
-            }
+        String next = fanout.registry().lists().zoneOf(client);
+        List<SubscriptionState> affected = zone == null || zone.equals(next)
+                ? List.of()
+                : subscriptions.values().stream()
+                        .filter(each -> each.feed().latest().sameZone() > 0)
+                        .toList();
+        affected.forEach(each -> fanout.deliveries().end(each, fanout.loop().wallClockMs()));
+        zone = next;
+        for (SubscriptionState each : affected) {
+            each.sinceMs = SubscriptionPeriod.NOT_YET;
+            each.resend();
+            push(each);
         }
     }
 
@@ -354,6 +357,9 @@ public final class Outbox {
 
     /** Sends what a subscription needs. Returns its bytes, or {@link #NOT_SENT} if there is no memory for it at the moment. */
     private int send(SubscriptionState subscription) {
+        if (subscription.sinceMs == SubscriptionPeriod.NOT_YET && !subscription.keepsEarlierList()) {
+            subscription.sinceMs = fanout.loop().wallClockMs();
+        }
         long former = subscription.sentRevision();
         Object message = subscription.nextMessage(encoder);
         if (message == null) {
@@ -365,10 +371,10 @@ public final class Outbox {
             return NOT_SENT;
         }
         stream.send(message);
-        if (former >= 0) {
+        if (former >= 0 || subscription.hasCaughtUp) {
             ServiceSnapshot latest = subscription.feed().latest();
             long nowMs = fanout.loop().wallClockMs();
-            if (subscription.hasCaughtUp) {
+            if (former >= 0 && subscription.hasCaughtUp) {
                 fanout.delays(encoder.protocol()).record(nowMs - latest.publishedAtMs());
             }
             if (subscription.feed().lossRevision() > former) {

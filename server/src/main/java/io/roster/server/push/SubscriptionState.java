@@ -43,6 +43,9 @@ final class SubscriptionState {
     /** Whether it once had the latest list. Until then, the age of a change says nothing about the speed of pushes. */
     boolean hasCaughtUp;
 
+    /** See {@link SubscriptionPeriod#sinceMs}. */
+    long sinceMs = SubscriptionPeriod.NOT_YET;
+
     /** Its place in its feed; -1 if it has left. */
     int index;
 

@@ -431,7 +431,7 @@ public enum Setting {
             Group.TRAFFIC,
             "2500",
             ValueType.millis(0, 30_000),
-            "Maximum time that the deregistrations of one client wait until subscribers have the new "
+            "Maximum time that a deregistration waits until subscribers have the new "
                     + "list. Keep it below the timeout of the clients. 0: no wait."),
     ZONE_NETWORKS(
             Group.TRAFFIC,

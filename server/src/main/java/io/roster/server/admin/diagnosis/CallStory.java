@@ -2,272 +2,317 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.diagnosis;
 
-import com.google.common.collect.Iterables;
-import com.google.common.collect.Lists;
+import io.roster.proto.v1.WhyRequest;
 import io.roster.proto.v1.WhyResponse;
+import io.roster.proto.v1.WhyResponse.Presence;
+import io.roster.proto.v1.WhyResponse.Unknown;
 import io.roster.proto.v1.WhyResponse.Verdict;
+import io.roster.proto.v1.WhyResponseOrBuilder;
 import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.NativeEncoder;
-import io.roster.server.client.ClientInfo;
-import io.roster.server.core.model.Instance;
+import io.roster.server.admin.diagnosis.InstanceTimeline.Turn;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.IpNetwork;
+import io.roster.server.core.model.ListConsumer;
+import io.roster.server.core.model.Listing;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.core.state.Applications;
+import io.roster.server.core.model.View;
 import io.roster.server.core.state.ChangeReason;
-import io.roster.server.core.state.ClaimView;
-import io.roster.server.core.state.ListChange;
 import io.roster.server.core.state.ServiceHistory;
-import io.roster.server.health.probe.AddressProblem;
+import io.roster.server.core.state.ServicePast;
 import io.roster.server.push.Deliveries;
-import io.roster.server.push.SubscriptionView;
-import io.roster.server.text.Text;
+import io.roster.server.push.SubscriptionPeriod;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What one server knows about one call from a program to an instance of a service. Used once, by one thread. */
+/** What one server knows about one call from a program to an instance of a service. Used by one thread at a time. */
 final class CallStory {
+    /** If several programs are the caller, the last of their verdicts in this order explains the call best. */
+    private static final List<Verdict> RANKS = List.of(
+            Verdict.VERDICT_NOT_SUBSCRIBED,
+            Verdict.VERDICT_OWN_CACHE,
+            Verdict.VERDICT_UNSPECIFIED,
+            Verdict.VERDICT_UNCONFIRMED,
+            Verdict.VERDICT_LIST_ON_ITS_WAY,
+            Verdict.VERDICT_LISTED);
 
-    /** The most programs of the caller whose deliveries are named: the slowest ones. */
+    static final Comparator<WhyResponseOrBuilder> BY_VERDICT =
+            Comparator.comparingInt(each -> RANKS.indexOf(each.getVerdict()));
+
+    /** The most programs of the caller whose deliveries are named. */
     private static final int MAX_PROGRAMS = 5;
 
-    /** The audit log has an operator's change within this time. */
-    private static final long AUDIT_MS = 2_000;
-
     private final AdminContext context;
-    private final HealthOperations health;
+    private final ServiceName service;
     private final InstanceKey address;
     private final String caller;
     private final long atMs;
-    private final WhyResponse.Builder story;
+    private final List<Deliveries.OfService> deliveries;
+    private final Map<String, List<Deliveries.Sent>> sentByClient;
+    private final List<SubscriptionPeriod> periods;
 
-    /** How the change has reached one program. The times are 0 for what has not happened. */
-    private record Way(String address, long sentMs, long confirmedMs, boolean isAwaited) {}
-
-    CallStory(AdminContext context, HealthOperations health, InstanceKey address, String caller, long atMs) {
-        InetAddress ip = IpNetwork.literal(caller);
+    CallStory(AdminContext context, WhyRequest request, List<Deliveries.OfService> deliveries) {
+        InetAddress ip = IpNetwork.literal(request.getCaller());
         this.context = context;
-        this.health = health;
-        this.address = address;
-        this.caller = ip == null ? caller : ip.getHostAddress();
-        this.atMs = atMs;
-        this.story = WhyResponse.newBuilder().setAtMs(atMs);
+        this.service = context.decoder().service(request.getService());
+        this.address = context.decoder().instanceKey(request.getInstance());
+        this.caller = ip == null ? request.getCaller() : ip.getHostAddress();
+        this.atMs = request.getAtMs();
+        this.deliveries = deliveries;
+        this.sentByClient = deliveries.stream()
+                .flatMap(part -> part.sent().stream())
+                .sorted(Comparator.comparingLong(Deliveries.Sent::sentMs))
+                .collect(Collectors.groupingBy(Deliveries.Sent::clientId));
+        this.periods = periodsOfCaller();
     }
 
-    static boolean isAt(InstanceKey address, InstanceKey key) {
-        return key.port() == address.port() && key.ip().equals(address.ip());
+    /** Replaces the verdict by what is missing for one. */
+    static WhyResponse.Builder unknown(WhyResponse.Builder story, Unknown missing) {
+        return story.clearVerdict()
+                .setUnknown(missing)
+                .setText(
+                        switch (missing) {
+                            case UNKNOWN_CONSUMER ->
+                                "The servers have no record of a subscription of this caller. Check its name; if it polls, give its IP address.";
+                            case UNKNOWN_DELIVERY -> "The servers have no record of when the caller got its list.";
+                            case UNKNOWN_SERVER -> "The caller may have used a server that does not answer.";
+                            case UNKNOWN_FUTURE -> "That time is in the future. Check the date and the time zone.";
+                            default -> "The history does not reach back far enough, or a server has restarted since.";
+                        });
     }
 
-    private static boolean takesCalls(@Nullable Instance listed) {
-        return listed != null && listed.takesCalls();
+    /** The service in the caller's namespace. */
+    ServiceName subscribed() {
+        return periods.isEmpty() ? service : periods.get(0).service();
     }
 
-    /** The story has no changes if this server knows nothing of the instance. */
-    WhyResponse write(
-            ServiceHistory history,
-            List<ClaimView> claims,
-            List<Deliveries.OfService> deliveries,
-            List<SubscriptionView> subscriptions) {
-        story.setService(NativeEncoder.ref(history.service()));
-        List<ListChange> turns = history.changes().stream()
-                .filter(each -> isAt(address, each.key()) && takesCalls(each.before()) != takesCalls(each.after()))
-                .toList();
-        ListChange last = Iterables.find(turns, each -> each.atMs() <= atMs, null);
-        ListChange next = Iterables.find(Lists.reverse(turns), each -> each.atMs() > atMs, null);
-        List<ListChange> around = Stream.of(last, next).filter(Objects::nonNull).toList();
-        around.forEach(each -> story.addChangesBuilder().setAtMs(each.atMs()).setText(text(history.service(), each)));
-        story.setFirstHand(
-                around.isEmpty()
-                        ? claims.stream()
-                                .anyMatch(claim -> !claim.registration().isRemote())
-                        : around.stream().allMatch(each -> each.reason() != ChangeReason.REMOVED_ELSEWHERE));
-        boolean wasListed = last != null
-                ? takesCalls(last.after())
-                : next != null
-                        ? takesCalls(next.before())
-                        : claims.stream().anyMatch(claim -> claim.effective().takesCalls());
-        if (around.isEmpty() && !claims.isEmpty()) {
-            story.addChangesBuilder()
-                    .setAtMs(history.knownSinceMs())
-                    .setText("the instance has been " + (wasListed ? "in" : "out of")
-                            + " traffic since at least this time");
+    /**
+     * The story has no changes if this server knows nothing of the instance.
+     *
+     * @param past that of {@link #subscribed}
+     * @param history the changes of the whole list, which survive a restart
+     */
+    WhyResponse.Builder write(ServicePast past, ServiceHistory history) {
+        WhyResponse.Builder story = atMs < past.knownSinceMs()
+                ? unknown(WhyResponse.newBuilder(), Unknown.UNKNOWN_HISTORY)
+                : periods.isEmpty() ? ofPoller(past) : ofSubscribers(past);
+        story.setSubscribed(periods.stream().anyMatch(each -> each.contains(atMs)));
+        if (!story.getSubscribed()
+                && story.getVerdict() != Verdict.VERDICT_LISTED
+                && deliveries.stream().anyMatch(part -> part.periodsSinceMs() > atMs)) {
+            unknown(story, Unknown.UNKNOWN_DELIVERY);
         }
-        List<SubscriptionView> own = subscriptions.stream()
-                .filter(each -> caller.equals(Text.host(each.client().info().address()))
-                        || caller.equals(Applications.of(each.client())))
-                .toList();
-        if (last == null && atMs < history.knownSinceMs()) {
-            verdict(Verdict.VERDICT_UNSPECIFIED, "The server does not know the list of that time any more.");
-        } else if (wasListed) {
-            subscribed(own);
-            verdict(Verdict.VERDICT_LISTED, "The instance was in the list. " + whileListed(next, claims));
-        } else if (last == null) {
-            subscribed(own);
-            verdict(
-                    own.isEmpty() ? Verdict.VERDICT_NOT_SUBSCRIBED : Verdict.VERDICT_OWN_CACHE,
-                    "No list of that time offered the instance. The caller had the address from a cache of its own.");
-        } else {
-            afterLoss(last, deliveries, own);
+        if (story.getChangesCount() == 0) {
+            history.changes().stream()
+                    .filter(each ->
+                            InstanceTimeline.isAt(address, each.key()) && each.reason() != ChangeReason.SLOW_START)
+                    .min(Comparator.comparingLong(each -> Math.abs(each.atMs() - atMs)))
+                    .ifPresent(each ->
+                            story.addChangesBuilder().setAtMs(each.atMs()).setText(ChangeTexts.of(each)));
         }
-        return story.build();
+        return story.setService(NativeEncoder.ref(service)).setAtMs(atMs);
     }
 
-    private void verdict(Verdict verdict, String text) {
-        story.setVerdict(verdict).setText(text);
+    /** The caller's subscriptions in one namespace at the time of the call, else its last before, else its first after. */
+    private List<SubscriptionPeriod> periodsOfCaller() {
+        List<SubscriptionPeriod> all = deliveries.stream()
+                .flatMap(part -> part.periods().stream())
+                .filter(each ->
+                        each.hosts().contains(caller) || each.application().equals(caller))
+                .toList();
+        return all.stream()
+                .min(Comparator.comparing((SubscriptionPeriod each) -> each.sinceMs() > atMs)
+                        .thenComparingLong(
+                                each -> Math.max(0, Math.max(each.sinceMs() - atMs, atMs + 1 - each.untilMs())))
+                        .thenComparing(each -> !each.service().equals(service)))
+                .map(nearest -> nearest.contains(atMs)
+                        ? all.stream()
+                                .filter(each ->
+                                        each.contains(atMs) && each.service().equals(nearest.service()))
+                                .toList()
+                        : List.of(nearest))
+                .orElse(List.of());
     }
 
-    private void subscribed(List<SubscriptionView> own) {
-        own.stream()
-                .map(each -> each.client().info())
-                .distinct()
+    /** Queries leave no record. An IP address still gives the zone, but not the protocol. */
+    private WhyResponse.Builder ofPoller(ServicePast past) {
+        boolean isAddress = IpNetwork.literal(caller) != null;
+        String zone = isAddress ? context.registry().lists().zoneAt(caller) : "";
+        InstanceTimeline own = new InstanceTimeline(
+                past, new ListConsumer(zone, View.ALL, ListConsumer.Dialect.ROSTER), address, atMs);
+        InstanceTimeline nacos =
+                new InstanceTimeline(past, new ListConsumer(zone, View.ALL, ListConsumer.Dialect.NACOS), address, atMs);
+        WhyResponse.Builder story = changes(nacos);
+        if (!isAddress || own.at.takesCalls() != nacos.at.takesCalls()) {
+            return unknown(story.clearPresence(), Unknown.UNKNOWN_CONSUMER);
+        }
+        return own.at.takesCalls()
+                ? story.setText(
+                        "The caller had no subscription; this is what a query would have returned. " + story.getText())
+                : unknown(story, Unknown.UNKNOWN_CONSUMER);
+    }
+
+    private WhyResponse.Builder ofSubscribers(ServicePast past) {
+        List<WhyResponse.Builder> stories = new ArrayList<>();
+        periods.stream()
+                .collect(Collectors.groupingBy(SubscriptionPeriod::consumer))
+                .forEach((consumer, equal) -> {
+                    InstanceTimeline timeline = new InstanceTimeline(past, consumer, address, atMs);
+                    WhyResponse changes = changes(timeline).build();
+                    equal.forEach(period -> stories.add(ofSubscriber(changes.toBuilder(), timeline, period)));
+                });
+        stories.sort(BY_VERDICT.reversed());
+        WhyResponse.Builder story = stories.get(0);
+        stories.stream()
                 .limit(MAX_PROGRAMS)
-                .forEach(client -> story.addDeliveriesBuilder()
-                        .setAtMs(client.connectedAtMs())
-                        .setText(client.address() + " connected; it subscribes to the service"));
+                .skip(1)
+                .filter(other -> other.getPresence() == story.getPresence())
+                .forEach(other -> story.addAllDeliveries(other.getDeliveriesList()));
+        return story;
     }
 
-    private String whileListed(@Nullable ListChange next, List<ClaimView> claims) {
-        for (ClaimView claim : claims) {
-            AddressProblem problem = health.doctor().of(claim.registration());
-            if (problem != null && problem.isUnreachable()) {
-                return "The connection was probably refused: " + problem.text() + '.';
-            }
+    /** What follows from the list alone. That includes the verdict if the list had the instance. */
+    private WhyResponse.Builder changes(InstanceTimeline timeline) {
+        WhyResponse.Builder story = WhyResponse.newBuilder();
+        Listing.Entry entry = timeline.at.entry();
+        if (timeline.last == null && timeline.hasInstance) {
+            story.addChangesBuilder()
+                    .setAtMs(timeline.sinceMs)
+                    .setText(
+                            timeline.at.takesCalls()
+                                    ? "the instance has been in traffic since at least this time"
+                                    : "the instance has been out of traffic since at least this time: "
+                                            + ChangeTexts.of(entry));
         }
-        ChangeReason reason = next == null ? ChangeReason.REGISTERED : next.reason();
-        return switch (reason) {
+        List<Turn> turns =
+                Stream.of(timeline.last, timeline.next).filter(Objects::nonNull).toList();
+        turns.forEach(turn ->
+                story.addChangesBuilder().setAtMs(turn.after().atMs()).setText(new ChangeTexts(context).of(turn)));
+        // Another server may know better why it has removed the instance, but not what was special for this consumer.
+        story.setFirstHand(turns.stream().anyMatch(turn -> turn.cause() == null)
+                || turns.stream().noneMatch(turn -> reason(turn) == ChangeReason.REMOVED_ELSEWHERE));
+        if (entry == null || !entry.takesCalls()) {
+            return story.setPresence(Presence.PRESENCE_WITHHELD);
+        }
+        return story.setPresence(Presence.PRESENCE_OFFERED)
+                .setVerdict(Verdict.VERDICT_LISTED)
+                .setText(
+                        InstanceTimeline.isAt(address, entry.facts().key())
+                                ? "The instance was in the list."
+                                : "The instance was in the list, but a rule gave it the address "
+                                        + entry.facts().key().ip() + '.')
+                .setFault(fault(entry, timeline.next));
+    }
+
+    private static String fault(Listing.Entry listed, @Nullable Turn next) {
+        if (listed.reason() == Listing.Reason.PROTECTED) {
+            return "It was unhealthy, but the protection threshold kept it in traffic.";
+        }
+        return switch (reason(next)) {
             case CRASHED, LOST, EXPIRED, HEARTBEATS_MISSING, CHECK_FAILED ->
                 "It may have failed already and refused the connection: the server noticed a failure later.";
             case DEREGISTERED -> "If it refused the connection, its program stopped listening before it deregistered.";
-            default -> "The registry knows of no fault. Look at the instance, and at the network between both.";
+            default -> "";
         };
     }
 
-    private void afterLoss(ListChange loss, List<Deliveries.OfService> deliveries, List<SubscriptionView> own) {
-        Set<String> addresses =
-                own.stream().map(each -> each.client().info().address()).collect(Collectors.toSet());
-        Map<String, Way> ways = new TreeMap<>();
-        for (Deliveries.OfService part : deliveries) {
-            // An heir has revisions of its own.
-            boolean isOwn = part.service().namespace().equals(story.getService().getNamespace());
-            for (Deliveries.Sent sent : part.sent()) {
-                if ((isOwn ? sent.revision() >= loss.revision() : sent.sentMs() >= loss.atMs())
-                        && (addresses.contains(sent.address())
-                                || caller.equals(sent.app())
-                                || caller.equals(Text.host(sent.address())))) {
-                    // A client that confirms a later list has this change, too.
-                    ways.merge(
-                            sent.address(),
-                            new Way(
-                                    sent.address(),
-                                    Math.max(loss.atMs(), sent.sentMs()),
-                                    sent.confirmedMs(),
-                                    sent.isAwaited()),
-                            (first, later) -> first.confirmedMs() != 0
-                                    ? first
-                                    : new Way(first.address(), first.sentMs(), later.confirmedMs(), first.isAwaited()));
-                }
-            }
+    private static ChangeReason reason(@Nullable Turn turn) {
+        return turn == null || turn.cause() == null
+                ? ChangeReason.REGISTERED
+                : turn.cause().reason();
+    }
+
+    private WhyResponse.Builder ofSubscriber(
+            WhyResponse.Builder story, InstanceTimeline timeline, SubscriptionPeriod period) {
+        Turn loss = timeline.at.takesCalls() ? null : timeline.last;
+        if (loss != null && deliver(story, loss, period)) {
+            return story;
         }
-        own.stream()
-                .filter(SubscriptionView::isPending)
-                .map(each -> each.client().info().address())
-                .forEach(each -> ways.putIfAbsent(each, new Way(each, 0, 0, true)));
-        if (deliveries.stream().anyMatch(part -> part.knownSinceMs() >= loss.atMs())) {
-            verdict(
-                    Verdict.VERDICT_UNSPECIFIED,
-                    "The instance was out of traffic. The server has forgotten when the caller got that list.");
-        } else if (!ways.isEmpty()) {
-            List<Way> slowest = ways.values().stream()
-                    .sorted(Comparator.comparing(this::verdictOf).reversed())
-                    .limit(MAX_PROGRAMS)
-                    .toList();
-            slowest.forEach(this::describe);
-            Verdict verdict = verdictOf(slowest.get(0));
-            verdict(
-                    verdict,
-                    switch (verdict) {
-                        case VERDICT_OWN_CACHE ->
-                            "The caller had confirmed the new list before the call. It has used a cache of its own.";
-                        case VERDICT_UNCONFIRMED ->
-                            "The new list was sent before the call, and the caller was not asked to confirm it. Unless it stood still, it has used a cache of its own.";
-                        default -> "The new list was still on its way to the caller.";
-                    });
-        } else if (own.isEmpty()) {
-            verdict(
-                    Verdict.VERDICT_NOT_SUBSCRIBED,
-                    "The instance was out of traffic, but the caller had no subscription that could bring the change. It polls, or it was disconnected.");
+        if (period.sinceMs() != SubscriptionPeriod.NOT_YET) {
+            step(story, period.sinceMs(), period.address() + " got its first list");
         } else {
-            subscribed(own);
-            boolean wasAway = own.stream().anyMatch(each -> each.client().info().connectedAtMs() > atMs);
-            verdict(
-                    wasAway ? Verdict.VERDICT_NOT_SUBSCRIBED : Verdict.VERDICT_OWN_CACHE,
-                    wasAway
-                            ? "The instance was out of traffic, but the caller connected only after the call. Until then it had its last list."
-                            : "The caller subscribed when the instance was out of traffic already. It has used a cache of its own.");
+            step(story, atMs, period.address() + " has no current list yet");
         }
+        if (period.untilMs() <= atMs) {
+            step(story, period.untilMs(), period.address() + " ended its subscription");
+        }
+        if (timeline.at.takesCalls()) {
+            return story;
+        } else if (period.sinceMs() <= atMs
+                && period.sinceMs()
+                        >= (loss == null ? timeline.sinceMs : loss.after().atMs())) {
+            return story.setVerdict(Verdict.VERDICT_OWN_CACHE)
+                    .setText(
+                            "No list of this subscription offered the instance. The caller had the address from a cache of its own.");
+        } else if (!period.contains(atMs)) {
+            return story.setVerdict(Verdict.VERDICT_NOT_SUBSCRIBED)
+                    .setText(
+                            "The instance was out of traffic, but the caller had no subscription that could bring the change. It polls, or it was disconnected.");
+        } else if (loss != null && period.isBehind() && areDeliveriesKnown(loss)) {
+            step(story, atMs, period.address() + " does not read; the new list still waits");
+            return onItsWay(story);
+        }
+        return unknown(story, loss == null ? Unknown.UNKNOWN_HISTORY : Unknown.UNKNOWN_DELIVERY);
     }
 
-    private Verdict verdictOf(Way way) {
-        if (way.confirmedMs() != 0) {
-            return way.confirmedMs() <= atMs ? Verdict.VERDICT_OWN_CACHE : Verdict.VERDICT_LIST_ON_ITS_WAY;
-        }
-        return way.isAwaited() || way.sentMs() > atMs ? Verdict.VERDICT_LIST_ON_ITS_WAY : Verdict.VERDICT_UNCONFIRMED;
+    private boolean areDeliveriesKnown(Turn loss) {
+        return deliveries.stream()
+                .allMatch(part -> part.sentSinceMs() < loss.after().atMs());
     }
 
-    private void describe(Way way) {
-        if (way.sentMs() == 0) {
-            story.addDeliveriesBuilder()
-                    .setAtMs(System.currentTimeMillis())
-                    .setText(way.address() + " does not read; the new list still waits");
-            return;
+    /** Adds how a list without the instance has reached a subscriber. Returns false if there is no record of that. */
+    private boolean deliver(WhyResponse.Builder story, Turn loss, SubscriptionPeriod period) {
+        long lossMs = loss.after().atMs();
+        List<Deliveries.Sent> lists = sentByClient.getOrDefault(period.clientId(), List.of()).stream()
+                .filter(each -> each.service().equals(period.service())
+                        && each.revision() >= loss.revision()
+                        && each.sentMs() >= lossMs
+                        && each.sentMs() <= period.untilMs())
+                .toList();
+        if (lists.isEmpty() || period.sinceMs() > lossMs || !areDeliveriesKnown(loss)) {
+            return false;
         }
-        story.addDeliveriesBuilder()
-                .setAtMs(way.sentMs())
-                .setText(way.address() + " was sent the new list"
-                        + (way.isAwaited() && way.confirmedMs() == 0 ? ", and has not confirmed it" : ""));
-        if (way.confirmedMs() != 0) {
-            story.addDeliveriesBuilder()
-                    .setAtMs(Math.max(way.sentMs(), way.confirmedMs()))
-                    .setText(way.address() + " confirmed it");
+        Deliveries.Sent first = lists.get(0);
+        // A client that confirms a later list has this change, too.
+        long confirmedMs = lists.stream()
+                .mapToLong(Deliveries.Sent::confirmedMs)
+                .filter(ms -> ms != 0)
+                .min()
+                .orElse(0);
+        step(
+                story,
+                first.sentMs(),
+                period.address() + " was sent the new list"
+                        + (first.isAwaited() && confirmedMs == 0 ? ", and has not confirmed it" : ""));
+        if (confirmedMs != 0) {
+            step(story, confirmedMs, period.address() + " confirmed it");
         }
+        if (confirmedMs != 0 && confirmedMs <= atMs) {
+            story.setVerdict(Verdict.VERDICT_OWN_CACHE)
+                    .setText("The caller had confirmed the new list before the call. It has used a cache of its own.");
+        } else if (confirmedMs != 0 || first.isAwaited() || first.sentMs() > atMs) {
+            onItsWay(story);
+        } else {
+            story.setVerdict(Verdict.VERDICT_UNCONFIRMED)
+                    .setText(
+                            "The new list was sent before the call, and the caller was not asked to confirm it. Unless it stood still, it has used a cache of its own.");
+        }
+        return true;
     }
 
-    private String text(ServiceName service, ListChange change) {
-        ClientInfo client = change.client();
-        String who = "client " + change.clientId()
-                + (client != null && Applications.isName(client.app()) ? " (" + client.app() + ')' : "");
-        return (takesCalls(change.after()) ? "the instance came into traffic: " : "the instance left traffic: ")
-                + switch (change.reason()) {
-                    case REGISTERED, SLOW_START ->
-                        (takesCalls(change.after()) ? "registered by " : "changed by ") + who;
-                    case DEREGISTERED -> "deregistered by " + who;
-                    case LOST -> who + " was lost";
-                    case EXPIRED, HEARTBEATS_MISSING -> "its heartbeats were missing";
-                    case CRASHED -> "its program has crashed";
-                    case REPLACED -> "another client serves the address";
-                    case REMOVED_ELSEWHERE -> "removed by another server";
-                    case HEARTBEATS_RETURNED -> "its heartbeats have returned";
-                    case CHECK_FAILED -> "its health check fails";
-                    case CHECK_PASSED -> "its health check passes";
-                    case OVERRIDDEN -> "changed by an operator" + operator(service, change.atMs());
-                };
+    private static WhyResponse.Builder onItsWay(WhyResponse.Builder story) {
+        return story.setVerdict(Verdict.VERDICT_LIST_ON_ITS_WAY)
+                .setText("The new list was still on its way to the caller.");
     }
 
-    private String operator(ServiceName service, long changedMs) {
-        return context.access().recentEvents().stream()
-                .filter(event -> !event.isRefused()
-                        && event.on().equals(service.toString())
-                        && Math.abs(event.atMs() - changedMs) < AUDIT_MS)
-                .min(Comparator.comparingLong(event -> Math.abs(event.atMs() - changedMs)))
-                .map(event -> " (" + event.caller() + " from " + Text.host(event.from()) + ')')
-                .orElse("");
+    private static void step(WhyResponse.Builder story, long atMs, String text) {
+        story.addDeliveriesBuilder().setAtMs(atMs).setText(text);
     }
 }

@@ -7,7 +7,6 @@ import io.roster.proto.v1.ListClientVersionsResponse;
 import io.roster.server.client.Client;
 import io.roster.server.client.IpPortBasedClient;
 import io.roster.server.cluster.member.Answers;
-import io.roster.server.core.state.Applications;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -66,7 +65,7 @@ final class ClientVersions {
             String library = client.info().sdk();
             boolean isProgram = !(client instanceof IpPortBasedClient address) || address.isEphemeral();
             if (isProgram && (all.size() < MAX_VERSIONS || all.containsKey(library))) {
-                add(all.computeIfAbsent(library, ClientVersions::version), 1, List.of(Applications.of(client)));
+                add(all.computeIfAbsent(library, ClientVersions::version), 1, List.of(client.application()));
             }
         }
         return sorted(all.values()).build();

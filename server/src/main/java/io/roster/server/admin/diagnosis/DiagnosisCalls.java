@@ -26,7 +26,7 @@ public final class DiagnosisCalls {
     public static ServerServiceDefinition definition(AdminContext context, HealthOperations health, Callers callers) {
         UnaryMethods methods = new UnaryMethods(context, DiagnosisGrpc.getServiceDescriptor());
         FailedCalls failed = new FailedCalls(context, health);
-        methods.waiting(DiagnosisGrpc.getWhyMethod(), context.waiting(), (request, caller) -> {
+        methods.later(DiagnosisGrpc.getWhyMethod(), (request, caller) -> {
             context.authorize(caller, "Why");
             return failed.explain(request);
         });

@@ -3,6 +3,7 @@
 package io.roster.server.admin.diagnosis;
 
 import com.google.common.base.Splitter;
+import io.roster.proto.v1.ExplainResponse;
 import io.roster.server.admin.api.AdminContext;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
@@ -22,11 +23,11 @@ public record ExplainRoute(AdminContext context, HealthOperations health) {
 
     private record Answer(boolean listed, List<Fact> facts) {
 
-        static Answer of(Explanation explanation) {
+        static Answer of(ExplainResponse explanation) {
             return new Answer(
-                    explanation.isListed(),
-                    explanation.facts().stream()
-                            .map(fact -> new Fact(fact.topic().name(), fact.text(), fact.isReason()))
+                    explanation.getListed(),
+                    explanation.getFactsList().stream()
+                            .map(fact -> new Fact(fact.getTopic(), fact.getText(), fact.getReason()))
                             .toList());
         }
     }

@@ -2,24 +2,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.diagnosis;
 
-import io.roster.server.admin.diagnosis.Explanation.Fact;
-import io.roster.server.admin.diagnosis.Explanation.Topic;
+import com.google.common.collect.Iterables;
+import io.roster.proto.v1.ExplainResponse;
+import io.roster.proto.v1.ExplainResponse.Fact;
 import io.roster.server.client.Client;
 import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.RemoteClient;
-import io.roster.server.core.model.AddressRules;
 import io.roster.server.core.model.Copies;
-import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceFacts;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
+import io.roster.server.core.model.ListConsumer;
+import io.roster.server.core.model.Listing;
+import io.roster.server.core.model.Listing.Reason;
 import io.roster.server.core.model.SelectedInstances;
-import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.core.model.ServiceFacts;
+import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.StampClock;
-import io.roster.server.core.model.TrafficRules;
 import io.roster.server.core.model.View;
-import io.roster.server.core.model.Zones;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registration;
+import io.roster.server.core.state.Registry;
 import io.roster.server.health.probe.CheckView;
 import io.roster.server.text.Text;
 import java.time.Instant;
@@ -27,98 +30,100 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Explains why a view contains an instance or does not. Used once, by one thread. */
+/** Puts into words what a {@link Listing} says about one instance, and where its facts come from. Used once, by one thread. */
 final class Explainer {
-
-    /** The list of the consumer in question. */
-    private ServiceSnapshot snapshot;
-
-    /** The instance in the whole list, or null. */
-    private final @Nullable Instance listed;
-
-    private final InstanceKey key;
-    private final View view;
+    private final Listing listing;
+    private final ListConsumer consumer;
+    private final Listing.@Nullable Entry entry;
     private final long nowMs;
-    private final List<Fact> facts = new ArrayList<>();
-    private final List<Fact> ofZone = new ArrayList<>();
+    private final ExplainResponse.Builder answer = ExplainResponse.newBuilder();
 
-    /**
-     * @param nowMs the server's monotonic clock
-     */
-    Explainer(ServiceSnapshot snapshot, InstanceKey key, View view, long nowMs) {
-        this.snapshot = snapshot;
-        this.key = key;
-        this.listed = snapshot.find(key);
-        this.view = view;
-        this.nowMs = nowMs;
+    /** The listed key of the instance. */
+    final InstanceKey key;
+
+    /** The service whose registration is described. */
+    final ServiceName source;
+
+    /** What a fact is about. The API has these names. */
+    enum Topic {
+        REGISTRATION,
+        CLIENT,
+        HEALTH,
+        OVERRIDE,
+        SELF_PRESERVATION,
+        VIEW,
+        PROTECTION_THRESHOLD,
+        PERMISSION,
+        DNS,
+        SLOW_START,
+        ZONE,
+        ADDRESS,
+        NAMESPACE
     }
 
-    /** Explains it for a consumer in a zone, or with an empty text for one without. */
-    Explainer inZone(Zones zones, String zone) {
-        if (snapshot.sameZone() == 0 || listed == null) {
-            return this;
+    /** @param named any key of the instance */
+    Explainer(Registry registry, ServiceFacts facts, InstanceKey named, ListConsumer consumer) {
+        this.listing = Listing.of(facts, consumer, registry.histories().wallClockMs());
+        this.consumer = consumer;
+        this.entry = listing.find(named);
+        this.nowMs = registry.nowMs();
+        this.key = entry == null ? named : entry.facts().key();
+        this.source = entry == null || is(Reason.SHADOWED) ? facts.service() : entry.service();
+        if (is(Reason.SHADOWED)) {
+            add(Topic.NAMESPACE, ChangeTexts.of(entry), true);
+        } else if (!source.equals(facts.service())) {
+            add(
+                    Topic.NAMESPACE,
+                    "the service has no instance in this namespace, so it inherits those of " + source.namespace(),
+                    false);
         }
-        long ready = Zones.countReady(snapshot.select(View.of(view.clusters(), false)).instances().stream()
-                .filter(each -> zones.of(each).equals(zone))
-                .toList());
-        ServiceSnapshot part = zones.select(snapshot, view, zone);
-        String own = zones.of(listed).isEmpty() ? "it is in no zone; " : "it is in zone " + zones.of(listed) + "; ";
-        String rule = zone.isEmpty()
-                ? "consumers without a zone get all instances"
-                : "zone " + Text.shown(zone) + " has " + ready + " healthy and needs " + snapshot.sameZone()
-                        + (part.equals(snapshot)
-                                ? ", so its consumers get all instances"
-                                : ", so its consumers get no others");
-        ofZone.add(new Fact(Topic.ZONE, own + rule, part.find(key) == null));
+    }
 
-        snapshot = part;
-        return this;
+    static Fact fact(Topic topic, String text, boolean isReason) {
+        return Fact.newBuilder()
+                .setTopic(topic.name())
+                .setText(text)
+                .setReason(isReason)
+                .build();
     }
 
     /**
      * Collects the facts.
      *
-     * @param claims all registrations of the service
+     * @param claims all registrations of {@link #source}
      * @param checks the health checks of its instances
-     * @param others facts that do not depend on the instance, such as whether the users in question may read the service
+     * @param others facts that are not part of the list, such as whether the user in question may read the service
      */
-    Explanation explain(List<ClaimView> claims, List<CheckView> checks, List<Fact> others) {
+    ExplainResponse explain(List<ClaimView> claims, List<CheckView> checks, List<Fact> others) {
         List<ClaimView> own = claims.stream()
                 .filter(claim -> claim.registration().instance().key().equals(key))
                 .toList();
-        SelectedInstances selected = snapshot.select(view);
-        if (own.isEmpty()) {
+        if (entry == null || own.isEmpty()) {
             add(Topic.REGISTRATION, notRegistered(claims), true);
         } else {
             ClaimView newest = own.get(0);
-            registration(newest, own.size() - 1);
+            registration(newest, entry.facts(), own.size() - 1);
             client(newest);
-            health(
-                    newest,
-                    checks.stream()
-                            .filter(check -> check.instance().equals(key))
-                            .findFirst()
-                            .orElse(null),
-                    selected);
-            override(newest);
-            int percent = TrafficRules.startingPercent(listed);
-            if (percent > 0) {
-                add(Topic.SLOW_START, "it starts slowly: consumers see " + percent + " % of its weight", false);
-            }
+            health(newest, Iterables.find(checks, check -> check.instance().equals(key), null));
+            traffic(entry);
             if (newest.isHeld()) {
                 add(Topic.SELF_PRESERVATION, "self-preservation holds its removal back", false);
             }
+            zone(entry.facts());
         }
-        view(selected);
-        facts.addAll(ofZone);
-        facts.addAll(others);
-        boolean isListed = selected.instances().stream()
-                .anyMatch(instance -> instance.key().equals(key));
-        return new Explanation(isListed && others.stream().noneMatch(Fact::isReason), List.copyOf(facts));
+        view(consumer.view(), listing.selected());
+        return answer.addAllFacts(others)
+                .setListed(
+                        entry != null && entry.seen() != null && others.stream().noneMatch(Fact::getReason))
+                .build();
+    }
+
+    private boolean is(Reason reason) {
+        return entry != null && entry.reason() == reason;
     }
 
     private void add(Topic topic, String text, boolean isReason) {
-        facts.add(new Fact(topic, text, isReason));
+        answer.addFacts(fact(topic, text, isReason));
     }
 
     private String notRegistered(List<ClaimView> claims) {
@@ -131,7 +136,7 @@ final class Explainer {
         return "it is not registered" + (elsewhere.isEmpty() ? "" : " in this cluster, but in cluster " + elsewhere);
     }
 
-    private void registration(ClaimView newest, int others) {
+    private void registration(ClaimView newest, InstanceFacts facts, int others) {
         Registration claim = newest.registration();
         Client client = claim.client();
         long atMs = StampClock.wallClockMs(claim.stamp());
@@ -143,8 +148,8 @@ final class Explainer {
                 : ", last changed at " + Instant.ofEpochMilli(atMs);
         String older = others == 0 ? "" : "; " + others + " older registrations of other clients have no effect";
         add(Topic.REGISTRATION, by + at + older, false);
-        String registered = claim.instance().metadata().get(AddressRules.REGISTERED);
-        if (registered != null) {
+        String registered = facts.registered().key().ip();
+        if (!registered.equals(key.ip())) {
             add(Topic.ADDRESS, "a rule has replaced the registered address " + registered + " by " + key.ip(), false);
         }
         String origin = claim.instance().metadata().get(Copies.MARK);
@@ -155,7 +160,7 @@ final class Explainer {
             add(
                     Topic.REGISTRATION,
                     "it is a reserve: listed only while no other instance is healthy",
-                    newest.effective().isEnabled() && listed == null);
+                    is(Reason.RESERVE));
         }
     }
 
@@ -164,7 +169,7 @@ final class Explainer {
             return " with server " + remote.home().member();
         }
         String app = client.info().app();
-        return " from " + client.info().address() + (app.isEmpty() ? "" : " (" + app + ')');
+        return " from " + client.info().ownAddress() + (app.isEmpty() ? "" : " (" + app + ')');
     }
 
     private void client(ClaimView newest) {
@@ -197,10 +202,13 @@ final class Explainer {
         }
     }
 
-    private void health(ClaimView newest, @Nullable CheckView check, SelectedInstances selected) {
-        boolean isHidden = view.healthyOnly() && !selected.isProtected();
+    private void health(ClaimView newest, @Nullable CheckView check) {
+        // The last resort of a service without a threshold does not reach all clients.
+        boolean isObstacle = !is(Reason.PROTECTED)
+                || (listing.source().settings().protectionThreshold() == 0
+                        && !consumer.view().healthyOnly());
         if (newest.isTimedOut()) {
-            add(Topic.HEALTH, "it is unhealthy: heartbeats are missing", isHidden);
+            add(Topic.HEALTH, "it is unhealthy: heartbeats are missing", isObstacle);
         }
         if (check != null) {
             String result = check.last() == null
@@ -210,29 +218,57 @@ final class Explainer {
                     Topic.HEALTH,
                     "its health check " + check.check() + " counts as " + (check.isHealthy() ? "passing" : "failing")
                             + ": " + (check.skipped().isEmpty() ? result : check.skipped()),
-                    isHidden && !check.isHealthy());
+                    isObstacle && !check.isHealthy());
         } else if (newest.isFailing()) {
-            add(Topic.HEALTH, "it is unhealthy: its health check fails", isHidden);
+            add(Topic.HEALTH, "it is unhealthy: its health check fails", isObstacle);
         }
         boolean isRegisteredHealthy = newest.registration().instance().isHealthy();
         if (!isRegisteredHealthy
                 && (check == null || !newest.registration().instance().isPersistent())) {
-            add(Topic.HEALTH, "it is registered as unhealthy", isHidden);
+            add(Topic.HEALTH, "it is registered as unhealthy", isObstacle);
         } else if (check == null && isRegisteredHealthy && !newest.isFailing() && !newest.isTimedOut()) {
             add(Topic.HEALTH, "it is healthy; it has no health check", false);
         }
     }
 
-    private void override(ClaimView newest) {
-        boolean isEnabled = newest.effective().isEnabled();
-        boolean isDisabledByClient = !newest.registration().instance().isEnabled() && !isEnabled;
-        String values = newest.override() == null ? "" : values(newest.override());
-        if (!values.isEmpty()) {
-            add(Topic.OVERRIDE, "an operator has set: " + values, !isEnabled && !isDisabledByClient);
+    /** An override is marked also behind a drain, because it outlasts the drain. */
+    private void traffic(Listing.Entry found) {
+        InstanceFacts facts = found.facts();
+        InstanceOverride override = facts.override();
+        Boolean isEnabled = override == null ? null : override.enabled();
+        if (override != null && !values(override).isEmpty()) {
+            add(Topic.OVERRIDE, "an operator has set: " + values(override), isEnabled != null && !isEnabled);
         }
-        if (isDisabledByClient) {
+        if (isEnabled == null && !facts.instance().isEnabled()) {
             add(Topic.OVERRIDE, "its client has registered it as disabled", true);
         }
+        // Scripts look for a drain under this topic.
+        facts.drains().forEach(drain -> add(Topic.OVERRIDE, ChangeTexts.of(drain), true));
+        if (is(Reason.ZERO_WEIGHT)) {
+            add(Topic.OVERRIDE, ChangeTexts.of(found), true);
+        } else if (is(Reason.STARTING) && found.seen() != null) {
+            add(
+                    Topic.SLOW_START,
+                    "it starts slowly: consumers see " + found.seen().startingPercent() + " % of its weight",
+                    false);
+        }
+    }
+
+    private void zone(InstanceFacts facts) {
+        int needed = listing.source().settings().policy().sameZone();
+        if (needed == 0) {
+            return;
+        }
+        String zone = listing.source().zoneOf(facts);
+        String own = zone.isEmpty() ? "it is in no zone; " : "it is in zone " + zone + "; ";
+        String rule = consumer.zone().isEmpty()
+                ? "consumers without a zone get all instances"
+                : "zone " + Text.shown(consumer.zone()) + " has " + listing.readyInZone() + " healthy and needs "
+                        + needed
+                        + (listing.isZoneOnly()
+                                ? ", so its consumers get no others"
+                                : ", so its consumers get all instances");
+        add(Topic.ZONE, own + rule, is(Reason.OTHER_ZONE));
     }
 
     private static String values(InstanceOverride override) {
@@ -249,16 +285,16 @@ final class Explainer {
         return String.join(", ", values);
     }
 
-    private void view(SelectedInstances selected) {
+    private void view(View view, SelectedInstances selected) {
         if (!view.clusters().isEmpty() && !view.clusters().contains(key.cluster())) {
             add(Topic.VIEW, "the view has only the clusters " + String.join(", ", view.clusters()), true);
         }
-        if (view.healthyOnly()) {
+        if (view.healthyOnly() || is(Reason.PROTECTED)) {
             add(
                     Topic.PROTECTION_THRESHOLD,
                     selected.healthy() + " of " + selected.total()
                             + " instances are healthy, and the protection threshold is "
-                            + snapshot.protectionThreshold() + ": unhealthy ones are "
+                            + listing.source().settings().protectionThreshold() + ": unhealthy ones are "
                             + (selected.isProtected() ? "listed, too" : "not listed"),
                     false);
         }

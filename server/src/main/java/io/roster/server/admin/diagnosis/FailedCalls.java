@@ -5,6 +5,9 @@ package io.roster.server.admin.diagnosis;
 import io.roster.proto.v1.DiagnosisGrpc;
 import io.roster.proto.v1.WhyRequest;
 import io.roster.proto.v1.WhyResponse;
+import io.roster.proto.v1.WhyResponse.Presence;
+import io.roster.proto.v1.WhyResponse.Unknown;
+import io.roster.proto.v1.WhyResponse.Verdict;
 import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.NativeEncoder;
@@ -13,19 +16,23 @@ import io.roster.server.cluster.member.Answers;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.ClaimView;
+import io.roster.server.core.state.Histories;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.ScannedService;
+import io.roster.server.health.probe.AddressProblem;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.push.Fanouts;
 import io.roster.server.text.Text;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -36,6 +43,15 @@ final class FailedCalls {
 
     /** An address with more services is asked about with one of them. */
     private static final int MAX_SERVICES = 20;
+
+    /** How far the clock of the caller's log may be ahead. */
+    private static final long CLOCK_SKEW_MS = 5_000;
+
+    /** A list that is older than this at the time of a call is no recent one. */
+    private static final long RECENT_MS = 3_600_000;
+
+    private static final Comparator<WhyResponse> BY_KNOWLEDGE_OF_CALLER =
+            Comparator.comparing(FailedCalls::wasSubscribed).thenComparing(story -> story.getDeliveriesCount() > 0);
 
     private final AdminContext context;
     private final HealthOperations health;
@@ -49,83 +65,139 @@ final class FailedCalls {
         this.stories = new Question<>(context, DiagnosisGrpc.getWhyMethod(), this::story);
     }
 
-    /** Waits for the other servers. */
-    WhyResponse explain(WhyRequest request) {
+    CompletableFuture<WhyResponse> explain(WhyRequest request) {
         if (request.getCaller().isEmpty()) {
             throw RegistryException.invalid("caller", "", "an IP address or the name of an application");
         }
         NativeDecoder.label("caller", request.getCaller(), Limits.IP_LENGTH);
         InstanceKey instance = context.decoder().instanceKey(request.getInstance());
-        long nowMs = System.currentTimeMillis();
-        WhyRequest.Builder asked = request.toBuilder().setAtMs(request.getAtMs() == 0 ? nowMs : request.getAtMs());
-        List<ServiceName> services =
-                request.hasService() ? List.of(context.decoder().service(request.getService())) : servicesAt(instance);
-        return services.stream()
-                .map(service -> stories.askAll(
-                        asked.setService(NativeEncoder.ref(service)).build()))
-                .toList()
-                .stream()
-                .map(answers -> merged(answers.join()))
-                .filter(each -> each.getChangesCount() > 0)
-                .max(Comparator.comparing(FailedCalls::knowsCaller).thenComparing(WhyResponse::getVerdict))
-                .orElseThrow(() -> RegistryException.notFound("no recent list has had "
-                        + Text.address(instance.ip(), instance.port())
-                        + "; the caller has this address from elsewhere, or from long ago"));
+        if (instance.ip().contains("/")) {
+            throw RegistryException.invalid("ip", instance.ip(), "an IP address or a host name");
+        }
+        long nowMs = registry.histories().wallClockMs();
+        long atMs = request.getAtMs() == 0 ? nowMs : Math.max(1, request.getAtMs());
+        if (atMs > nowMs + CLOCK_SKEW_MS) {
+            return CompletableFuture.completedFuture(unknown(atMs, Unknown.UNKNOWN_FUTURE));
+        }
+        CompletableFuture<List<ServiceName>> services = request.hasService()
+                ? CompletableFuture.completedFuture(List.of(context.decoder().service(request.getService())))
+                : servicesAt(instance);
+        return services.thenCompose(all -> Futures.all(all.stream()
+                        .map(service -> stories.askAll(request.toBuilder()
+                                        .setAtMs(atMs)
+                                        .setService(NativeEncoder.ref(service))
+                                        .build())
+                                .thenApply(FailedCalls::merged))
+                        .toList()))
+                .thenCombine(
+                        registry.histories().horizon(),
+                        (all, horizon) -> all.stream()
+                                .filter(each -> each.getChangesCount() > 0 || hasGap(each))
+                                .max(BY_KNOWLEDGE_OF_CALLER
+                                        .thenComparing(WhyResponse::getPresence)
+                                        .thenComparing(WhyResponse::getVerdict))
+                                .orElseGet(() -> withoutInstance(instance, atMs, horizon)));
     }
 
-    private static boolean knowsCaller(WhyResponse story) {
-        return story.getDeliveriesCount() > 0;
+    private static WhyResponse unknown(long atMs, Unknown missing) {
+        return CallStory.unknown(WhyResponse.newBuilder().setAtMs(atMs), missing)
+                .build();
+    }
+
+    private static WhyResponse withoutInstance(InstanceKey instance, long atMs, Histories.Horizon horizon) {
+        if (atMs < horizon.startMs() || atMs < horizon.forgottenMs() + RECENT_MS) {
+            return unknown(atMs, Unknown.UNKNOWN_HISTORY);
+        }
+        throw RegistryException.notFound(
+                "no recent list has had " + Text.address(instance.ip(), instance.port()) + "; the history begins at "
+                        + Instant.ofEpochMilli(Math.max(horizon.startMs(), horizon.forgottenMs())));
+    }
+
+    /** A server of an older release says neither what it knows nor what it does not. */
+    private static boolean isOfOlderServer(WhyResponse story) {
+        return story.getPresence() == Presence.PRESENCE_UNSPECIFIED
+                && story.getUnknown() == Unknown.UNKNOWN_UNSPECIFIED;
+    }
+
+    private static boolean wasSubscribed(WhyResponse story) {
+        return story.getSubscribed() || (isOfOlderServer(story) && story.getDeliveriesCount() > 0);
+    }
+
+    /** Whether records are missing, and not only the caller in them. */
+    private static boolean hasGap(WhyResponse story) {
+        return story.getVerdict() == Verdict.VERDICT_UNSPECIFIED && story.getUnknown() != Unknown.UNKNOWN_CONSUMER;
     }
 
     private static WhyResponse merged(Answers<WhyResponse> answers) {
         Collection<WhyResponse> all = answers.byServer().values();
         WhyResponse ofCaller = Collections.max(
-                all, Comparator.comparing(FailedCalls::knowsCaller).thenComparing(WhyResponse::getVerdict));
-        WhyResponse ofInstance =
-                all.stream().filter(WhyResponse::getFirstHand).findFirst().orElse(ofCaller);
-        return ofCaller.toBuilder()
-                .clearChanges()
-                .addAllChanges(ofInstance.getChangesList())
-                .setFirstHand(ofInstance.getFirstHand())
-                .setText(
-                        ofCaller.getVerdict() == WhyResponse.Verdict.VERDICT_LISTED
-                                        && ofInstance.getVerdict() == ofCaller.getVerdict()
-                                ? ofInstance.getText()
-                                : ofCaller.getText())
-                .setProblem(answers.problem())
-                .build();
+                all,
+                BY_KNOWLEDGE_OF_CALLER
+                        .thenComparing(each -> wasSubscribed(each) || !isOfOlderServer(each))
+                        .thenComparing(CallStory.BY_VERDICT));
+        WhyResponse.Builder story = ofCaller.toBuilder().clearFault().setProblem(answers.problem());
+        if (!ofCaller.getFirstHand() || ofCaller.getChangesCount() == 0) {
+            all.stream()
+                    .filter(each -> each.getFirstHand() && each.getChangesCount() > 0)
+                    .max(Comparator.comparingInt(WhyResponse::getChangesCount))
+                    .ifPresent(each -> story.clearChanges()
+                            .addAllChanges(each.getChangesList())
+                            .setFirstHand(true));
+        }
+        if (!wasSubscribed(ofCaller) && !answers.problem().isEmpty()) {
+            CallStory.unknown(story.clearPresence(), Unknown.UNKNOWN_SERVER);
+        } else if (!wasSubscribed(ofCaller) && !hasGap(ofCaller) && all.stream().anyMatch(FailedCalls::hasGap)) {
+            CallStory.unknown(story.clearPresence(), Unknown.UNKNOWN_HISTORY);
+        } else if (ofCaller.getPresence() == Presence.PRESENCE_OFFERED) {
+            Stream.concat(Stream.of(ofCaller), all.stream())
+                    .map(WhyResponse::getFault)
+                    .filter(fault -> !fault.isEmpty())
+                    .findFirst()
+                    .ifPresent(story::setFault);
+            story.setText(story.getText()
+                    + ' '
+                    + (story.getFault().isEmpty()
+                            ? "The registry knows of no fault. Look at the instance, and at the network between both."
+                            : story.getFault()));
+        }
+        return story.build();
     }
 
     /** The services that have an instance at an address, or had one lately. */
-    private List<ServiceName> servicesAt(InstanceKey address) {
-        Set<ServiceName> services = new TreeSet<>(ScannedService.<ServiceName>scan(registry, (service, found) -> {
-                    if (service.claims().stream()
-                            .anyMatch(claim ->
-                                    CallStory.isAt(address, claim.instance().key()))) {
-                        found.accept(service.name());
-                    }
-                })
-                .join());
-        registry.histories().all().join().stream()
-                .filter(history -> history.changes().stream().anyMatch(change -> CallStory.isAt(address, change.key())))
-                .forEach(history -> services.add(history.service()));
-        return services.stream().limit(MAX_SERVICES).toList();
+    private CompletableFuture<List<ServiceName>> servicesAt(InstanceKey address) {
+        Predicate<InstanceKey> isAt = key -> InstanceTimeline.isAt(address, key);
+        CompletableFuture<List<ServiceName>> present = ScannedService.scan(registry, (service, found) -> {
+            if (service.facts().instances().stream()
+                    .anyMatch(each ->
+                            isAt.test(each.key()) || each.otherKeys().stream().anyMatch(isAt))) {
+                found.accept(service.name());
+            }
+        });
+        return EventLoop.concatenate(List.of(present, registry.histories().servicesWith(isAt)))
+                .thenApply(all ->
+                        all.stream().distinct().sorted().limit(MAX_SERVICES).toList());
     }
 
     private CompletableFuture<WhyResponse> story(WhyRequest request) {
         ServiceName service = context.decoder().service(request.getService());
         InstanceKey instance = context.decoder().instanceKey(request.getInstance());
-        Fanouts fanouts = context.fanouts();
-        List<ServiceName> all = Stream.concat(Stream.of(service), registry.inheritance().heirs(service).stream())
-                .toList();
-        var history = registry.histories().of(service);
-        var claims = registry.claimsAt(service, instance.ip(), instance.port());
-        var deliveries =
-                EventLoop.concatenate(all.stream().map(fanouts::deliveries).toList());
-        var subscriptions =
-                EventLoop.concatenate(all.stream().map(fanouts::subscriptionsTo).toList());
-        return CompletableFuture.allOf(history, claims, deliveries, subscriptions)
-                .thenApply(done -> new CallStory(context, health, instance, request.getCaller(), request.getAtMs())
-                        .write(history.join(), claims.join(), deliveries.join(), subscriptions.join()));
+        Histories histories = registry.histories();
+        return context.fanouts()
+                .deliveries(Set.copyOf(histories.withHeirs(service)))
+                .thenApplyAsync(deliveries -> new CallStory(context, request, deliveries), context.waiting())
+                .thenCompose(story -> histories
+                        .past(story.subscribed(), registry.traffic().zones())
+                        .thenCombineAsync(histories.of(service), story::write, context.waiting()))
+                .thenCombine(registry.claimsAt(service, instance.ip(), instance.port()), this::withAddressProblem);
+    }
+
+    private WhyResponse withAddressProblem(WhyResponse.Builder story, List<ClaimView> claims) {
+        for (ClaimView claim : claims) {
+            AddressProblem problem = health.doctor().of(claim.registration());
+            if (story.getFault().isEmpty() && problem != null && problem.isUnreachable()) {
+                story.setFault("The connection was probably refused: " + problem.text() + '.');
+            }
+        }
+        return story.build();
     }
 }

@@ -3,7 +3,6 @@
 package io.roster.server.admin.diagnosis;
 
 import com.google.common.collect.Lists;
-import io.roster.proto.v1.ExplainResponse;
 import io.roster.proto.v1.InstanceCheck;
 import io.roster.proto.v1.ListHealthChecksResponse;
 import io.roster.proto.v1.OperatorGrpc;
@@ -42,13 +41,12 @@ public final class HealthCalls {
             ServiceName service = decoder.service(request.getService());
             InstanceKey key = decoder.instanceKey(request.getInstance());
             return health.explain(
-                            caller,
-                            service,
-                            key,
-                            decoder.view(request.getView()),
-                            request.getUser(),
-                            NativeDecoder.label("caller", request.getCaller(), Limits.IP_LENGTH))
-                    .thenApply(HealthCalls::explanation);
+                    caller,
+                    service,
+                    key,
+                    decoder.view(request.getView()),
+                    request.getUser(),
+                    NativeDecoder.label("caller", request.getCaller(), Limits.IP_LENGTH));
         });
         var checks = new Question<>(
                 context,
@@ -102,16 +100,5 @@ public final class HealthCalls {
                     .setAgoMs(view.lastAgoMs()));
         }
         return check.build();
-    }
-
-    private static ExplainResponse explanation(Explanation explanation) {
-        ExplainResponse.Builder response = ExplainResponse.newBuilder().setListed(explanation.isListed());
-        explanation
-                .facts()
-                .forEach(fact -> response.addFacts(ExplainResponse.Fact.newBuilder()
-                        .setTopic(fact.topic().name())
-                        .setText(fact.text())
-                        .setReason(fact.isReason())));
-        return response.build();
     }
 }

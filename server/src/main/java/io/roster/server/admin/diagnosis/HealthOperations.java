@@ -2,15 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.diagnosis;
 
+import io.roster.proto.v1.ExplainResponse;
+import io.roster.proto.v1.ExplainResponse.Fact;
 import io.roster.server.admin.api.AdminContext;
+import io.roster.server.admin.diagnosis.Explainer.Topic;
 import io.roster.server.cluster.member.OtherServers;
 import io.roster.server.core.command.DurableCommand.SetHealth;
 import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.IpNetwork;
+import io.roster.server.core.model.ListConsumer;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registry;
@@ -22,14 +25,15 @@ import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
-import io.roster.server.security.AuthorizedRegistry;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +45,7 @@ public final class HealthOperations {
     /** The question to the server that has the client of an instance. */
     private static final String ADDRESS_PROBLEM = "AddressProblem";
 
-    private final AuthorizedRegistry commands;
+    private final AdminContext context;
     private final Registry registry;
     private final AccessControl access;
     private final ActiveChecks checks;
@@ -49,7 +53,7 @@ public final class HealthOperations {
     private final OtherServers others;
 
     public HealthOperations(AdminContext context, ActiveChecks checks) {
-        this.commands = context.commands();
+        this.context = context;
         this.registry = context.registry();
         this.access = context.access();
         this.checks = checks;
@@ -92,9 +96,17 @@ public final class HealthOperations {
         return addressProblem(service, key)
                 .thenCombine(
                         others.call(ADDRESS_PROBLEM, request.getBytes(StandardCharsets.UTF_8)),
-                        (own, answers) -> answers.values().stream()
-                                .map(answer -> new String(answer, StandardCharsets.UTF_8))
-                                .reduce(own, (first, next) -> first.isEmpty() ? next : first));
+                        (own, answers) -> Stream.concat(
+                                        Stream.of(own),
+                                        answers.values().stream()
+                                                .map(answer -> new String(answer, StandardCharsets.UTF_8)))
+                                .filter(text -> !text.isEmpty())
+                                .findFirst()
+                                .orElse(
+                                        answers.problem().isEmpty()
+                                                ? ""
+                                                : "what other servers know of it may be missing: "
+                                                        + answers.problem()));
     }
 
     /** The health checks of a service for which this server connects to the instances, sorted by instance. */
@@ -108,47 +120,59 @@ public final class HealthOperations {
      * @param user the name of the user, token or certificate that wants to read the service; empty: any
      * @param consumer the IP address or the zone of the consumer, or empty
      */
-    public CompletableFuture<Explanation> explain(
+    public CompletableFuture<ExplainResponse> explain(
             Caller caller, ServiceName service, InstanceKey instance, View view, String user, String consumer) {
         access.authorize(caller, Role.OPERATE, service, "Explain");
-        List<Explanation.Fact> facts = new ArrayList<>(List.of(permission(caller, service, user)));
+        List<Fact> facts = new ArrayList<>(List.of(permission(caller, service, user)));
         String dnsName = dns.apply(service);
         if (!dnsName.isEmpty()) {
-            facts.add(new Explanation.Fact(Explanation.Topic.DNS, dnsName, false));
+            facts.add(Explainer.fact(Topic.DNS, dnsName, false));
         }
-        ServiceSnapshot origin = registry.snapshot(service).origin();
-        ServiceName source = origin == null || origin.find(instance) == null ? service : origin.service();
-        if (!source.equals(service)) {
-            access.authorize(caller, Role.OPERATE, source, "Explain");
-            String text =
-                    "the service has no instance in this namespace, so it inherits those of " + source.namespace();
-            facts.add(0, new Explanation.Fact(Explanation.Topic.NAMESPACE, text, false));
-        }
-        String zone = IpNetwork.literal(consumer) == null
-                ? consumer
-                : registry.lists().zoneAt(consumer);
-        return addressProblemAnywhere(source, instance).thenCompose(problem -> {
-            if (!problem.isEmpty()) {
-                facts.add(0, new Explanation.Fact(Explanation.Topic.ADDRESS, problem, false));
-            }
-            return registry.claims(source)
-                    .thenCombine(
-                            checks.views(source),
-                            (claims, health) -> new Explainer(
-                                            registry.snapshot(service), instance, view, registry.nowMs())
-                                    .inZone(registry.traffic().zones(), zone)
-                                    .explain(claims, health, facts));
-        });
+        return consumer(service, view, consumer)
+                .thenCompose(found -> registry.facts(service)
+                        .thenApplyAsync(all -> new Explainer(registry, all, instance, found), context.waiting()))
+                .thenCompose(explainer -> {
+                    ServiceName source = explainer.source;
+                    if (!source.equals(service)) {
+                        access.authorize(caller, Role.OPERATE, source, "Explain");
+                    }
+                    return addressProblemAnywhere(source, explainer.key).thenCompose(problem -> {
+                        if (!problem.isEmpty()) {
+                            facts.add(0, Explainer.fact(Topic.ADDRESS, problem, false));
+                        }
+                        return registry.claims(source)
+                                .thenCombine(
+                                        checks.views(source),
+                                        (claims, health) -> explainer.explain(claims, health, facts));
+                    });
+                });
     }
 
-    private Explanation.Fact permission(Caller caller, ServiceName service, String user) {
+    /** The consumer in a zone, or at an IP address. A subscriber of this server has its own zone and protocol. */
+    private CompletableFuture<ListConsumer> consumer(ServiceName service, View view, String name) {
+        InetAddress ip = IpNetwork.literal(name);
+        if (ip == null) {
+            return CompletableFuture.completedFuture(new ListConsumer(name, view, ListConsumer.Dialect.ROSTER));
+        }
+        String host = ip.getHostAddress();
+        return context.fanouts()
+                .subscriptionsTo(service)
+                .thenApply(all -> all.stream()
+                        .filter(each -> each.client().info().ownHost().equals(host))
+                        .findFirst()
+                        .map(each -> registry.lists().consumer(each.client(), view))
+                        .orElseGet(() ->
+                                new ListConsumer(registry.lists().zoneAt(host), view, ListConsumer.Dialect.ROSTER)));
+    }
+
+    private Fact permission(Caller caller, ServiceName service, String user) {
         boolean isRefused = access.isOn() && !user.isEmpty() && !access.may(caller, user, Role.READ, service);
         String text = !access.isOn()
                 ? "every client may read the service: authentication is off"
                 : user.isEmpty()
                         ? "only users with the role read see the service"
                         : "user " + user + (isRefused ? " may not read" : " may read") + " the service";
-        return new Explanation.Fact(Explanation.Topic.PERMISSION, text, isRefused);
+        return Explainer.fact(Topic.PERMISSION, text, isRefused);
     }
 
     /**
@@ -163,7 +187,7 @@ public final class HealthOperations {
                 throw RegistryException.precondition("the health check of " + key
                         + " is still working (expected: roster.check=none, or the checker NONE of its cluster)");
             }
-            return Futures.<@Nullable Void>applied(ack -> commands.executeIfAuthorized(caller, command, ack))
+            return Futures.<@Nullable Void>applied(ack -> context.commands().executeIfAuthorized(caller, command, ack))
                     .thenApply(Outcome::revision);
         });
     }

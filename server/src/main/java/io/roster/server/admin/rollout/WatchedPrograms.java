@@ -12,7 +12,6 @@ import io.roster.server.config.ListeningClient;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.core.state.Applications;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.ScannedService;
 import io.roster.server.text.Text;
@@ -95,7 +94,7 @@ final class WatchedPrograms {
             each.isReached = false;
         });
         for (ListeningClient listener : listeners) {
-            Name name = new Name(listener.hosts(), Applications.isName(listener.app()) ? listener.app() : "");
+            Name name = new Name(listener.hosts(), ClientInfo.isAppName(listener.app()) ? listener.app() : "");
             Program program = programs.computeIfAbsent(name, first -> new Program());
             program.isListening = true;
             program.seenMs = nowMs;
@@ -179,7 +178,7 @@ final class WatchedPrograms {
         for (Found each : all) {
             for (Name name : each.names()) {
                 if (name.app().isEmpty()
-                        || !Applications.isName(each.app())
+                        || !ClientInfo.isAppName(each.app())
                         || name.app().equals(each.app())) {
                     Objects.requireNonNull(programs.get(name)).instances.add(each.place());
                 }

@@ -184,6 +184,11 @@ final class Batch implements ServiceObserver {
         history.add(service, delta);
     }
 
+    @Override
+    public void onChanged(ServiceState service, FactChange change) {
+        history.add(service, change);
+    }
+
     /** The recent changes of the services. */
     RecentChanges history() {
         return history;

@@ -54,7 +54,11 @@ public final class CallerLists {
 
     /** The list for a client. */
     public ServiceSnapshot query(ServiceName service, View view, Client client) {
-        ServiceSnapshot whole = query(service);
+        return forClient(query(service), view, client);
+    }
+
+    /** What a client gets of a list. This does not count as a query. */
+    public ServiceSnapshot forClient(ServiceSnapshot whole, View view, Client client) {
         return select(whole, view, dialectOf(client), whole.sameZone() == 0 ? "" : zoneOf(client));
     }
 

@@ -42,6 +42,7 @@ public final class Inheritance {
     /** Namespaces have other parents from now on. Called by one thread at a time. */
     public void use(Lineage next) {
         Lineage before = lineage;
+        registry.histories().onParents(next);
         lineage = next;
         if (before.isEmpty() && next.isEmpty()) {
             return;

@@ -10,6 +10,7 @@ import io.roster.server.core.model.VisibleInstance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The list of a service that readers see, who listens to it, and what has changed since. Thread: the shard's loop, except for {@link #snapshot}. */
@@ -65,11 +66,6 @@ final class PublishedList {
         return slowStarts != null;
     }
 
-    /** Adds what consumers see of an instance before its change. */
-    void beforeChange(VisibleInstance before) {
-        changes().add(before);
-    }
-
     UnpublishedChanges changes() {
         UnpublishedChanges changes = unpublished;
         if (changes == null) {
@@ -85,6 +81,13 @@ final class PublishedList {
         UnpublishedChanges.Cause cause = unpublished == null ? null : unpublished.causeOf(after.key());
         Registration claim = cause == null ? service.instances().newest(after.key()) : cause.claim();
         return ListChange.of(published, after, before, cause == null ? ChangeReason.REGISTERED : cause.reason(), claim);
+    }
+
+    /** Reports how the facts have changed since the end of the last batch. */
+    void factChanges(long revision, Consumer<FactChange> changes) {
+        if (unpublished != null) {
+            unpublished.compare(service, observer.loop().wallClockMs(), revision, changes);
+        }
     }
 
     /** Whether there are changes that are not published yet. */
@@ -119,6 +122,7 @@ final class PublishedList {
                 || before.isSelfPreserving() != isSelfPreserving) {
             published = before.next(delta, service::visible, service.settings(), isSelfPreserving, keepLog);
         }
+        factChanges(published.revision(), change -> observer.onChanged(service, change));
         if (published.revision() == before.revision()) {
             unpublished = null;
             return false;

@@ -3,7 +3,11 @@
 package io.roster.server.core.state;
 
 import io.roster.server.core.model.BatchDelta;
+import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.ServiceFacts;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.ServiceSettings;
+import io.roster.server.core.model.Zones;
 import io.roster.server.loop.EventLoop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -12,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +28,9 @@ final class RecentChanges {
 
     /** Changes of one service; a power of two. */
     static final int PER_SERVICE = 32;
+
+    /** Changes of the facts of one service. Replacing an instance takes two to four. */
+    private static final int FACTS_PER_SERVICE = 128;
 
     /** The memory for the changes of one shard: in a large heap about 70,000 of instances with little metadata. */
     static final long MAX_BYTES = Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 200);
@@ -52,6 +60,11 @@ final class RecentChanges {
     /** Whether the server accepts clients. What it restores before is no change. */
     private boolean isStarted;
 
+    private long startMs;
+
+    /** The time of the newest change of facts that was dropped. */
+    private long forgottenMs;
+
     /** The changes of one service. */
     static final class Changes {
 
@@ -62,7 +75,13 @@ final class RecentChanges {
         private int added;
         private long knownSinceMs;
 
-        /** The memory of all changes. */
+        /** The changes of the facts, the oldest first. Weights follow from time, so their steps take no room here. */
+        private Deque<FactChange> facts = new ArrayDeque<>(2);
+
+        private long factsKnownSinceMs;
+        private long factBytes;
+
+        /** The memory of the changes of the list. */
         private int bytes;
 
         /** Whether there was a change since it came into the queue. */
@@ -71,11 +90,13 @@ final class RecentChanges {
         Changes(ServiceName service, long knownSinceMs) {
             this.service = service;
             this.knownSinceMs = knownSinceMs;
+            this.factsKnownSinceMs = knownSinceMs;
         }
 
         /** Gives the memory back: the service still refers to this object. */
         private void forget() {
             ring = FORGOTTEN;
+            facts = new ArrayDeque<>(0);
         }
 
         private boolean isForgotten() {
@@ -94,6 +115,16 @@ final class RecentChanges {
             ring[added++ & (ring.length - 1)] = change;
             bytes += more;
             return more;
+        }
+
+        private boolean has(Predicate<InstanceKey> key) {
+            return newestFirst().stream().map(ListChange::key).anyMatch(key)
+                    || facts.stream()
+                            .anyMatch(change -> change instanceof FactChange.OfInstance one
+                                    && (key.test(one.key())
+                                            || (one.before() != null
+                                                    && one.before().otherKeys().stream()
+                                                            .anyMatch(key))));
         }
 
         private ServiceHistory copy() {
@@ -137,6 +168,7 @@ final class RecentChanges {
      */
     void start(long nowMs) {
         isStarted = true;
+        startMs = nowMs;
         knownSinceMs = nowMs;
         services.values().forEach(changes -> changes.knownSinceMs = nowMs);
     }
@@ -158,7 +190,7 @@ final class RecentChanges {
                 List.copyOf(queue).iterator(),
                 COPY_SLICE,
                 changes -> {
-                    if (!changes.isForgotten()) {
+                    if (!changes.isForgotten() && changes.added > 0) {
                         copies.add(changes.copy());
                     }
                     return 1 + changes.ring.length;
@@ -171,11 +203,7 @@ final class RecentChanges {
         if (!isStarted || delta.size() == 0) {
             return;
         }
-        Changes changes = service.history;
-        if (changes == null || changes.isForgotten()) {
-            changes = changesOf(service.name());
-            service.history = changes;
-        }
+        Changes changes = changesOf(service);
         for (int i = Math.max(0, delta.size() - PER_SERVICE); i < delta.size(); i++) {
             bytes += changes.add(service.list().describe(delta.after(i), delta.before(i)));
         }
@@ -184,6 +212,58 @@ final class RecentChanges {
         }
         changes.isInUse = true;
         forgetOldest();
+    }
+
+    /** The facts of a service have changed, whether or not its list has. */
+    void add(ServiceState service, FactChange change) {
+        if (!isStarted) {
+            return;
+        }
+        Changes changes = changesOf(service);
+        long more = change.bytes();
+        if (changes.facts.size() == FACTS_PER_SERVICE) {
+            // As in the ring, the dropped change counts with the average size.
+            more -= changes.factBytes / FACTS_PER_SERVICE;
+            changes.factsKnownSinceMs = changes.facts.remove().atMs();
+            forgottenMs = Math.max(forgottenMs, changes.factsKnownSinceMs);
+        }
+        changes.facts.add(change);
+        changes.factBytes += more;
+        bytes += more;
+        changes.isInUse = true;
+        forgetOldest();
+    }
+
+    ServicePast.Level level(ServiceName name, @Nullable ServiceState service, Zones zones) {
+        Changes changes = services.get(name);
+        List<FactChange> all = new ArrayList<>(changes == null ? List.of() : changes.facts);
+        long sinceMs = Math.max(startMs, changes == null ? knownSinceMs : changes.factsKnownSinceMs);
+        if (service == null) {
+            return new ServicePast.Level(
+                    new ServiceFacts(name, ServiceSettings.DEFAULT, zones, List.of(), null), all, sinceMs);
+        }
+        // The present facts include the batch that has not ended yet.
+        service.list().factChanges(service.list().snapshot().revision() + 1, all::add);
+        return new ServicePast.Level(service.facts(), all, sinceMs);
+    }
+
+    /** Finds the services whose changes have such a key, in slices. */
+    void search(EventLoop loop, Predicate<InstanceKey> key, Consumer<List<ServiceName>> done) {
+        List<ServiceName> found = new ArrayList<>();
+        loop.inSlices(
+                List.copyOf(queue).iterator(),
+                COPY_SLICE,
+                changes -> {
+                    if (changes.has(key)) {
+                        found.add(changes.service);
+                    }
+                    return 1 + changes.ring.length + changes.facts.size();
+                },
+                () -> done.accept(found));
+    }
+
+    Histories.Horizon horizon() {
+        return new Histories.Horizon(startMs, forgottenMs);
     }
 
     private void forgetOldest() {
@@ -198,6 +278,15 @@ final class RecentChanges {
         }
     }
 
+    private Changes changesOf(ServiceState service) {
+        Changes changes = service.history;
+        if (changes == null || changes.isForgotten()) {
+            changes = changesOf(service.name());
+            service.history = changes;
+        }
+        return changes;
+    }
+
     private Changes changesOf(ServiceName service) {
         return services.computeIfAbsent(service, name -> {
             Changes added = new Changes(name, knownSinceMs);
@@ -208,8 +297,12 @@ final class RecentChanges {
 
     private void forget(Changes changes) {
         services.remove(changes.service);
-        bytes -= changes.bytes;
-        knownSinceMs = Math.max(knownSinceMs, changes.newestFirst().get(0).atMs());
+        bytes -= changes.bytes + changes.factBytes;
+        long lastMs = Math.max(
+                changes.added == 0 ? 0 : changes.newestFirst().get(0).atMs(),
+                changes.facts.isEmpty() ? 0 : changes.facts.getLast().atMs());
+        knownSinceMs = Math.max(knownSinceMs, lastMs);
+        forgottenMs = Math.max(forgottenMs, lastMs);
         changes.forget();
     }
 

@@ -38,4 +38,7 @@ interface ServiceObserver {
      * @param delta the difference from the list before
      */
     void onPublished(ServiceState service, BatchDelta delta);
+
+    /** A batch has changed a fact of a service. */
+    void onChanged(ServiceState service, FactChange change);
 }

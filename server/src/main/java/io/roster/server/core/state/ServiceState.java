@@ -326,7 +326,9 @@ public final class ServiceState {
 
     /** Must be called before any change of what consumers see of an instance. */
     void beforeChange(InstanceKey key) {
-        list.beforeChange(new VisibleInstance(key, visible(key)));
+        Registration head = instances.newest(key);
+        list.changes()
+                .add(new VisibleInstance(key, head == null ? null : visible(head)), head == null ? null : facts(head));
     }
 
     /** A registration was removed for a reason. */
@@ -455,11 +457,11 @@ public final class ServiceState {
     }
 
     void settings(ServiceSettings newSettings) {
+        list.changes().add(settings);
         settings = newSettings;
         if (newSettings.policy().slowStartMs() > 0) {
             list.useSlowStarts();
         }
-        list.changes();
         observer.onConfigured(this);
     }
 

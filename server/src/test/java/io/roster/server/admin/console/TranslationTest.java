@@ -31,6 +31,7 @@ class TranslationTest {
             "Explainer",
             "HealthOperations",
             "CallStory",
+            "ChangeTexts",
             "FailedCalls",
             "AddressProblem",
             "ClientVersions",

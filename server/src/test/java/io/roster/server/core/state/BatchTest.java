@@ -87,6 +87,7 @@ class BatchTest {
     private void breakChanges(String service) {
         Objects.requireNonNull(node.registry().shards().get(0).find(InstanceText.service(service)))
                 .list()
-                .beforeChange(new VisibleInstance(null, null));
+                .changes()
+                .add(new VisibleInstance(null, null), null);
     }
 }

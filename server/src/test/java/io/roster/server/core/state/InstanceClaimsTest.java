@@ -109,5 +109,8 @@ class InstanceClaimsTest {
 
         @Override
         public void onPublished(ServiceState service, BatchDelta delta) {}
+
+        @Override
+        public void onChanged(ServiceState service, FactChange change) {}
     }
 }

@@ -10,6 +10,7 @@ import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
+import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.grpc.NacosSubscriptions.Subscription;
@@ -134,7 +135,8 @@ final class NacosSession implements OutboundStream {
     void subscribe(
             ServiceName service, View view, String clusters, Caller caller, Consumer<EncodedServiceInfo> answer) {
         Subscription wanted = new Subscription(view, clusters, caller);
-        ServiceSnapshot now = context.shared().registry().lists().query(service, view, client);
+        Registry registry = context.shared().registry();
+        ServiceSnapshot now = registry.lists().forClient(registry.snapshot(service), view, client);
         EncodedServiceInfo list = context.lists().full(now, view);
         list.checkLength();
         long first = mayKeepEarlierList() ? Outbox.HAVE_EARLIER_EPOCH : Outbox.HAVE_NOTHING;
