@@ -119,6 +119,15 @@ const scenarios = {
     await see('The migration is finished');
   },
 
+  /** One member of the cluster has crashed. */
+  async silent() {
+    for (const path of ['', 'clients', 'held', 'deployments']) {
+      await open(path);
+      await page.reload();
+      await see('no answer from 127.0.0.');
+    }
+  },
+
   /** Every page, light and dark, in English and Chinese, wide and narrow. */
   async pages() {
     await register('orders', '10.0.0.1', { zone: 'a' });

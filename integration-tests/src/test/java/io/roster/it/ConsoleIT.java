@@ -114,6 +114,14 @@ class ConsoleIT {
     }
 
     @Test
+    void pagesNameTheMemberThatDoesNotAnswer() throws Exception {
+        try (ClusterProcesses cluster = new ClusterProcesses(2)) {
+            cluster.kill(1);
+            run("silent", cluster.server(0).port());
+        }
+    }
+
+    @Test
     void anOpenPageSurvivesARestartOfTheServer() throws Exception {
         RosterProcess first = RosterProcess.start();
         CompletableFuture<RosterProcess> second = new CompletableFuture<>();

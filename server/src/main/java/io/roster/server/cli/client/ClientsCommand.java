@@ -8,6 +8,8 @@ import io.roster.proto.v1.GetClientRequest;
 import io.roster.proto.v1.ListClientsRequest;
 import io.roster.proto.v1.ListClientsResponse;
 import java.io.PrintWriter;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -34,6 +36,7 @@ final class ClientsCommand extends ServerCommand {
                 "ID", "PROTOCOL", "APP", "LIBRARY", "INSTANCES", "SUBSCRIPTIONS", "IDLE", "SERVER", "ADDRESS");
         ListClientsRequest.Builder request =
                 ListClientsRequest.newBuilder().setPageSize(PAGE).setAllServers(true);
+        Set<String> problems = new LinkedHashSet<>();
         ListClientsResponse page;
         do {
             page = server.operator().listClients(request.build());
@@ -51,8 +54,10 @@ final class ClientsCommand extends ServerCommand {
                             Table.duration(each.getIdleMs()),
                             each.getServer().isEmpty() ? "-" : each.getServer(),
                             address(each)));
+            problems.add(page.getProblem());
             request.setPageToken(page.getNextPageToken());
         } while (!page.getNextPageToken().isEmpty());
+        problems.forEach(invocation::warnIfIncomplete);
         if (!isJson()) {
             table.print(out);
         }
