@@ -33,7 +33,7 @@ function Why() {
       <label>${t('Called instance')}<input name="instance" placeholder="10.0.0.7:8080" pattern=".+:[0-9]+" required /></label>
       <label>${t('Time, if not now')}<input name="time" type="datetime-local" step="0.001" /></label>
     <//>
-    ${story && html`<p role="status"><${ServiceLink} service=${story.service} />: <strong>${fromServer(story.text)}</strong> <span class="bad">${story.problem}</span></p>
+    ${story && html`<p role="status">${story.service && html`<${ServiceLink} service=${story.service} />: `}<strong>${fromServer(story.text)}</strong> <span class="bad">${story.problem}</span></p>
       <${Table} caption=${t('What happened')} rows=${rows} empty="" columns=${[
         [t('Time'), (row) => html`<span class="mono">${exactly(row.atMs)}</span>`],
         [t('What happened'), (row) => fromServer(row.text)],
