@@ -542,7 +542,7 @@ export const phrases = [
   [/ got its first list$/, ' 收到首个列表'],
   [/ has no current list yet$/, ' 尚未收到当前列表'],
   [/ ended its subscription$/, ' 已结束订阅'],
-  [/^The servers have no record of a subscription of this caller.*/, '服务器没有该消费者的订阅记录。请检查名称；如果它使用轮询，请提供其 IP 地址。'],
+  [/^The servers have no record of a subscription of this caller.*/, '服务器没有该消费者的订阅记录。它可能使用轮询，或名称、地址有误。'],
   [/^The servers have no record of when the caller got its list\./, '服务器没有消费者何时收到列表的记录。'],
   [/^The caller may have used a server that does not answer\./, '消费者使用的可能是一台未响应的服务器。'],
   [/^That time is in the future.*/, '该时间在未来。请检查日期和时区。'],

@@ -80,7 +80,7 @@ final class CallStory {
                 .setText(
                         switch (missing) {
                             case UNKNOWN_CONSUMER ->
-                                "The servers have no record of a subscription of this caller. Check its name; if it polls, give its IP address.";
+                                "The servers have no record of a subscription of this caller. It may poll, or its name or address may be mistyped.";
                             case UNKNOWN_DELIVERY -> "The servers have no record of when the caller got its list.";
                             case UNKNOWN_SERVER -> "The caller may have used a server that does not answer.";
                             case UNKNOWN_FUTURE -> "That time is in the future. Check the date and the time zone.";
