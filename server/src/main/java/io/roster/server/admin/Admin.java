@@ -21,11 +21,9 @@ import io.roster.server.admin.diagnosis.ExplainRoute;
 import io.roster.server.admin.diagnosis.HealthCalls;
 import io.roster.server.admin.diagnosis.HealthOperations;
 import io.roster.server.admin.diagnosis.HistoryCalls;
-import io.roster.server.admin.diagnosis.HistoryOperations;
 import io.roster.server.admin.drain.Deregistrations;
 import io.roster.server.admin.drain.DrainCalls;
 import io.roster.server.admin.drain.PropagationCalls;
-import io.roster.server.admin.drain.PropagationOperations;
 import io.roster.server.admin.namespaces.NamespaceCalls;
 import io.roster.server.admin.namespaces.NamespaceOperations;
 import io.roster.server.admin.rollout.Rollouts;
@@ -56,8 +54,8 @@ public record Admin(
         ClientOperations clients,
         DiscoveryClients discoveryClients,
         HealthOperations health,
-        HistoryOperations history,
-        PropagationOperations propagation,
+
+        PropagationCalls propagation,
         Deregistrations deregistrations,
         AccessOperations accounts,
         ConfigOperations configs,
@@ -85,8 +83,7 @@ public record Admin(
                 new ClientOperations(context),
                 new DiscoveryClients(),
                 new HealthOperations(context, checks),
-                new HistoryOperations(registry, access),
-                new PropagationOperations(context, propagation),
+                new PropagationCalls(context, propagation),
                 deregistrations,
                 new AccessOperations(access),
                 configs,
@@ -129,9 +126,9 @@ public record Admin(
         HealthCalls.addTo(methods, context, health);
         ClientCalls.addTo(methods, context, clients, discoveryClients);
         NamespaceCalls.addTo(methods, context, namespaces);
-        PropagationCalls.addTo(methods, propagation, context.registry().epoch(), context.decoder());
+        propagation.addTo(methods);
         methods.later(OperatorGrpc.getDrainMethod(), drains::drainOne);
-        HistoryCalls.addTo(methods, history, context.decoder());
+        HistoryCalls.addTo(methods, context);
         AccessCalls.addTo(methods, accounts);
         return methods.service().build();
     }

@@ -8,35 +8,90 @@ import io.roster.proto.v1.ListChange;
 import io.roster.proto.v1.ListChangesResponse;
 import io.roster.proto.v1.ListInstancesAtResponse;
 import io.roster.proto.v1.OperatorGrpc;
-import io.roster.server.admin.api.NativeDecoder;
+import io.roster.proto.v1.ServiceRef;
+import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.NativeEncoder;
 import io.roster.server.admin.api.UnaryMethods;
+import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.Registry;
+import io.roster.server.core.state.ServiceHistory;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AuditEvent;
+import io.roster.server.security.Caller;
+import io.roster.server.security.Role;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /** The calls of the Operator service about what has happened lately. Thread: any. */
 public final class HistoryCalls {
 
     private HistoryCalls() {}
 
-    public static void addTo(UnaryMethods methods, HistoryOperations operations, NativeDecoder decoder) {
+    public static void addTo(UnaryMethods methods, AdminContext context) {
+        Registry registry = context.registry();
         methods.later(
                 OperatorGrpc.getListChangesMethod(),
-                (request, caller) -> operations
-                        .changes(caller, decoder.service(request.getService()))
+                (request, caller) -> registry.histories()
+                        .of(authorized(context, caller, request.getService(), "ListChanges"))
                         .thenApply(history -> ListChangesResponse.newBuilder()
                                 .setKnownSinceMs(history.knownSinceMs())
                                 .addAllChanges(Lists.transform(history.changes(), HistoryCalls::message))
                                 .build()));
         methods.later(
                 OperatorGrpc.getListInstancesAtMethod(),
-                (request, caller) -> operations
-                        .listAt(caller, decoder.service(request.getService()), request.getAtMs())
+                (request, caller) -> listAt(
+                                registry,
+                                authorized(context, caller, request.getService(), "ListInstancesAt"),
+                                request.getAtMs())
                         .thenApply(all -> ListInstancesAtResponse.newBuilder()
                                 .addAllInstances(Lists.transform(all, NativeEncoder::instance))
                                 .build()));
-        methods.now(
-                OperatorGrpc.getListAuditEventsMethod(), (request, caller) -> events(operations.auditEvents(caller)));
+        methods.now(OperatorGrpc.getListAuditEventsMethod(), (request, caller) -> {
+            context.authorize(caller, "ListAuditEvents");
+            return events(context.access().recentEvents());
+        });
+    }
+
+    private static ServiceName authorized(AdminContext context, Caller caller, ServiceRef named, String action) {
+        ServiceName service = context.decoder().service(named);
+        context.access().authorize(caller, Role.OPERATE, service, action);
+        return service;
+    }
+
+    /** The list as consumers saw it at a wall clock time. Fails with FAILED_PRECONDITION if that is not known. */
+    private static CompletableFuture<List<Instance>> listAt(Registry registry, ServiceName service, long atMs) {
+        // Read first: a later change is then undone although the list does not contain it, which has no effect.
+        List<Instance> now = List.copyOf(registry.snapshot(service).all().instances());
+        return registry.histories().of(service).thenApply(history -> {
+            if (atMs < history.knownSinceMs()) {
+                throw RegistryException.precondition("at_ms: " + Instant.ofEpochMilli(atMs) + " (expected: not before "
+                        + Instant.ofEpochMilli(history.knownSinceMs())
+                        + "; earlier changes are not known any more)");
+            }
+            return undo(now, history, atMs);
+        });
+    }
+
+    private static List<Instance> undo(List<Instance> now, ServiceHistory history, long atMs) {
+        Map<InstanceKey, Instance> list = new TreeMap<>();
+        now.forEach(instance -> list.put(instance.key(), instance));
+        for (var change : history.changes()) {
+            if (change.atMs() <= atMs) {
+                break;
+            }
+            Instance before = change.before();
+            if (before == null) {
+                list.remove(change.key());
+            } else {
+                list.put(change.key(), before);
+            }
+        }
+        return List.copyOf(list.values());
     }
 
     private static ListAuditEventsResponse events(List<AuditEvent> events) {

@@ -15,6 +15,7 @@ import io.roster.proto.v1.DrainResponse;
 import io.roster.proto.v1.DrainsGrpc;
 import io.roster.proto.v1.InstanceSelector;
 import io.roster.proto.v1.ListCallersResponse;
+import io.roster.proto.v1.Propagation;
 import io.roster.proto.v1.ServiceEffect;
 import io.roster.proto.v1.SingleInstance;
 import io.roster.proto.v1.UndrainRequest;
@@ -78,7 +79,7 @@ public final class DrainCalls {
             .thenComparing(each -> each.getNeedsForce().isEmpty());
 
     private final AdminContext context;
-    private final PropagationOperations propagation;
+    private final PropagationCalls propagation;
     private final Registry registry;
     private final Callers callers;
 
@@ -88,7 +89,7 @@ public final class DrainCalls {
     /** The services with selected instances, and the names that are almost selected. */
     private record Found(List<Forecast> services, List<String> similar) {}
 
-    public DrainCalls(AdminContext context, PropagationOperations propagation, Callers callers) {
+    public DrainCalls(AdminContext context, PropagationCalls propagation, Callers callers) {
         this.context = context;
         this.propagation = propagation;
         this.registry = context.registry();
@@ -127,7 +128,7 @@ public final class DrainCalls {
                 .build();
         Selection selection = Selection.of(context, caller, selector, "Drain")
                 .startedBy(caller, request.getReason(), nowMs(), request.getHold());
-        long timeoutMs = PropagationOperations.timeoutMs(request.getTimeoutMs());
+        long timeoutMs = PropagationCalls.timeoutMs(request.getTimeoutMs());
         return findOne(selection)
                 .thenCompose(one -> start(caller, selection, List.of(one), null).thenCompose(done -> {
                     DurableDrains.Entry entry = context.drains()
@@ -140,7 +141,7 @@ public final class DrainCalls {
                                             : CompletableFuture.completedFuture(NOT_ASKED),
                                     (report, asked) -> DrainResponse.newBuilder()
                                             .setOverride(ServiceEncoder.override(entry))
-                                            .setPropagation(PropagationCalls.message(report))
+                                            .setPropagation(report)
                                             .addAllIgnoringEmptyList(one.ignoringEmptyList(asked))
                                             .build());
                 }));
@@ -192,7 +193,7 @@ public final class DrainCalls {
     private DrainEffect drain(DrainAllRequest request, Caller caller) {
         Selection selection = Selection.of(context, caller, request.getSelector(), "Drain")
                 .startedBy(caller, request.getReason(), nowMs(), request.getHold());
-        long deadlineMs = registry.nowMs() + PropagationOperations.timeoutMs(request.getTimeoutMs());
+        long deadlineMs = registry.nowMs() + PropagationCalls.timeoutMs(request.getTimeoutMs());
         Found found;
         if (request.getForce()) {
             found = find(selection);
@@ -202,14 +203,14 @@ public final class DrainCalls {
                 found = startIfSafe(caller, selection);
             }
         }
-        Map<ServiceName, PropagationReport> reports = forEach(
+        Map<ServiceName, Propagation> reports = forEach(
                 Lists.transform(found.services(), Forecast::service),
                 service ->
                         propagation.await(caller, service, 0, Math.max(LEAST_WAIT_MS, deadlineMs - registry.nowMs())));
         Map<ServiceName, ServiceEffect.Builder> effects = effects(found.services());
         reports.forEach((service, report) -> Objects.requireNonNull(effects.get(service))
-                .setBehind(report.subscribers().behind())
-                .setProblem(report.subscribers().problem()));
+                .setBehind(report.getBehind())
+                .setProblem(report.getProblem()));
         long alreadyDrained = found.services().stream()
                 .flatMap(each -> each.selected().stream())
                 .filter(each -> selection.isAmong(each.drains()))

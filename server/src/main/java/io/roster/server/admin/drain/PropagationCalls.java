@@ -5,26 +5,49 @@ package io.roster.server.admin.drain;
 import io.roster.proto.v1.OperatorGrpc;
 import io.roster.proto.v1.Propagation;
 import io.roster.proto.v1.SubscriberProgress;
+import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.NativeEncoder;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.push.SubscriberReport;
+import io.roster.server.security.Caller;
+import io.roster.server.security.Role;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** The calls of the Operator service about the way of a change to the subscribers. Thread: any. */
 public final class PropagationCalls {
 
-    private PropagationCalls() {}
+    /** The longest time that a call may wait. HTTP connections without traffic are closed later. */
+    private static final long MAX_TIMEOUT_MS = 30_000;
 
-    /** Adds the calls. The epoch identifies this run of the server. */
-    public static void addTo(
-            UnaryMethods methods, PropagationOperations operations, long epoch, NativeDecoder decoder) {
-        methods.later(
-                OperatorGrpc.getGetPropagationMethod(),
-                (request, caller) -> operations
-                        .get(caller, decoder.service(request.getService()))
-                        .thenApply(PropagationCalls::message));
+    private static final long DEFAULT_TIMEOUT_MS = 10_000;
+
+    /** How long clients have to confirm a list if the caller does not want to wait. */
+    private static final long CONFIRMATION_MS = 300;
+
+    private final AdminContext context;
+    private final Registry registry;
+    private final io.roster.server.push.Propagation propagation;
+
+    public PropagationCalls(AdminContext context, io.roster.server.push.Propagation propagation) {
+        this.context = context;
+        this.registry = context.registry();
+        this.propagation = propagation;
+    }
+
+    public void addTo(UnaryMethods methods) {
+        NativeDecoder decoder = context.decoder();
+        long epoch = registry.epoch();
+        methods.later(OperatorGrpc.getGetPropagationMethod(), (request, caller) -> {
+            ServiceName service = decoder.service(request.getService());
+            context.access().authorize(caller, Role.OPERATE, service, "GetPropagation");
+            return await(service, registry.snapshot(service).revision(), CONFIRMATION_MS);
+        });
         methods.later(OperatorGrpc.getWaitForPropagationMethod(), (request, caller) -> {
             ServiceName service = decoder.service(request.getService());
             if (request.getEpoch() != 0 && request.getEpoch() != epoch) {
@@ -35,28 +58,56 @@ public final class PropagationCalls {
                 throw RegistryException.invalid(
                         "revision", Long.toUnsignedString(request.getRevision()), "a revision of the service");
             }
-            return operations
-                    .await(
-                            caller,
-                            service,
-                            request.getRevision(),
-                            PropagationOperations.timeoutMs(request.getTimeoutMs()))
-                    .thenApply(PropagationCalls::message);
+            return await(caller, service, request.getRevision(), timeoutMs(request.getTimeoutMs()));
         });
     }
 
-    static Propagation message(PropagationReport report) {
-        ServiceSnapshot current = report.current();
+    /** Checks the time that a request asks to wait; 0 stands for the default. */
+    static long timeoutMs(long requested) {
+        if (requested < 0 || requested > MAX_TIMEOUT_MS) {
+            throw RegistryException.invalid("timeout_ms", requested, "1 to " + MAX_TIMEOUT_MS);
+        }
+        return requested == 0 ? DEFAULT_TIMEOUT_MS : requested;
+    }
+
+    /**
+     * Waits until every subscriber has a revision, or a later one.
+     *
+     * @param revision a revision of this server; 0 for the present one
+     * @param timeoutMs when the report is made at the latest
+     */
+    CompletableFuture<Propagation> await(Caller caller, ServiceName service, long revision, long timeoutMs) {
+        context.access().authorize(caller, Role.OPERATE, service, "WaitForPropagation");
+        return await(service, revision == 0 ? registry.snapshot(service).revision() : revision, timeoutMs);
+    }
+
+    private CompletableFuture<Propagation> await(ServiceName service, long revision, long timeoutMs) {
+        return propagation
+                .await(service, revision, timeoutMs)
+                .thenCombine(
+                        context.members().subscribers().await(service, timeoutMs, /* isDeregistration= */ false),
+                        (own, others) -> {
+                            long published = registry.snapshot(service).revision();
+                            SubscriberReport missing = published >= revision
+                                    ? SubscriberReport.EMPTY
+                                    : SubscriberReport.unknown(
+                                            "revision " + revision + " was not published; the latest is " + published);
+                            return message(
+                                    registry.snapshot(service), SubscriberReport.sum(List.of(missing, own, others)));
+                        });
+    }
+
+    private static Propagation message(ServiceSnapshot current, SubscriberReport report) {
         Propagation.Builder message = Propagation.newBuilder()
                 .setService(NativeEncoder.ref(current.service()))
                 .setEpoch(current.epoch())
                 .setRevision(current.revision())
                 .setPublishedAtMs(current.publishedAtMs())
-                .setComplete(report.subscribers().isComplete())
-                .setProblem(report.subscribers().problem())
-                .setSubscribers(report.subscribers().subscribers())
-                .setBehind(report.subscribers().behind());
-        report.subscribers().progress().forEach(each -> message.addProgress(progress(each)));
+                .setComplete(report.isComplete())
+                .setProblem(report.problem())
+                .setSubscribers(report.subscribers())
+                .setBehind(report.behind());
+        report.progress().forEach(each -> message.addProgress(progress(each)));
         return message.build();
     }
 

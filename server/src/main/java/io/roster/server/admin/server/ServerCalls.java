@@ -14,7 +14,9 @@ import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.Question;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.cluster.member.Answers;
+import io.roster.server.cluster.member.Members;
 import io.roster.server.core.state.HeldRemovals;
+import io.roster.server.security.Caller;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -25,7 +27,7 @@ public final class ServerCalls {
 
     public static void addTo(UnaryMethods methods, AdminContext context, ServerOperations control) {
         addServer(methods, context, control);
-        addMembers(methods, context, control);
+        addMembers(methods, context);
     }
 
     private static void addServer(UnaryMethods methods, AdminContext context, ServerOperations control) {
@@ -38,11 +40,13 @@ public final class ServerCalls {
                     : CompletableFuture.completedFuture(
                             control.summary(List.of()).build());
         });
-        methods.now(
-                OperatorGrpc.getEndStartupGraceMethod(),
-                (request, caller) -> EndStartupGraceResponse.newBuilder()
-                        .setEnded(control.endStartupGrace(caller))
-                        .build());
+        methods.now(OperatorGrpc.getEndStartupGraceMethod(), (request, caller) -> {
+            context.authorize(caller, "EndStartupGrace");
+            boolean isRunning = !context.startupGrace().isOver();
+            context.startupGrace().end();
+            context.access().auditOperation(caller, "EndStartupGrace", "the server", "OK");
+            return EndStartupGraceResponse.newBuilder().setEnded(isRunning).build();
+        });
         methods.now(
                 OperatorGrpc.getSetLogLevelMethod(),
                 (request, caller) -> SetLogLevelResponse.newBuilder()
@@ -68,35 +72,47 @@ public final class ServerCalls {
         });
     }
 
-    private static void addMembers(UnaryMethods methods, AdminContext context, ServerOperations control) {
-        methods.now(
-                OperatorGrpc.getListMembersMethod(),
-                (request, caller) -> ListMembersResponse.newBuilder()
-                        .addAllMembers(Lists.transform(control.members(caller), ServerEncoder::member))
-                        .setChangeable(context.server()
-                                .settings()
-                                .getOrDefault("cluster-members", "")
-                                .startsWith("file:"))
-                        .setDurableLog(ServerEncoder.durableLog(
-                                context.server().durableLog().get()))
-                        .build());
+    private static void addMembers(UnaryMethods methods, AdminContext context) {
+        methods.now(OperatorGrpc.getListMembersMethod(), (request, caller) -> {
+            context.authorize(caller, "ListMembers");
+            return ListMembersResponse.newBuilder()
+                    .addAllMembers(Lists.transform(context.members().all(), ServerEncoder::member))
+                    .setChangeable(context.server()
+                            .settings()
+                            .getOrDefault("cluster-members", "")
+                            .startsWith("file:"))
+                    .setDurableLog(ServerEncoder.durableLog(
+                            context.server().durableLog().get()))
+                    .build();
+        });
         methods.later(
                 OperatorGrpc.getAddMemberMethod(),
-                (request, caller) -> control.changeMembers(caller, request.getMember(), true)
+                (request, caller) -> audited(context, caller, "ChangeMembers", "AddMember", request.getMember())
+                        .change(request.getMember(), true)
                         .thenApply(failed -> AddMemberResponse.newBuilder()
                                 .addAllFailed(failed)
                                 .build()));
         methods.later(
                 OperatorGrpc.getRemoveMemberMethod(),
-                (request, caller) -> control.changeMembers(caller, request.getMember(), false)
+                (request, caller) -> audited(context, caller, "ChangeMembers", "RemoveMember", request.getMember())
+                        .change(request.getMember(), false)
                         .thenApply(failed -> RemoveMemberResponse.newBuilder()
                                 .addAllFailed(failed)
                                 .build()));
         methods.empty(
                 OperatorGrpc.getTransferLeaderMethod(),
-                (request, caller) -> control.transferLeader(caller, request.getMember()));
+                (request, caller) -> audited(context, caller, "TransferLeader", "TransferLeader", request.getMember())
+                        .lead(request.getMember()));
         methods.empty(
                 OperatorGrpc.getForgetMemberMethod(),
-                (request, caller) -> control.forgetMember(caller, request.getMember()));
+                (request, caller) -> audited(context, caller, "ForgetMember", "ForgetMember", request.getMember())
+                        .forget(request.getMember()));
+    }
+
+    /** Authorizes a change of a member and records it: under one name if it is denied, and another if not. */
+    private static Members audited(AdminContext context, Caller caller, String denied, String action, String member) {
+        context.authorize(caller, denied);
+        context.access().auditOperation(caller, action, member, "requested");
+        return context.members();
     }
 }

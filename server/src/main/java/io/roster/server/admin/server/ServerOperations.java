@@ -8,9 +8,6 @@ import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.ServerInfo;
 import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.admin.drain.Deregistrations;
-import io.roster.server.client.StartupGrace;
-import io.roster.server.cluster.member.MemberView;
-import io.roster.server.cluster.member.Members;
 import io.roster.server.health.probe.ActiveChecks;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.Caller;
@@ -21,9 +18,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 
-/** Inspects and controls the server and its cluster. Each method with a caller authorizes it first. Thread: any. */
+/** Inspects and controls the server. Each method with a caller authorizes it first. Thread: any. */
 public final class ServerOperations {
 
     private static final int MAX_PRINCIPALS = 100;
@@ -31,7 +27,6 @@ public final class ServerOperations {
     private final AdminContext context;
     private final AccessControl access;
 
-    private final StartupGrace startupGrace;
     private final ServerInfo server;
 
     private final ActiveChecks checks;
@@ -43,7 +38,6 @@ public final class ServerOperations {
         this.context = context;
         this.access = context.access();
 
-        this.startupGrace = context.startupGrace();
         this.server = context.server();
 
         this.checks = checks;
@@ -86,42 +80,6 @@ public final class ServerOperations {
                         .setHeldBytes(heldBytes.getOrDefault(usage.principal(), 0L))
                         .build())
                 .toList();
-    }
-
-    /** The servers of the cluster, this one first; empty without a cluster. */
-    public List<MemberView> members(Caller caller) {
-        access.authorizeAll(caller, Role.OPERATE, "ListMembers");
-        return server.members().all();
-    }
-
-    /** See {@link Members#forget}. */
-    public CompletableFuture<Void> forgetMember(Caller caller, String member) {
-        access.authorizeAll(caller, Role.OPERATE, "ForgetMember");
-        access.auditOperation(caller, "ForgetMember", member, "requested");
-        return server.members().forget(member);
-    }
-
-    /** See {@link Members#lead}. */
-    public CompletableFuture<Void> transferLeader(Caller caller, String member) {
-        access.authorizeAll(caller, Role.OPERATE, "TransferLeader");
-        access.auditOperation(caller, "TransferLeader", member, "requested");
-        return server.members().lead(member);
-    }
-
-    /** See {@link Members#change}. */
-    public CompletableFuture<List<String>> changeMembers(Caller caller, String member, boolean isAdded) {
-        access.authorizeAll(caller, Role.OPERATE, "ChangeMembers");
-        access.auditOperation(caller, isAdded ? "AddMember" : "RemoveMember", member, "requested");
-        return server.members().change(member, isAdded);
-    }
-
-    /** Ends the startup grace; returns false if it was over already. */
-    public boolean endStartupGrace(Caller caller) {
-        access.authorizeAll(caller, Role.OPERATE, "EndStartupGrace");
-        boolean isRunning = !startupGrace.isOver();
-        startupGrace.end();
-        access.auditOperation(caller, "EndStartupGrace", "the server", "OK");
-        return isRunning;
     }
 
     /**
