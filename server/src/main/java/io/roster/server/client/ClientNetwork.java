@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.client;
 
-import com.google.common.net.InetAddresses;
+import io.roster.server.text.IpLiteral;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -31,8 +31,7 @@ public final class ClientNetwork {
         }
         String bare = text.startsWith("[") && text.endsWith("]") ? text.substring(1, text.length() - 1) : text;
         int scope = bare.indexOf('%');
-        String ip = scope < 0 ? bare : bare.substring(0, scope);
-        return InetAddresses.isInetAddress(ip) ? InetAddresses.forString(ip) : null;
+        return IpLiteral.parse(scope < 0 ? bare : bare.substring(0, scope));
     }
 
     /**

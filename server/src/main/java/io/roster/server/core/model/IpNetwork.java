@@ -2,9 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.model;
 
+import io.roster.server.text.IpLiteral;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,11 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param prefix the number of leading bits that all its addresses have in common
  */
 public record IpNetwork(InetAddress address, int prefix) {
-
-    private static final Pattern IPV4 =
-            Pattern.compile("(25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])(\\.(25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])){3}");
-
-    private static final Pattern IPV6 = Pattern.compile("(?=[^:]*:)[0-9a-fA-F:][0-9a-fA-F:.]*(%[0-9A-Za-z]+)?");
 
     /** Reads an address or {@code address/prefix}; null if the text is neither. */
     public static @Nullable IpNetwork parse(String text) {
@@ -35,17 +29,9 @@ public record IpNetwork(InetAddress address, int prefix) {
         return new IpNetwork(address, Integer.parseInt(length));
     }
 
-    /** The address that a text contains; null if it is a host name, which only a name server could resolve. */
+    /** See {@link IpLiteral#parse}. */
     public static @Nullable InetAddress literal(String text) {
-        // The JDK asks no name server about text of these two forms, and only about these.
-        if (!IPV4.matcher(text).matches() && !IPV6.matcher(text).matches()) {
-            return null;
-        }
-        try {
-            return InetAddress.getByName(text);
-        } catch (UnknownHostException notAnAddress) {
-            return null;
-        }
+        return IpLiteral.parse(text);
     }
 
     /** Whether an address belongs to the network. */
