@@ -164,11 +164,12 @@ final class RecentChanges {
     /**
      * The server accepts clients from now on. What happened between the last saved change and the start is not known.
      *
-     * @param nowMs wall clock
+     * @param nowMs the system clock, which lists are published with
+     * @param loopMs the wall clock of the loop, which changes of facts have
      */
-    void start(long nowMs) {
+    void start(long nowMs, long loopMs) {
         isStarted = true;
-        startMs = nowMs;
+        startMs = loopMs;
         knownSinceMs = nowMs;
         services.values().forEach(changes -> changes.knownSinceMs = nowMs);
     }

@@ -282,7 +282,7 @@ public final class RegistryShard {
         beforeBegin.clear();
         batch.begin();
         state.heartbeats.awaitReconnects(expectsReconnects);
-        batch.history().start(loop.wallClockMs());
+        batch.history().start(System.currentTimeMillis(), loop.wallClockMs());
     }
 
     /** Reports each changed claim of this server's clients to one listener from now on. */

@@ -86,7 +86,7 @@ class HistoryTest {
     @Test
     void ifMemoryIsShortTheServicesThatHaveNotChangedForLongAreForgotten() {
         RecentChanges changes = new RecentChanges(100_000, 1);
-        changes.start(1);
+        changes.start(1, 1);
         StreamClient shop = node.provider("shop");
         RecentChanges.Changes first = null;
         for (int i = 1; i <= 2_000; i++) {
