@@ -222,8 +222,8 @@ const scenarios = {
     await page.getByLabel('Consumer: IP address').fill('10.9.9.9');
     await page.getByLabel('Called instance').fill('10.0.0.2:8080');
     await click('Explain');
-    await see('the instance left traffic: changed by an operator');
-    await see('the caller had no subscription');
+    await see('the instance left traffic: it is drained');
+    await see('no record of a subscription');
     // It registers another address than the one at which it listens.
     const program = createServer((socket) => socket.on('error', () => {})).listen(0, '127.0.0.1');
     await once(program, 'listening');
@@ -251,6 +251,25 @@ const scenarios = {
     await page.getByRole('button', { name: 'Undrain b', exact: true }).waitFor({ state: 'detached' });
     assert.deepEqual(await list(inTest), ['127.0.0.10']);
     assert.deepEqual(await list('serviceName=billing'), ['127.0.0.9']);
+
+    await page.getByLabel('Kind').selectOption('zone');
+    await page.getByLabel('Value').fill('b');
+    await page.getByLabel('Reason').fill('rewiring');
+    await page.getByLabel('Hold:').check();
+    await click('Dry run');
+    await confirm('Drain', 'Drain');
+    await see('only by undrain');
+    await register('billing', '127.0.0.11', { zone: 'b' });
+    assert.deepEqual(await list('serviceName=billing'), []);
+    execFileSync('roster', ['drain', 'billing', '127.0.0.11:8080', '--server', base]);
+    await page.reload();
+    await see('rewiring');
+    for (const name of ['Undrain billing 127.0.0.11:8080', 'Undrain b']) {
+      await click(name);
+      await page.getByRole('button', { name, exact: true }).waitFor({ state: 'detached' });
+    }
+    assert.deepEqual(await list('serviceName=billing'), ['127.0.0.11', '127.0.0.9']);
+    await http('DELETE', '/nacos/v1/ns/instance?serviceName=billing&ip=127.0.0.11&port=8080');
 
     await open('namespaces');
     await page.getByLabel('Id', { exact: true }).fill('pr-7');
