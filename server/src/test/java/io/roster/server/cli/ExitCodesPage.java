@@ -38,7 +38,7 @@ final class ExitCodesPage {
         |---|---|---|
         %s
         `why`, `callers`, `unused`, `addresses` and `versions` print a partial result and exit with 1 if a cluster member does
-        not respond. `why` exits with 3 instead if that leaves the cause unknown.
+        not respond.
 
         ## Server
 

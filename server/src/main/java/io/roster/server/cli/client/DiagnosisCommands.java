@@ -125,11 +125,10 @@ final class DiagnosisCommands {
             if (!isJson()) {
                 out.println(Table.printable(answer.getText()));
             }
-            if (answer.getVerdict() == WhyResponse.Verdict.VERDICT_UNSPECIFIED) {
-                throw CommandException.found(
-                        "the cause is not known" + (answer.getProblem().isEmpty() ? "" : ": " + answer.getProblem()));
-            }
             requireComplete(answer.getProblem());
+            if (answer.getVerdict() == WhyResponse.Verdict.VERDICT_UNSPECIFIED) {
+                throw CommandException.found("the cause is not known");
+            }
         }
 
         /** A time of day is the last one that was. */
