@@ -37,6 +37,9 @@ final class SubscriptionState {
     /** Whether the last list sent was under self-preservation; only used while {@link #sentProtected} is known. */
     private boolean sentSelfPreserving;
 
+    /** Whether the last list sent was a protected one for Nacos clients, too. This can change alone. */
+    private boolean sentNacosProtected;
+
     /** Whether it is in its outbox's queue. */
     boolean isQueued;
 
@@ -163,8 +166,12 @@ final class SubscriptionState {
                         : latest.since(sentRevision, view);
         sentRevision = latest.revision();
         sentZone = latest.zone();
-        boolean hasSameFlags = isSameProtection && sentSelfPreserving == latest.isSelfPreserving();
+        boolean isNacosProtected = selected.isProtected() && latest.hasNacosProtection();
+        boolean hasSameFlags = isSameProtection
+                && sentNacosProtected == isNacosProtected
+                && sentSelfPreserving == latest.isSelfPreserving();
         sentProtected = selected.isProtected();
+        sentNacosProtected = isNacosProtected;
         sentSelfPreserving = latest.isSelfPreserving();
         if (diff == null) {
             return full(latest, encoder);

@@ -207,6 +207,11 @@ public final class ServiceSnapshot {
         return protectionThreshold;
     }
 
+    /** Whether the threshold applies to Nacos clients: only if an operator has set one, or has created the service. */
+    public boolean hasNacosProtection() {
+        return protectionThreshold > 0 || isDeclared;
+    }
+
     /** Whether self-preservation holds removals back: some instances are listed although their clients are lost. */
     public boolean isSelfPreserving() {
         return isSelfPreserving;
@@ -245,7 +250,7 @@ public final class ServiceSnapshot {
         if (!selected.isProtected() || dialect == ListConsumer.Dialect.ROSTER) {
             return selected;
         }
-        if (dialect != ListConsumer.Dialect.XDS && protectionThreshold == 0 && !isDeclared) {
+        if (dialect != ListConsumer.Dialect.XDS && !hasNacosProtection()) {
             return compute(view, false);
         }
         List<Instance> shown = selected.instances().stream()
