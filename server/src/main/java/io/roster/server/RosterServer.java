@@ -5,6 +5,7 @@ package io.roster.server;
 import io.grpc.ServerServiceDefinition;
 import io.roster.server.admin.api.Feature;
 import io.roster.server.admin.api.ServerState;
+import io.roster.server.loop.EventLoop;
 import io.roster.server.settings.ConfigException;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;
@@ -14,6 +15,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,9 +43,9 @@ public final class RosterServer implements AutoCloseable {
     private volatile boolean isReady;
     private volatile boolean isStopping;
 
-    private RosterServer(ServerConfig config) throws IOException {
+    private RosterServer(ServerConfig config, UnaryOperator<EventLoop> clock) throws IOException {
         try {
-            ServerBase base = ServerBase.open(config, resources);
+            ServerBase base = ServerBase.open(config, resources, clock);
             node = base.node();
             group = ServerGroup.of(base);
             data = ServerData.open(base, group);
@@ -169,7 +171,12 @@ public final class RosterServer implements AutoCloseable {
          * @throws IOException if a port cannot be bound, or if a file of the configuration is invalid or unreadable
          */
         public RosterServer start() throws IOException {
-            return new RosterServer(config.with(changes));
+            return start(UnaryOperator.identity());
+        }
+
+        /** For tests that turn the time: {@code clock} wraps each loop of the registry. */
+        RosterServer start(UnaryOperator<EventLoop> clock) throws IOException {
+            return new RosterServer(config.with(changes), clock);
         }
     }
 }

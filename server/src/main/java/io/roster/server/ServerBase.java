@@ -14,8 +14,10 @@ import io.roster.server.transport.grpc.StreamLimits;
 import io.roster.server.transport.netty.NettyEventLoops;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +39,8 @@ record ServerBase(
 
     private static final Logger log = LoggerFactory.getLogger(ServerBase.class);
 
-    static ServerBase open(ServerConfig config, Resources resources) throws IOException {
+    static ServerBase open(ServerConfig config, Resources resources, UnaryOperator<EventLoop> clock)
+            throws IOException {
         DataDirectory.check(config.dataDirectory());
         FileWatcher files = resources.add(new FileWatcher());
         TlsFiles tlsFiles = config.tls();
@@ -53,8 +56,8 @@ record ServerBase(
         NettyEventLoops loops =
                 resources.add(new NettyEventLoops(config.eventLoops(), config.count(Setting.MAX_QUEUED_COMMANDS)));
         StreamLimits streams = config.streamLimits();
-        RegistryNode node =
-                resources.add(new RegistryNode(loops.all(), config.node(), newEpoch(), streams::rejectedCount));
+        List<EventLoop> timed = loops.all().stream().map(clock).toList();
+        RegistryNode node = resources.add(new RegistryNode(timed, config.node(), newEpoch(), streams::rejectedCount));
         node.startupGrace().awaitRetries(streams::expectsRetries);
         long heartbeatMs = config.limits().heartbeats().intervalMs();
         if (heartbeatMs < config.millis(Setting.HEARTBEAT_INTERVAL)) {
