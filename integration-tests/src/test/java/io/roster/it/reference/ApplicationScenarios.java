@@ -52,4 +52,28 @@ class ApplicationScenarios {
         frozen.resume();
         test.awaitLists();
     }
+
+    /** Each application is a provider and a consumer, so the second deregisters just after a subscriber has ended. */
+    @ParameterizedTest
+    @EnumSource
+    void noCallFailsWhileAZoneIsDeployedBesideAFrozenSubscriber(Zone zone, ReferenceDeployment site) throws Exception {
+        Namespace test = site.test();
+        List<Application> deployed = test.applications(zone);
+        // No application calls its service: a call to a frozen process would wait.
+        Application frozen = test.add("reports", "reports", zone, Library.GO);
+        test.start(List.of(frozen));
+        test.awaitLists();
+        frozen.freeze();
+
+        for (Application each : deployed) {
+            test.stop(List.of(each));
+        }
+        test.start(deployed);
+        test.awaitLists();
+        deployed.forEach(each -> Wait.until("a call to " + each, () -> each.served() > 0));
+        test.awaitCalls();
+
+        frozen.kill();
+        assertThat(test.failedCalls()).isEmpty();
+    }
 }

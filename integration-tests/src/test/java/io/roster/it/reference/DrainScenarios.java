@@ -47,4 +47,34 @@ class DrainScenarios {
         site.roster("undrain", "--app", "billing", "-n", "test");
         test.awaitLists();
     }
+
+    @Test
+    void aHeldZoneGetsNoCallsWhileItsApplicationsAndTheirServerRestart(ReferenceDeployment site) throws Exception {
+        Namespace test = site.test();
+        List<Application> drained = test.applications(Zone.B);
+        site.roster("drain", "--zone", "b", "-n", "test", "--hold");
+        test.awaitCalls();
+
+        // They do not deregister, so only the drain keeps calls away.
+        for (Application each : drained) {
+            each.kill();
+        }
+        test.start(drained);
+        int server = test.serverOf(drained.get(0)).orElseThrow();
+        site.servers().stop(server);
+        site.servers().start(server);
+        test.start(List.of(test.add("orders", "orders", Zone.B, Library.GO)));
+        test.awaitConnected();
+        for (Application each : test.applications(Zone.A)) {
+            test.awaitList(each.service(), List.of(each));
+        }
+        test.awaitCalls();
+        assertThat(test.applications(Zone.B)).extracting(Application::served).containsOnly(0L);
+
+        site.roster("undrain", "--zone", "b", "-n", "test");
+        test.awaitLists();
+        test.applications(Zone.B).forEach(each -> Wait.until("a call to " + each, () -> each.served() > 0));
+        test.awaitCalls();
+        assertThat(test.failedCalls()).isEmpty();
+    }
 }
