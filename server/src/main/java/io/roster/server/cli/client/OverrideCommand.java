@@ -82,6 +82,9 @@ final class OverrideCommand extends ServerCommand {
     /** The instance whose override is meant. It need not be registered any more. */
     private InstanceKey overridden(Connection server) {
         InstanceKey key = instance.key();
+        if (!key.getCluster().isEmpty()) {
+            return key;
+        }
         List<String> clusters = server
                 .operator()
                 .listOverrides(ListOverridesRequest.newBuilder()
