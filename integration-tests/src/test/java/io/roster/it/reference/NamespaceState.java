@@ -54,6 +54,7 @@ record NamespaceState(Map<String, List<?>> facts) {
         facts.put(
                 "overrides",
                 only(namespace, "/service/namespace", server.list("Operator/ListOverrides", "{}", "overrides")));
+        facts.put("drains", server.list("Drains/ListDrains", "{scope: " + scope + '}', "drains"));
         facts.put("namespace", only(namespace, "/id", server.list("Operator/ListNamespaces", "{}", "namespaces")));
         facts.put("configurations", server.list("Config/List", scope, "configs"));
         return facts;
