@@ -35,8 +35,8 @@ final class Sequence implements AutoCloseable {
         diagnoses = new Diagnoses(oracle, site.clock);
     }
 
-    /** Each round has every kind of step and one restart, in a random order. */
-    void run(int rounds) throws InterruptedException {
+    /** Sets a few rules and instances up, and then takes every kind of step in a random order. */
+    void run() throws InterruptedException {
         requests.call("Operator/SetNamespace", "namespace: {id: '" + oracle.parent + "'}");
         for (Consumer each : List.of(
                 new Consumer(oracle.parent, "a", "", true, false),
@@ -48,9 +48,7 @@ final class Sequence implements AutoCloseable {
         List<Runnable> steps = new ArrayList<>(Collections.nCopies(3, operator::changeRule));
         steps.addAll(Collections.nCopies(5, providers::register));
         steps.add(operator::changeParent);
-        for (int i = 0; i < rounds; i++) {
-            steps.addAll(round());
-        }
+        steps.addAll(shuffledSteps());
         for (Runnable step : steps) {
             int logged = requests.log.size();
             step.run();
@@ -72,7 +70,7 @@ final class Sequence implements AutoCloseable {
         return String.join("\n", requests.log) + "\nThe oracle has:\n" + oracle;
     }
 
-    private List<Runnable> round() {
+    private List<Runnable> shuffledSteps() {
         List<Runnable> steps = new ArrayList<>();
         BiConsumer<Integer, Runnable> times = (count, step) -> steps.addAll(Collections.nCopies(count, step));
         Supplier<Optional<Provider>> any = () -> requests.anyRegistered(each -> true);

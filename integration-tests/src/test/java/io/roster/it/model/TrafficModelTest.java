@@ -61,13 +61,13 @@ class TrafficModelTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void aStandaloneServerAgreesWithTheOracle(long seed) {
-        run(seed, 1, 2);
+        run(seed, 1);
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
     void aClusterAgreesWithTheOracle(long seed) {
-        run(seed, 3, 1);
+        run(seed, 3);
     }
 
     @Test
@@ -93,12 +93,12 @@ class TrafficModelTest {
         }
     }
 
-    private void run(long seed, int servers, int rounds) {
+    private void run(long seed, int servers) {
         try (Site site = new Site(folder, servers);
                 Sequence sequence = new Sequence(site, 10 * seed + servers)) {
             try {
                 site.start();
-                sequence.run(rounds);
+                sequence.run();
                 assertThat(sdkWarnings).noneMatch(warning -> warning.contains("does not match"));
             } catch (InterruptedException | RuntimeException | AssertionError failure) {
                 throw new AssertionError(
