@@ -65,7 +65,7 @@ final class Diagnoses {
         }
     }
 
-    /** Asks about a call to every instance now, and again about the calls of an earlier step. */
+    /** Asks about a call to every instance now, and again about the earlier calls that had another answer. */
     void assertWhy(ManagedChannel server, Consumer consumer) throws InterruptedException {
         // The history counts milliseconds, so no change may share one with the calls.
         Thread.sleep(2);
@@ -82,7 +82,11 @@ final class Diagnoses {
             assertAnswer(server, call);
             past.add(call);
             if (past.size() > REMEMBERED * oracle.providers.size()) {
-                assertAnswer(server, past.remove(0));
+                Call earlier = past.remove(0);
+                // Most answers stay the same, and each question goes to all servers.
+                if (earlier.wasOffered() != call.wasOffered()) {
+                    assertAnswer(server, earlier);
+                }
             }
         }
     }
