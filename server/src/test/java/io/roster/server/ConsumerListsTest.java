@@ -232,6 +232,20 @@ class ConsumerListsTest extends Sites {
     }
 
     @Test
+    void aPersistentInstanceThatIsCopiedFromAListKeepsItsWeight() throws Exception {
+        Site site = site("one");
+        site.register("orders", Site.persistent(81));
+        site.rule("orders", "roster.slow-start", "1h");
+        site.register("orders", Site.persistent(80));
+
+        site.register("orders", site.list("orders").get(0).toBuilder().putMetadata("note", "x"));
+
+        assertThat(weights(site, "orders")).containsExactly(0.2, 1.0);
+        site.rule("orders", "no", "rule");
+        assertThat(weights(site, "orders")).containsExactly(1.0, 1.0);
+    }
+
+    @Test
     void aRestartChangesNoWeight() throws Exception {
         try (Site first = new Site(folder.resolve("one"), SAVED)) {
             arrangeForRestart(first);

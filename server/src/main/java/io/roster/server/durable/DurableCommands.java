@@ -111,6 +111,11 @@ public final class DurableCommands {
         } else if (command instanceof ReplaceOverrides replace
                 && !replace.overrides().isEmpty()) {
             change(command, List.copyOf(replace.overrides().keySet()), ack);
+        } else if (command instanceof RegisterPersistentInstances register) {
+            List<Instance> meant = register.instances().stream().map(each -> store.services().meant(register.service(), each)).toList();
+            var checked = new RegisterPersistentInstances(register.service(), meant, register.match());
+            checkRoom(checked);
+            store.submit(checked, (Ack<@Nullable Void>) ack);
         } else if (command instanceof RemoveService remove) {
             remove(remove, (Ack<@Nullable Void>) ack);
         } else if (command instanceof DeclareService declare) {
@@ -161,9 +166,7 @@ public final class DurableCommands {
     }
 
     private void checkRoom(DurableCommand<?> command) {
-        if (command instanceof RegisterPersistentInstances register) {
-            checkRoom(register);
-        } else if (command instanceof ConfigureCluster configure) {
+        if (command instanceof ConfigureCluster configure) {
             registry.checkRoom(
                     command.service(), 0, MemoryLimits.of(configure.settings().metadata()));
         }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
+import io.roster.server.core.model.SlowStart;
 import com.google.common.collect.Sets;
 import io.roster.proto.storage.v1.Record;
 import io.roster.proto.storage.v1.StoredDrains;
@@ -214,6 +215,13 @@ final class DurableServices {
     synchronized @Nullable Instance instance(ServiceName service, InstanceKey key) {
         ServiceData data = services.get(service);
         return data == null ? null : data.instances.get(key);
+    }
+
+    /** See {@link SlowStart#meant}. */
+    synchronized Instance meant(ServiceName service, Instance given) {
+        Instance present = instance(service, given.key());
+        InstanceOverride override = data(service).ownOverride(given.key());
+        return SlowStart.meant(given, present == null || override == null ? present : override.applyTo(present));
     }
 
     synchronized long overrideCount() {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.model;
 
+import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -71,6 +72,14 @@ public final class SlowStart {
         Map<String, String> metadata = new HashMap<>(instance.metadata());
         metadata.remove(TrafficRules.STARTING);
         return instance.withMetadata(metadata);
+    }
+
+    /** A registration without the slow start that its client has copied from the list with {@code present}. */
+    public static Instance meant(Instance given, @Nullable Instance present) {
+        Instance meant = unmarked(given);
+        return present == null || meant.equals(given)
+                ? meant
+                : meant.withWeight(meantWeight(given.weight(), given.metadata(), present.weight()));
     }
 
     /** The weight that a request means: the whole one if it only writes back the share that it has read in a list. */

@@ -101,15 +101,11 @@ final class ServiceEditor implements EditableService {
     /** A request without the slow start that its client has copied from a list. */
     private static RegistrationRequest unmarked(ServiceState service, RegistrationRequest request) {
         Instance given = request.instance();
-        Instance meant = SlowStart.unmarked(given);
-        if (meant.equals(given)) {
+        if (SlowStart.unmarked(given).equals(request.instance())) {
             return request;
         }
         Registration present = service.instances().newest(given.key());
-        if (present != null) {
-            meant = meant.withWeight(SlowStart.meantWeight(
-                    given.weight(), given.metadata(), present.instance().weight()));
-        }
+        Instance meant = SlowStart.meant(given, present == null ? null : service.facts(present).effective());
         return new RegistrationRequest(request.client(), meant, request.lease(), request.isRepeated(), request.stamp());
     }
 
