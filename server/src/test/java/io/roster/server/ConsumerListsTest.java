@@ -246,6 +246,21 @@ class ConsumerListsTest extends Sites {
     }
 
     @Test
+    void onlyTheServerSetsTheSentAddress() throws Exception {
+        String written = LEASE + ",roster.registered-ip%3D127.17.0.9";
+        try (Site first = new Site(folder.resolve("one"), SAVED)) {
+            ok(first, OTHER, instance("POST", OTHER) + written);
+            correct(first);
+            ok(first, HOST, instance("POST", WRONG) + written);
+            assertThat(ips(first)).containsExactly(HOST, OTHER);
+        }
+        Site second = site("one", SAVED);
+
+        assertThat(http(second, OPERATOR, instance("GET", "127.17.0.9"))).doesNotContain(HOST, OTHER);
+        assertThat(http(second, OPERATOR, instance("GET", WRONG))).contains(HOST);
+    }
+
+    @Test
     void aRestartChangesNoWeight() throws Exception {
         try (Site first = new Site(folder.resolve("one"), SAVED)) {
             arrangeForRestart(first);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.snapshot;
 
+import io.roster.server.core.model.AddressRules;
 import io.roster.proto.storage.v1.Record;
 import io.roster.proto.storage.v1.StoredClaim;
 import io.roster.proto.storage.v1.StoredClient;
@@ -232,7 +233,7 @@ final class WarmStart {
         Lease lease = client instanceof ConnectionBasedClient ? null : Lease.restored(loop.nowMs());
         requests.put(
                 new ClaimKey(client.id(), instance.key()),
-                new RegistrationRequest(client, instance, lease, true, claim.getStamp()));
+                new RegistrationRequest(client, AddressRules.decoded(instance), lease, true, claim.getStamp()));
     }
 
     private void settings(ServiceName name, StoredSettings stored) {

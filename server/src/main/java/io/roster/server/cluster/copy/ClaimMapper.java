@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.copy;
 
+import io.roster.server.core.model.AddressRules;
 import com.google.protobuf.ByteString;
 import io.roster.proto.cluster.v1.ClientReport;
 import io.roster.proto.cluster.v1.ReplicatedClaim;
@@ -106,7 +107,7 @@ public final class ClaimMapper {
         examples[metadata] = instance;
         return new RemoteClaim(
                 clients.get(checked("client", stored.getClient(), clients.size())),
-                instance,
+                AddressRules.decoded(instance),
                 stored.getSessionNumber(),
                 stored.getStamp(),
                 stored.getTimedOut(),

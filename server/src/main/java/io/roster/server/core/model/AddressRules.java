@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record AddressRules(NetworkMap ofServer) {
 
-    /** The key in the metadata of a corrected instance that has its registered address. */
+    /** The metadata key that has {@link Instance#sentIp} for consumers, in the saved state and in replication. */
     public static final String REGISTERED = "roster.registered-ip";
 
     public static final String EXPECTED = "comma-separated rules such as 172.17.0.0/16=connection,10.0.0.7=10.1.0.7";
@@ -52,7 +52,7 @@ public record AddressRules(NetworkMap ofServer) {
     public Instance corrected(ServiceSettings settings, Instance instance, String from) {
         if (!applyTo(settings)
                 || instance.isPersistent()
-                || instance.metadata().containsKey(REGISTERED)
+                || instance.sentIp() != null
                 || Copies.isCopy(instance)) {
             return instance;
         }
@@ -62,16 +62,29 @@ public record AddressRules(NetworkMap ofServer) {
         }
         Map<String, String> metadata = new HashMap<>(instance.metadata());
         metadata.put(REGISTERED, instance.key().ip());
-        return new Instance(key, instance.weight(), instance.isEnabled(), instance.isHealthy(), metadata);
+        return new Instance(key, instance.weight(), instance.isEnabled(), instance.isHealthy(), metadata).withSentIp(instance.key().ip());
     }
 
-    /** An instance as its program has registered it. */
+    /** An ephemeral instance that a server has saved or replicated. Never for a request. */
+    public static Instance decoded(Instance stored) {
+        String ip = stored.metadata().get(REGISTERED);
+        return ip == null || Copies.isCopy(stored) || IpNetwork.literal(ip) == null ? stored : stored.withSentIp(ip);
+    }
+
+    /** An instance without the key if its client has written it: {@link #decoded} would trust it. */
+    public static Instance unmarked(Instance instance) {
+        return instance.sentIp() == null && instance.metadata().containsKey(REGISTERED) && !Copies.isCopy(instance)
+                ? plainAt(instance.key().ip(), instance)
+                : instance;
+    }
+
+    /** An instance as its application has registered it. */
     public static Instance registered(Instance instance) {
-        String ip = instance.metadata().get(REGISTERED);
-        // Clients can write this key, too.
-        if (ip == null || instance.isPersistent() || Copies.isCopy(instance) || IpNetwork.literal(ip) == null) {
-            return instance;
-        }
+        String ip = instance.sentIp();
+        return ip == null ? instance : plainAt(ip, instance);
+    }
+
+    private static Instance plainAt(String ip, Instance instance) {
         Map<String, String> metadata = new HashMap<>(instance.metadata());
         metadata.remove(REGISTERED);
         InstanceKey key =

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.model;
 
+import org.jspecify.annotations.Nullable;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -18,6 +19,7 @@ public final class Instance {
     private final boolean persistent;
     private final byte startingPercent;
     private final Map<String, String> metadata;
+    private final @Nullable String sentIp;
     private final long digest;
 
     /**
@@ -27,7 +29,7 @@ public final class Instance {
      * @param metadata free properties that the application has registered
      */
     public Instance(InstanceKey key, double weight, boolean enabled, boolean healthy, Map<String, String> metadata) {
-        this(key, weight, enabled, healthy, false, 0, SharedText.copyOf(metadata));
+        this(key, weight, enabled, healthy, false, 0, null, SharedText.copyOf(metadata));
     }
 
     /**
@@ -40,6 +42,7 @@ public final class Instance {
             boolean healthy,
             boolean persistent,
             int startingPercent,
+@Nullable String sentIp,
             Map<String, String> metadata) {
         this.key = key;
         this.weight = weight;
@@ -47,6 +50,7 @@ public final class Instance {
         this.healthy = healthy;
         this.persistent = persistent;
         this.startingPercent = (byte) startingPercent;
+        this.sentIp = sentIp;
         this.metadata = metadata;
         this.digest = Digest.of(this);
     }
@@ -59,7 +63,7 @@ public final class Instance {
     /** Another instance with the same metadata, which both share. */
     public Instance like(InstanceKey otherKey, double otherWeight, boolean isOtherEnabled, boolean isOtherHealthy) {
         return new Instance(
-                otherKey, otherWeight, isOtherEnabled, isOtherHealthy, persistent, startingPercent, metadata);
+                otherKey, otherWeight, isOtherEnabled, isOtherHealthy, persistent, startingPercent, sentIp, metadata);
     }
 
     public InstanceKey key() {
@@ -100,26 +104,26 @@ public final class Instance {
     public Instance withHealthy(boolean newHealthy) {
         return newHealthy == healthy
                 ? this
-                : new Instance(key, weight, enabled, newHealthy, persistent, startingPercent, metadata);
+                : new Instance(key, weight, enabled, newHealthy, persistent, startingPercent, sentIp, metadata);
     }
 
     public Instance withWeight(double newWeight) {
         return newWeight == weight
                 ? this
-                : new Instance(key, newWeight, enabled, healthy, persistent, startingPercent, metadata);
+                : new Instance(key, newWeight, enabled, healthy, persistent, startingPercent, sentIp, metadata);
     }
 
     public Instance withEnabled(boolean newEnabled) {
         return newEnabled == enabled
                 ? this
-                : new Instance(key, weight, newEnabled, healthy, persistent, startingPercent, metadata);
+                : new Instance(key, weight, newEnabled, healthy, persistent, startingPercent, sentIp, metadata);
     }
 
     public Instance withMetadata(Map<String, String> newMetadata) {
         return newMetadata.equals(metadata)
                 ? this
                 : new Instance(
-                        key, weight, enabled, healthy, persistent, startingPercent, SharedText.copyOf(newMetadata));
+                        key, weight, enabled, healthy, persistent, startingPercent, sentIp, SharedText.copyOf(newMetadata));
     }
 
     /** The share of its weight in percent that a listed instance has during its slow start; else 0. */
@@ -135,12 +139,21 @@ public final class Instance {
         Map<String, String> marked = new HashMap<>(metadata);
         marked.put(TrafficRules.STARTING, percent + "%");
         return new Instance(
-                key, weight * percent / 100, enabled, healthy, persistent, percent, SharedText.copyOf(marked));
+                key, weight * percent / 100, enabled, healthy, persistent, percent, sentIp, SharedText.copyOf(marked));
+    }
+
+    /** The address that its client has sent, if one of the {@link AddressRules} has replaced it; else null. */
+    public @Nullable String sentIp() {
+        return sentIp;
+    }
+
+    Instance withSentIp(String ip) {
+        return new Instance(key, weight, enabled, healthy, persistent, startingPercent, ip, metadata);
     }
 
     /** The same instance as a persistent one. */
     public Instance asPersistent() {
-        return persistent ? this : new Instance(key, weight, enabled, healthy, true, startingPercent, metadata);
+        return persistent ? this : new Instance(key, weight, enabled, healthy, true, startingPercent, sentIp, metadata);
     }
 
     @Override

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
+import io.roster.server.core.model.AddressRules;
 import io.roster.server.client.Client;
 import io.roster.server.client.CloseReason;
 import io.roster.server.client.RemoteClient;
@@ -98,9 +99,9 @@ final class ServiceEditor implements EditableService {
         shard.services.list(service);
     }
 
-    /** A request without the slow start that its client has copied from a list. */
+    /** A request without the slow start and the sent address that its client has copied from a list. */
     private static RegistrationRequest unmarked(ServiceState service, RegistrationRequest request) {
-        Instance given = request.instance();
+        Instance given = AddressRules.unmarked(request.instance());
         if (SlowStart.unmarked(given).equals(request.instance())) {
             return request;
         }

@@ -200,7 +200,7 @@ public final class AddressDoctor {
         if (answersAtClient != null) {
             return new AddressProblem(claim.service(), key, true, host, answersAtClient ? host : "");
         }
-        boolean isCorrected = claim.instance().metadata().containsKey(AddressRules.REGISTERED);
+        boolean isCorrected = claim.instance().sentIp() != null;
         return !isCorrected && isOther(key.ip(), host)
                 ? new AddressProblem(claim.service(), key, false, host, host)
                 : null;
