@@ -261,6 +261,34 @@ class ConsumerListsTest extends Sites {
     }
 
     @Test
+    @Tag("long")
+    void aMemberThatWasDownGetsTheSlowStartsOfPersistentInstances() throws Exception {
+        List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
+        List<Site> members = cluster(ports, Map.of());
+        Site site = members.get(0);
+        site.register("orders", Site.persistent(80));
+        eventually(() -> members.forEach(each -> assertThat(ips(each)).hasSize(1)));
+        members.get(2).close();
+        eventually(() -> site.register("orders", Site.persistent(81)));
+        site.register("orders", Site.persistent(82).setIp(OTHER));
+        site.rule("orders", "roster.slow-start", "1h");
+        site.register("orders", Site.persistent(83));
+        InstanceSelector host = InstanceSelector.newBuilder().setIp(OTHER).build();
+        site.drains()
+                .drain(DrainAllRequest.newBuilder()
+                        .setSelector(host)
+                        .setHold(true)
+                        .setForce(true)
+                        .build());
+        site.drains().undrain(UndrainRequest.newBuilder().setSelector(host).build());
+
+        Site late = opened(member(ports.get(2), ports, Map.of()));
+
+        assertThat(weights(site, "orders")).containsExactlyInAnyOrder(1.0, 1.0, 0.2, 0.2);
+        eventually(() -> assertThat(late.list("orders")).isEqualTo(site.list("orders")));
+    }
+
+    @Test
     void aRestartChangesNoWeight() throws Exception {
         try (Site first = new Site(folder.resolve("one"), SAVED)) {
             arrangeForRestart(first);

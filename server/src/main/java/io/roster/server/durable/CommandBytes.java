@@ -12,6 +12,7 @@ import io.roster.server.storage.NewerVersionException;
 import io.roster.server.storage.StoredMapper;
 import io.roster.server.storage.VersionTable;
 import java.io.IOException;
+import java.util.function.UnaryOperator;
 
 /** Writes stored commands with their version, and reads only those that this server can apply. Stateless; thread: any. */
 final class CommandBytes {
@@ -26,10 +27,10 @@ final class CommandBytes {
         return command.setVersion(VersionTable.KNOWN.of(command)).build().toByteArray();
     }
 
-    /** The same entry without the key of its request. */
-    static byte[] withoutRequestKey(byte[] command) {
+    /** The same entry with a change, such as without a field that an older member does not know. */
+    static byte[] edited(byte[] command, UnaryOperator<StoredCommand.Builder> edit) {
         try {
-            return entry(StoredCommand.newBuilder().mergeFrom(command).clearRequestKey());
+            return entry(edit.apply(StoredCommand.newBuilder().mergeFrom(command)));
         } catch (InvalidProtocolBufferException malformed) {
             throw new IllegalArgumentException(malformed);
         }

@@ -112,7 +112,9 @@ public final class DurableCommands {
                 && !replace.overrides().isEmpty()) {
             change(command, List.copyOf(replace.overrides().keySet()), ack);
         } else if (command instanceof RegisterPersistentInstances register) {
-            List<Instance> meant = register.instances().stream().map(each -> store.services().meant(register.service(), each)).toList();
+            List<Instance> meant = register.instances().stream()
+                    .map(each -> store.services().meant(register.service(), each))
+                    .toList();
             var checked = new RegisterPersistentInstances(register.service(), meant, register.match());
             checkRoom(checked);
             store.submit(checked, (Ack<@Nullable Void>) ack);

@@ -94,11 +94,18 @@ final class DurableRecords {
                 first.addOverrides(override.stored(key));
             }
         });
+        Map<InstanceKey, Long> times = Map.copyOf(data.inTrafficSinceMs);
         List<List<Instance>> parts = parts(data);
         return IntStream.range(0, parts.size()).mapToObj(part -> {
             StoredService.Builder stored = part == 0 ? first : StoredMapper.service(name);
             for (Instance instance : parts.get(part)) {
                 stored.addClaims(StoredMapper.claim(instance, 0, 0));
+                Long sinceMs = times.get(instance.key());
+                if (sinceMs != null) {
+                    stored.addTrafficBuilder()
+                            .setKey(StoredMapper.key(instance.key()))
+                            .setInTrafficSinceMs(sinceMs);
+                }
                 KeptOverride override = overrides.get(instance.key());
                 if (override != null) {
                     stored.addOverrides(override.stored(instance.key()));

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
-import io.roster.server.core.model.SlowStart;
 import com.google.common.collect.Sets;
 import io.roster.proto.storage.v1.Record;
 import io.roster.proto.storage.v1.StoredDrains;
@@ -11,11 +10,16 @@ import io.roster.server.core.command.DrainCommand;
 import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceFacts;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Limits;
+import io.roster.server.core.model.NetworkMap;
 import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.ServiceSettings;
+import io.roster.server.core.model.SlowStart;
+import io.roster.server.core.model.TrafficRules;
 import io.roster.server.core.model.Zones;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.storage.StoredMapper;
@@ -62,6 +66,11 @@ final class DurableServices {
     /** The sum of the digests of all services. */
     private long servicesDigest;
 
+    /** The time of the command that is being applied, or 0. */
+    private long atMs;
+
+    private Zones zones = new Zones(NetworkMap.EMPTY);
+
     /**
      * The effect of a command.
      *
@@ -82,6 +91,7 @@ final class DurableServices {
         ServiceData data = present == null ? new ServiceData() : present;
         ServiceDataEditor editor = new ServiceDataEditor(name, data, LIMITS, index);
         count(name, data, -1);
+        Map<InstanceKey, Long> before = mayStart(command) ? periodsInTraffic(name) : null;
         T value;
         try {
             value = command.applyTo(editor);
@@ -95,7 +105,59 @@ final class DurableServices {
         } else if (present == null) {
             services.put(name, data);
         }
-        return new Applied<>(editor.change(), value);
+        ServiceChange change = editor.change();
+        if (before != null) {
+            updateSlowStarts(name, before, change);
+        }
+        return new Applied<>(change, value);
+    }
+
+    /** Gives the next command its time, and the zones that held drains select. */
+    synchronized void beforeCommand(long commandAtMs, Zones configured) {
+        atMs = commandAtMs;
+        zones = configured;
+    }
+
+    /** Whether a command may begin or end the slow start of a persistent instance. */
+    synchronized boolean mayStart(DurableCommand<?> command) {
+        ServiceData data = data(command.service());
+        return command instanceof DurableCommand.RegisterPersistentInstances register
+                ? data.hasSlowStart() || register.instances().stream().anyMatch(ServiceData::hasOwnSlowStart)
+                : !data.instances.isEmpty() && data.hasSlowStart();
+    }
+
+    /** The persistent instances that take calls, each with the period of its slow start. */
+    private Map<InstanceKey, Long> periodsInTraffic(ServiceName name) {
+        ServiceData data = data(name);
+        ServiceSettings settings = ReleasedForm.typed(data.settings);
+        Map<InstanceKey, Long> periods = new HashMap<>();
+        data.instances.forEach((key, instance) -> {
+            if (InstanceFacts.effective(instance, false, data.ownOverride(key), allDrains(name, data, key, zones))
+                    .takesCalls()) {
+                periods.put(key, TrafficRules.slowStartMs(settings, instance));
+            }
+        });
+        return periods;
+    }
+
+    /** Ends the slow starts that are over, and begins those of the instances that the command has put into traffic. */
+    private void updateSlowStarts(ServiceName name, Map<InstanceKey, Long> before, ServiceChange change) {
+        Map<InstanceKey, Long> times = data(name).inTrafficSinceMs;
+        Map<InstanceKey, Long> after = periodsInTraffic(name);
+        Map.copyOf(times).forEach((key, sinceMs) -> {
+            if (Math.max(0, atMs - sinceMs) >= Math.min(before.getOrDefault(key, 0L), after.getOrDefault(key, 0L))) {
+                times.remove(key);
+                change.inTrafficSinceMs.put(key, 0L);
+            }
+        });
+        after.forEach((key, periodMs) -> {
+            if (periodMs > 0 && !before.containsKey(key)) {
+                change.inTrafficSinceMs.put(key, atMs == 0 ? ServiceChange.NOW : atMs);
+                if (atMs != 0) {
+                    times.put(key, atMs);
+                }
+            }
+        });
     }
 
     /**
@@ -106,6 +168,12 @@ final class DurableServices {
     synchronized Map<ServiceName, ServiceChange> apply(DrainCommand command) {
         Map<ServiceName, Set<InstanceKey>> instances = instancesOf(command);
         check(command, instances);
+        Map<ServiceName, Map<InstanceKey, Long>> periods = new HashMap<>();
+        for (ServiceName name : command.applyToHeld(held).equals(held) ? instances.keySet() : services.keySet()) {
+            if (!data(name).instances.isEmpty() && data(name).hasSlowStart()) {
+                periods.put(name, periodsInTraffic(name));
+            }
+        }
         held = command.applyToHeld(held);
         drainRevision += command.action() == DrainCommand.Action.START ? 1 : 0;
         Map<ServiceName, ServiceChange> changes = new HashMap<>();
@@ -125,6 +193,8 @@ final class DurableServices {
                 services.remove(name);
             }
         });
+        periods.forEach((name, before) ->
+                updateSlowStarts(name, before, changes.computeIfAbsent(name, first -> new ServiceChange())));
         return changes;
     }
 
@@ -249,21 +319,28 @@ final class DurableServices {
         Map<InstanceKey, InstanceOverride> overrides = new HashMap<>();
         for (InstanceKey key : Sets.union(data.overriddenKeys(), held.isEmpty() ? Set.of() : data.instances.keySet())) {
             InstanceOverride own = data.ownOverride(key);
-            List<Drain> drains = new ArrayList<>(data.drainsOf(key));
-            Instance instance = data.instances.get(key);
-            if (instance != null) {
-                String zone = zones.of(own == null ? instance : own.applyTo(instance));
-                String app = instance.metadata().getOrDefault("application", service.name());
-                held.stream()
-                        .filter(drain -> drain.matches(service, key, key.ip(), zone, app))
-                        .forEach(drains::add);
-            }
+            List<Drain> drains = allDrains(service, data, key, zones);
             if (own != null || !drains.isEmpty()) {
                 overrides.put(key, ReleasedForm.override(own, drains));
             }
         }
         return new SubjectData(
                 null, null, ReleasedForm.settings(data.settings), Map.copyOf(data.instances), Map.copyOf(overrides));
+    }
+
+    /** The drains of an instance and, if it is persistent, the held ones that match it. */
+    private List<Drain> allDrains(ServiceName service, ServiceData data, InstanceKey key, Zones zones) {
+        InstanceOverride own = data.ownOverride(key);
+        List<Drain> drains = new ArrayList<>(data.drainsOf(key));
+        Instance instance = data.instances.get(key);
+        if (instance != null && !held.isEmpty()) {
+            String zone = zones.of(own == null ? instance : own.applyTo(instance));
+            String app = instance.metadata().getOrDefault("application", service.name());
+            held.stream()
+                    .filter(drain -> drain.matches(service, key, key.ip(), zone, app))
+                    .forEach(drains::add);
+        }
+        return drains;
     }
 
     synchronized Set<ServiceName> names() {
@@ -294,6 +371,9 @@ final class DurableServices {
         stored.getClaimsList().forEach(claim -> data.put(StoredMapper.persistentInstance(claim)));
         stored.getOverridesList()
                 .forEach(override -> data.putOverride(StoredMapper.key(override.getKey()), KeptOverride.of(override)));
+        stored.getTrafficList()
+                .forEach(
+                        each -> data.inTrafficSinceMs.put(StoredMapper.key(each.getKey()), each.getInTrafficSinceMs()));
         stored.getDrainsList()
                 .forEach(drains -> data.putDrains(StoredMapper.key(drains.getKey()), KeptDrains.of(drains)));
         count(name, data, 1);

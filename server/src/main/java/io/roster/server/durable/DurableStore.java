@@ -267,7 +267,9 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     /** Writes a command to the disk and applies it. It is refused at once if it is too long or too many wait. */
     <T extends @Nullable Object> void submit(DurableCommand<T> command, Ack<T> ack) {
         submit(
-                CommandMapper.stored(command).setRequestKey(ack.requestKey()),
+                CommandMapper.stored(command)
+                        .setAtMs(services().mayStart(command) ? applier.wallClockMs() : 0)
+                        .setRequestKey(ack.requestKey()),
                 CommandLog.MAX_CHANGE_BYTES,
                 new WaitingCommands.Waiting((index, key) -> applier.apply(command, index, key, ack), ack));
     }
@@ -275,7 +277,9 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     /** The same for a command about drains. */
     void submit(DrainCommand command, Ack<@Nullable Void> ack) {
         submit(
-                StoredCommand.newBuilder().setDrain(TrafficMapper.stored(command)),
+                StoredCommand.newBuilder()
+                        .setDrain(TrafficMapper.stored(command))
+                        .setAtMs(applier.wallClockMs()),
                 CommandLog.MAX_COMMAND_BYTES,
                 new WaitingCommands.Waiting((index, key) -> applier.apply(command, key, ack), ack));
     }

@@ -73,6 +73,10 @@ final class LogApplier implements CommandLog.Applier {
         return journal;
     }
 
+    long wallClockMs() {
+        return registry.wallClockMs();
+    }
+
     DurableState state() {
         return state;
     }
@@ -125,6 +129,9 @@ final class LogApplier implements CommandLog.Applier {
         WaitingCommands.Waiting submitted =
                 stored.getOrigin() == waiting.origin() ? waiting.take(stored.getNumber()) : null;
         DurableState target = restored;
+        (target == null ? state : target)
+                .services()
+                .beforeCommand(stored.getAtMs(), registry.registry().traffic().zones());
         if (target == null && submitted != null) {
             return submitted.effect().apply(index, stored.getRequestKey());
         }

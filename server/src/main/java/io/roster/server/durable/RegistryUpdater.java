@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
+import com.google.common.collect.Maps;
 import io.roster.server.client.ClientManager;
 import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.DurableChange;
@@ -80,6 +81,10 @@ record RegistryUpdater(Registry registry, ClientManager clients) {
         }
     }
 
+    long wallClockMs() {
+        return registry.shards().get(0).loop().wallClockMs();
+    }
+
     private DurableChange visible(ServiceName service, ServiceChange change) {
 
         List<ClaimKey> deregistered = change.deregistered.stream()
@@ -92,6 +97,7 @@ record RegistryUpdater(Registry registry, ClientManager clients) {
                 deregistered,
                 change.overrides,
                 change.removedOverrides,
-                change.drains);
+                change.drains,
+                Maps.transformValues(change.inTrafficSinceMs, ms -> ms == ServiceChange.NOW ? wallClockMs() : ms));
     }
 }

@@ -17,6 +17,11 @@ import org.jspecify.annotations.Nullable;
 
 /** What has changed in the durable data of one service. Used by one thread at a time. */
 final class ServiceChange {
+    /** Stands for this server's clock: commands have no time while the cluster has an older member. */
+    static final long NOW = -1;
+
+    /** The changed times of persistent instances; 0 ends a slow start. */
+    final Map<InstanceKey, Long> inTrafficSinceMs = new HashMap<>(2);
 
     /** The new settings, or null if they did not change. */
     @Nullable

@@ -12,6 +12,7 @@ import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
+import io.roster.server.core.model.TrafficRules;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -47,6 +48,20 @@ final class ServiceData {
     /** Only {@link #putDrains} changes it. */
     final Map<InstanceKey, KeptDrains> drains = new HashMap<>(2);
 
+    /** When persistent instances began a slow start. Not in the digest: it depends on the configured zones. */
+    final Map<InstanceKey, Long> inTrafficSinceMs = new HashMap<>(2);
+
+    /** The number of instances with a period of their own. */
+    private int ownSlowStarts;
+
+    static boolean hasOwnSlowStart(Instance instance) {
+        return TrafficRules.slowStartMs(ServiceSettings.DEFAULT, instance) > 0;
+    }
+
+    boolean hasSlowStart() {
+        return ownSlowStarts > 0 || ReleasedForm.typed(settings).policy().slowStartMs() > 0;
+    }
+
     boolean isEmpty() {
         return drains.isEmpty() && instances.isEmpty() && overrides.isEmpty() && settings.isDefault();
     }
@@ -56,6 +71,7 @@ final class ServiceData {
         instances.put(instance.key(), instance);
         instanceBytes += MemoryLimits.of(instance);
         digest += digest(instance);
+        ownSlowStarts += hasOwnSlowStart(instance) ? 1 : 0;
     }
 
     void remove(InstanceKey key) {
@@ -63,6 +79,7 @@ final class ServiceData {
         if (removed != null) {
             instanceBytes -= MemoryLimits.of(removed);
             digest -= digest(removed);
+            ownSlowStarts -= hasOwnSlowStart(removed) ? 1 : 0;
         }
     }
 
@@ -195,6 +212,8 @@ final class ServiceData {
         for (InstanceKey key : Sets.union(overriddenKeys(), next.overriddenKeys())) {
             change.compare(key, this, next);
         }
+        inTrafficSinceMs.keySet().forEach(key -> change.inTrafficSinceMs.put(key, 0L));
+        change.inTrafficSinceMs.putAll(next.inTrafficSinceMs);
         return change;
     }
 }

@@ -80,7 +80,8 @@ final class WaitingCommands {
     }
 
     /**
-     * Writes a command. It is refused at once if too many wait. Its request key is left out if another server knows no keys.
+     * Writes a command. It is refused at once if too many wait. Its time and its request key are left out if another
+     * server does not know them.
      *
      * @param number identifies the command in this run
      */
@@ -96,7 +97,11 @@ final class WaitingCommands {
         pendingBytes.addAndGet(command.length);
         CompletableFuture<?> unused = commands.append(command)
                 .exceptionallyCompose(failure -> Futures.cause(failure) instanceof CommandLog.NotUpdatedException
-                        ? commands.append(CommandBytes.withoutRequestKey(command))
+                        ? commands.append(CommandBytes.edited(command, stored -> stored.clearAtMs()))
+                        : CompletableFuture.failedFuture(failure))
+                .exceptionallyCompose(failure -> Futures.cause(failure) instanceof CommandLog.NotUpdatedException
+                        ? commands.append(CommandBytes.edited(
+                                command, stored -> stored.clearAtMs().clearRequestKey()))
                         : CompletableFuture.failedFuture(failure))
                 .whenComplete((applied, failure) -> {
                     pending.decrementAndGet();

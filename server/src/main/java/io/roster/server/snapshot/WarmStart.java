@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.snapshot;
 
-import io.roster.server.core.model.AddressRules;
 import io.roster.proto.storage.v1.Record;
 import io.roster.proto.storage.v1.StoredClaim;
 import io.roster.proto.storage.v1.StoredClient;
@@ -28,6 +27,7 @@ import io.roster.server.core.command.DurableCommand.SetOverride;
 import io.roster.server.core.command.EphemeralCommand.RegisterInstances;
 import io.roster.server.core.command.RegistrationRequest;
 import io.roster.server.core.command.TrafficRecord;
+import io.roster.server.core.model.AddressRules;
 import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.copy;
 
-import io.roster.server.core.model.AddressRules;
 import com.google.protobuf.ByteString;
 import io.roster.proto.cluster.v1.ClientReport;
 import io.roster.proto.cluster.v1.ReplicatedClaim;
@@ -15,6 +14,7 @@ import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.RemoteClaim;
 import io.roster.server.core.command.Tombstone;
 import io.roster.server.core.command.TrafficRecord;
+import io.roster.server.core.model.AddressRules;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.state.Registration;

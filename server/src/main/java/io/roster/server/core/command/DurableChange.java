@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param overrides new and changed overrides
  * @param removedOverrides the instances whose overrides were removed
  * @param drains for each instance whose own drains have changed, all that it has now; may be empty
+ * @param inTrafficSinceMs the changed times of persistent instances; 0 ends a slow start
  */
 public record DurableChange(
         @Nullable ServiceSettings settings,
@@ -32,4 +33,5 @@ public record DurableChange(
         List<ClaimKey> deregistered,
         Map<InstanceKey, InstanceOverride> overrides,
         Set<InstanceKey> removedOverrides,
-        Map<InstanceKey, List<Drain>> drains) {}
+        Map<InstanceKey, List<Drain>> drains,
+        Map<InstanceKey, Long> inTrafficSinceMs) {}

@@ -50,10 +50,7 @@ public record AddressRules(NetworkMap ofServer) {
 
     /** The same for an ephemeral instance. One that is corrected already, and a copy, stay as they are. */
     public Instance corrected(ServiceSettings settings, Instance instance, String from) {
-        if (!applyTo(settings)
-                || instance.isPersistent()
-                || instance.sentIp() != null
-                || Copies.isCopy(instance)) {
+        if (!applyTo(settings) || instance.isPersistent() || instance.sentIp() != null || Copies.isCopy(instance)) {
             return instance;
         }
         InstanceKey key = corrected(settings, instance.key(), from);
@@ -62,7 +59,8 @@ public record AddressRules(NetworkMap ofServer) {
         }
         Map<String, String> metadata = new HashMap<>(instance.metadata());
         metadata.put(REGISTERED, instance.key().ip());
-        return new Instance(key, instance.weight(), instance.isEnabled(), instance.isHealthy(), metadata).withSentIp(instance.key().ip());
+        return new Instance(key, instance.weight(), instance.isEnabled(), instance.isHealthy(), metadata)
+                .withSentIp(instance.key().ip());
     }
 
     /** An ephemeral instance that a server has saved or replicated. Never for a request. */

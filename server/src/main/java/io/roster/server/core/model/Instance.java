@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.model;
 
-import org.jspecify.annotations.Nullable;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One address at which a service can be reached, with its properties. Immutable. {@link Limits#instance} creates an
@@ -42,7 +42,7 @@ public final class Instance {
             boolean healthy,
             boolean persistent,
             int startingPercent,
-@Nullable String sentIp,
+            @Nullable String sentIp,
             Map<String, String> metadata) {
         this.key = key;
         this.weight = weight;
@@ -123,7 +123,14 @@ public final class Instance {
         return newMetadata.equals(metadata)
                 ? this
                 : new Instance(
-                        key, weight, enabled, healthy, persistent, startingPercent, sentIp, SharedText.copyOf(newMetadata));
+                        key,
+                        weight,
+                        enabled,
+                        healthy,
+                        persistent,
+                        startingPercent,
+                        sentIp,
+                        SharedText.copyOf(newMetadata));
     }
 
     /** The share of its weight in percent that a listed instance has during its slow start; else 0. */

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
-import io.roster.server.core.model.AddressRules;
 import io.roster.server.client.Client;
 import io.roster.server.client.CloseReason;
 import io.roster.server.client.RemoteClient;
@@ -14,6 +13,8 @@ import io.roster.server.core.command.HealthDecision;
 import io.roster.server.core.command.HeldRemovalsDecision;
 import io.roster.server.core.command.RegistrationRequest;
 import io.roster.server.core.command.RemoteChange;
+import io.roster.server.core.command.TrafficRecord;
+import io.roster.server.core.model.AddressRules;
 import io.roster.server.core.model.HeartbeatLimits;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
@@ -106,7 +107,8 @@ final class ServiceEditor implements EditableService {
             return request;
         }
         Registration present = service.instances().newest(given.key());
-        Instance meant = SlowStart.meant(given, present == null ? null : service.facts(present).effective());
+        Instance meant = SlowStart.meant(
+                given, present == null ? null : service.facts(present).effective());
         return new RegistrationRequest(request.client(), meant, request.lease(), request.isRepeated(), request.stamp());
     }
 
@@ -245,6 +247,10 @@ final class ServiceEditor implements EditableService {
         change.overrides().forEach((key, override) -> override(service, key, override));
         change.removedOverrides().forEach(key -> override(service, key, null));
         change.drains().forEach(service::drains);
+        change.inTrafficSinceMs()
+                .forEach((key, sinceMs) -> service.claims(key).stream()
+                        .filter(claim -> claim.instance().isPersistent())
+                        .forEach(claim -> service.setTraffic(claim, new TrafficRecord(sinceMs, List.of()))));
         ServiceSettings settings = change.settings();
         if (settings != null) {
             shard.addBytes(MemoryLimits.of(settings) - MemoryLimits.of(service.settings()));

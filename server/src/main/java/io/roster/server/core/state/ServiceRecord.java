@@ -25,7 +25,7 @@ public record ServiceRecord(ServiceName name, List<Registration> claims, Map<Ins
         List<Registration> all = new ArrayList<>(service.claimCount());
         Map<InstanceKey, TrafficRecord> traffic = new HashMap<>();
         for (Registration head : service.instances().newest()) {
-            TrafficRecord own = head.isRemote() ? null : head.traffic();
+            TrafficRecord own = head.isOwn() ? head.traffic() : null;
             if (own != null && !own.equals(TrafficRecord.NONE)) {
                 traffic.put(head.instance().key(), own);
             }

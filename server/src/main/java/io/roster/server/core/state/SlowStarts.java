@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records when the instances of one service enter traffic, and publishes each step of their {@link SlowStart}. The
- * server of an instance's client decides; the others use their own clock until its decision arrives. Confined to the
- * shard's loop.
+ * server of an instance's client decides; the others use their own clock until its decision arrives. The Raft log
+ * decides for persistent instances. Confined to the shard's loop.
  */
 final class SlowStarts {
     private final ServiceState service;
@@ -60,7 +60,7 @@ final class SlowStarts {
         boolean enters = takesCalls
                 && (before == null || !before.takesCalls())
                 && (cause == null || cause.reason() != ChangeReason.HEARTBEATS_RETURNED);
-        if (enters && !claim.isSinceGiven && observer.hasBegun()) {
+        if (enters && !claim.isSinceGiven && !claim.instance().isPersistent() && observer.hasBegun()) {
             service.setInTrafficSince(claim, periodMs(claim) > 0 ? nowMs : 0);
         }
         // The decision of another server may arrive before the end of the drain does.
@@ -108,7 +108,7 @@ final class SlowStarts {
         long periodMs = periodMs(claim);
         return claim.inTrafficSinceMs == 0
                 || (periodMs > 0 ? nowMs - claim.inTrafficSinceMs >= periodMs : claim.startingPercent > 0)
-                || (observer.hasBegun() && !claim.isRemote() && !claim.isTimedOut());
+                || (observer.hasBegun() && claim.isOwn() && !claim.isTimedOut());
     }
 
     private boolean takesCalls(Registration claim) {

@@ -5,7 +5,6 @@ package io.roster.server.health.probe;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientNetwork;
 import io.roster.server.client.Reachability.Address;
-import io.roster.server.core.model.AddressRules;
 import io.roster.server.core.model.CheckedNetworks;
 import io.roster.server.core.model.Copies;
 import io.roster.server.core.model.HealthCheck;

@@ -48,7 +48,14 @@ final class PersistentInstances implements CommandExecutor {
                 .applyDurable(
                         service,
                         new DurableChange(
-                                null, List.of(instance), unused -> owner, List.of(), Map.of(), Set.of(), Map.of()),
+                                null,
+                                List.of(instance),
+                                unused -> owner,
+                                List.of(),
+                                Map.of(),
+                                Set.of(),
+                                Map.of(),
+                                Map.of()),
                         done);
     }
 
