@@ -32,7 +32,9 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Namespace;
+import io.roster.server.core.model.NetworkMap;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.Zones;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.property.Generator;
 import io.roster.server.property.Property;
@@ -288,5 +290,24 @@ class DurableStateTest {
         assertThatThrownBy(() -> state.apply(failing, HistoryLimits.DEFAULT)).isInstanceOf(RegistryException.class);
 
         assertThat(state.configs().revision()).isZero();
+    }
+
+    @Test
+    void aSnapshotHasTheRunningSlowStarts() {
+        ServiceName service = new ServiceName("public", "DEFAULT_GROUP", "orders");
+        DurableServices services = new DurableServices();
+        for (int port = 1; port <= 2; port++) {
+            Instance instance = Instance.of("10.0.0.1", port)
+                    .withMetadata(Map.of("roster.slow-start", "1s"))
+                    .asPersistent();
+            services.beforeCommand(port * 5_000L, new Zones(NetworkMap.EMPTY));
+            services.apply(new RegisterPersistentInstances(service, List.of(instance), InstanceMatch.KEY), port);
+        }
+
+        DurableServices loaded = new DurableServices();
+        services.records().forEach(part -> part.forEach(record -> loaded.restore(record.getService())));
+
+        assertThat(loaded.changeSince(new DurableServices(), service).inTrafficSinceMs)
+                .isEqualTo(Map.of(Instance.of("10.0.0.1", 2).key(), 10_000L));
     }
 }
