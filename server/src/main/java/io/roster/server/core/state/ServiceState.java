@@ -459,8 +459,15 @@ public final class ServiceState {
     void settings(ServiceSettings newSettings) {
         list.changes().add(settings);
         settings = newSettings;
-        if (newSettings.policy().slowStartMs() > 0) {
+        if (newSettings.policy().slowStartMs() > 0 && !list.hasSlowStarts()) {
             list.useSlowStarts();
+            // A member that had the rule earlier has guessed when these entered traffic, so they are replicated again.
+            for (Registration claim : instances.newest()) {
+                if (claim.isOwn()) {
+                    observer.onRemoved(claim);
+                    observer.onAdded(claim);
+                }
+            }
         }
         observer.onConfigured(this);
     }
