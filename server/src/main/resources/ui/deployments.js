@@ -19,6 +19,7 @@ function Effect({ effect }) {
     losses[row.loss],
     row.emptiedClusters && t('no healthy instance left in cluster {0}', row.emptiedClusters.join(', ')),
     row.unhealthyListed && t('protection threshold reached: consumers get {0} unhealthy', row.unhealthyListed),
+    row.fallsBackTo && t('consumers get the instances of {0}', row.fallsBackTo),
     row.inheritedBy && t('inherited by {0}', row.inheritedBy.join(', ')),
     row.ignoringEmptyList && t('may ignore the empty list and keep calling: {0}', row.ignoringEmptyList.join(', ')),
   ].filter(Boolean).join('; ');
@@ -100,7 +101,7 @@ function rowsOf({ selector, instances, details = {}, parts = [] }) {
 }
 
 export function Deployments() {
-  const { data, error, reload } = useCall('Drains/ListDrains');
+  const { data, error, reload } = useCall('Drains/ListDrains', { scope: { namespace: '*' } });
   const rows = [...(data?.drains ?? []), ...(data?.singleDrains ?? [])].flatMap(rowsOf);
   const undrain = ({ selector }) => async () => {
     await call('Drains/Undrain', { selector });

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.proto.v1.Hello;
 import io.roster.proto.v1.Instance;
+import io.roster.proto.v1.ListDrainsRequest;
 import io.roster.proto.v1.View;
 import io.roster.proto.v1.WatchRequest;
 import io.roster.server.cli.client.ClientCommands;
@@ -120,6 +121,52 @@ class DrainTest {
         assertThat(run(0, "drain --zone nowhere --hold")).contains("no instance matches yet");
         run(0, "undrain --zone nowhere");
         run(1, "drain --zone h --force --reason " + "x".repeat(257));
+    }
+
+    @Test
+    void aReleasedClientCanReadTheSelectorOfANarrowHeldDrain() {
+        run(0, "drain --zone narrow -n test --hold");
+        assertThat(site.drains()
+                        .listDrains(ListDrainsRequest.getDefaultInstance())
+                        .getDrainsList())
+                .anyMatch(each -> each.getSelector().getZone().equals("narrow"));
+        assertThat(run(0, "undrain")).contains("--zone narrow -n test");
+        run(0, "undrain --zone narrow");
+    }
+
+    @Test
+    void aHeldDrainKeepsAnInstanceThatGetsAnotherZoneOrAddress() {
+        register("moving/s", "rest", "m");
+        run(0, "drain --zone m --hold");
+        run(0, "override s 127.0.0.9:2 -n moving --metadata zone=other");
+        assertThat(site.ports("moving/s")).containsExactly(1);
+        assertThat(run(0, "undrain -n moving")).containsOnlyOnce("--zone m").containsPattern("--zone m +1 .* yes");
+        run(0, "undrain --zone m");
+
+        run(0, "service set s -n moving --addresses 127.0.0.9=127.0.0.71");
+        run(0, "drain --ip 127.0.0.71 --hold --force");
+        run(0, "service set s -n moving --addresses off");
+        assertThat(site.ports("moving/s")).isEmpty();
+        run(0, "undrain --ip 127.0.0.71");
+        assertThat(site.ports("moving/s")).containsExactly(1, 2);
+    }
+
+    @Test
+    void aNacosUpdateDoesNotEndTheHeldDrainOfOneInstance() throws Exception {
+        register("updated", "rest", "rest");
+        run(0, "drain updated 127.0.0.9:2 --hold");
+        nacos("PUT", "instance?serviceName=updated&ip=127.0.0.9&port=2&weight=2");
+        assertThat(site.ports("updated")).containsExactly(1);
+        run(0, "undrain updated 127.0.0.9:2");
+    }
+
+    @Test
+    void commandsSayWhenTheParentsInstancesApply() {
+        register("above/s", "rest");
+        site.inherit("below", "above");
+        assertThat(run(0, "service set s -n below --same-zone 1")).contains("the rules of namespace above apply");
+        register("below/s", "kid");
+        assertThat(run(3, "drain --zone kid -n below --dry-run")).contains("consumers get the instances of above");
     }
 
     @Test

@@ -55,9 +55,8 @@ final class DrainSteps {
         JsonNode dryRun = requests.call("Drains/Rehearse", selector(drain));
         if (holds) {
             oracle.held.add(drain);
-        } else {
-            selected.forEach(each -> oracle.drained.add(new Drained(each, drain.by(), drain.value(), false)));
         }
+        selected.forEach(each -> oracle.drained.add(new Drained(each, drain.by(), drain.value(), false)));
         assertEffect(dryRun, selected, before);
 
         String request = selector(drain) + ", hold: " + holds;

@@ -338,6 +338,7 @@ final class DurableServices {
             String app = instance.metadata().getOrDefault("application", service.name());
             held.stream()
                     .filter(drain -> drain.matches(service, key, key.ip(), zone, app))
+                    .filter(drain -> !drains.contains(drain.withoutHold()))
                     .forEach(drains::add);
         }
         return drains;

@@ -74,7 +74,8 @@ final class Explainer {
         } else if (!source.equals(facts.service())) {
             add(
                     Topic.NAMESPACE,
-                    "the service has no instance in this namespace, so it inherits those of " + source.namespace(),
+                    "the service has no enabled instance in this namespace, so it inherits those of "
+                            + source.namespace(),
                     false);
         }
     }

@@ -111,10 +111,7 @@ public final class DrainCalls {
         methods.waiting(
                 DrainsGrpc.getListDrainsMethod(),
                 context.waiting(),
-                (request, caller) -> DrainList.of(
-                        context,
-                        Selection.scope(
-                                context, caller, request.hasScope() ? request.getScope() : null, "ListDrains")));
+                (request, caller) -> DrainList.of(context, request, caller));
         return methods.service().build();
     }
 
@@ -279,13 +276,30 @@ public final class DrainCalls {
             Caller caller, Selection selection, List<Forecast> all, @Nullable Long revision) {
         Drain drain = selection.drain();
         Map<ServiceName, Set<InstanceKey>> instances = new HashMap<>();
+        all.forEach(one -> instances.put(
+                one.service(),
+                one.selected().stream().map(each -> storedKey(one, each)).collect(Collectors.toSet())));
         if (drain.isSingle() || !drain.isHeld()) {
-            all.forEach(one -> instances.put(
-                    one.service(),
-                    one.selected().stream().map(each -> storedKey(one, each)).collect(Collectors.toSet())));
+            return execute(
+                    caller,
+                    "Drain",
+                    selection,
+                    new DrainCommand(DrainCommand.Action.START, drain, instances, revision));
         }
-        return execute(
-                caller, "Drain", selection, new DrainCommand(DrainCommand.Action.START, drain, instances, revision));
+        CompletableFuture<?> held = execute(
+                caller, "Drain", selection, new DrainCommand(DrainCommand.Action.START, drain, Map.of(), revision));
+        return instances.isEmpty() ? held : held.thenCompose(done -> pin(drain, instances));
+    }
+
+    /** Keeps the present instances of a held drain drained if they get another zone or address. */
+    private CompletableFuture<?> pin(Drain held, Map<ServiceName, Set<InstanceKey>> instances) {
+        return context.drains()
+                .execute(new DrainCommand(DrainCommand.Action.START, held.withoutHold(), instances, null))
+                .exceptionally(failure -> {
+                    throw RegistryException.unavailable(
+                            "the drain is held, but an instance that gets another zone or address would leave it: "
+                                    + Futures.cause(failure).getMessage());
+                });
     }
 
     /** The name of an instance that has its override or drains already, unless others share it; else its listed key. */

@@ -4,6 +4,7 @@ package io.roster.server.admin.drain;
 
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
+import io.roster.proto.v1.ListDrainsRequest;
 import io.roster.proto.v1.ListDrainsResponse;
 import io.roster.server.admin.api.AdminContext;
 import io.roster.server.core.model.Drain;
@@ -11,8 +12,11 @@ import io.roster.server.core.model.InstanceFacts;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.ScannedService;
+import io.roster.server.durable.DurableDrains;
+import io.roster.server.security.Caller;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,27 +32,38 @@ final class DrainList {
 
     /** The instances with drains of their own, registered or not, and those that a held drain matches now. */
     static List<Drained> instances(AdminContext context, Drain.Scope scope) {
-        List<Drained> all = new ArrayList<>();
-        context.drains()
-                .entries(scope::has)
-                .forEach(entry ->
-                        entry.drains().forEach(drain -> all.add(new Drained(entry.service(), entry.key(), drain))));
         Set<Drain> held = Set.copyOf(context.drains().held());
+        Set<Drained> all = new LinkedHashSet<>();
+        for (DurableDrains.Entry entry : context.drains().entries(scope::has)) {
+            for (Drain own : entry.drains()) {
+                Drain shown = held.stream()
+                        .filter(each -> each.selector().equals(own.selector())
+                                && each.scope().has(entry.service(), entry.key()))
+                        .findFirst()
+                        .orElse(own);
+                all.add(new Drained(entry.service(), entry.key(), shown));
+            }
+        }
         if (!held.isEmpty()) {
+            Set<Drained> stored = Set.copyOf(all);
             all.addAll(ScannedService.<Drained>scan(context.registry(), (service, found) -> {
                         for (InstanceFacts each : service.facts().instances()) {
                             each.drains().stream()
                                     .filter(held::contains)
+                                    .filter(drain -> each.otherKeys().stream()
+                                            .noneMatch(key -> stored.contains(new Drained(service.name(), key, drain))))
                                     .forEach(drain -> found.accept(new Drained(service.name(), each.key(), drain)));
                         }
                     })
                     .join());
         }
         all.removeIf(each -> !scope.has(each.service(), each.key()));
-        return all;
+        return List.copyOf(all);
     }
 
-    static ListDrainsResponse of(AdminContext context, Drain.Scope scope) {
+    static ListDrainsResponse of(AdminContext context, ListDrainsRequest request, Caller caller) {
+        Drain.Scope scope =
+                Selection.scope(context, caller, request.hasScope() ? request.getScope() : null, "ListDrains");
         ListDrainsResponse.Builder answer = ListDrainsResponse.newBuilder().setScope(Selection.message(scope));
         Map<Drain, List<Drained>> groups =
                 new TreeMap<>(Comparator.comparing(Drain::toString).thenComparing(Drain::isHeld));
@@ -58,24 +73,28 @@ final class DrainList {
         for (Drained each : instances(context, scope)) {
             Drain drain = each.drain();
             if (drain.isSingle()) {
-                answer.addSingleDrains(row(new Selection(drain, each.service(), each.key()), List.of(each), scope));
+                answer.addSingleDrains(row(drain, List.of(each), scope)
+                        .setSelector(new Selection(drain, each.service(), each.key()).message()));
             } else {
                 groups.computeIfAbsent(
                                 drain.isHeld() ? drain : Drain.of(drain.selector(), scope), first -> new ArrayList<>())
                         .add(each);
             }
         }
-        groups.forEach((drain, instances) -> answer.addDrains(row(new Selection(drain, null, null), instances, scope)));
+        groups.forEach((drain, instances) -> {
+            // Released clients send no scope, and cannot read a selector that has one.
+            Drain shown = request.hasScope() ? drain : Drain.of(drain.selector(), Drain.Scope.ALL);
+            answer.addDrains(row(drain, instances, scope).setSelector(new Selection(shown, null, null).message()));
+        });
         return answer.build();
     }
 
-    private static ListDrainsResponse.Drain row(Selection selection, List<Drained> instances, Drain.Scope scope) {
+    private static ListDrainsResponse.Drain.Builder row(Drain drain, List<Drained> instances, Drain.Scope scope) {
         Drain latest = instances.stream()
                 .map(Drained::drain)
                 .max(Comparator.comparingLong(Drain::sinceMs))
-                .orElse(selection.drain());
+                .orElse(drain);
         ListDrainsResponse.Drain.Builder row = ListDrainsResponse.Drain.newBuilder()
-                .setSelector(selection.message())
                 .setInstances(instances.size())
                 .setDetails(Selection.details(latest));
         Multiset<Drain.Scope> parts =
@@ -84,6 +103,6 @@ final class DrainList {
                 new Drain.Scope(each.service().namespace(), each.service().group(), scope.cluster())));
         parts.forEachEntry((part, count) ->
                 row.addPartsBuilder().setScope(Selection.message(part)).setInstances(count));
-        return row.build();
+        return row;
     }
 }

@@ -100,6 +100,10 @@ record Forecast(ServiceFacts before, ServiceFacts after, List<InstanceFacts> sel
                 .setPolled(callers.hasPolledAgoMs())
                 .setCallersProblem(callers.getProblem())
                 .addAllIgnoringEmptyList(ignoringEmptyList(callers));
+        ServiceFacts source = after.source();
+        if (!source.service().equals(service()) && !healthy(source).isEmpty()) {
+            effect.setFallsBackTo(source.service().namespace());
+        }
         if (loss == Loss.LOSS_ALL) {
             effect.setNeedsForce("no healthy instance would be left");
         } else if (subscribed.isPresent()) {

@@ -256,6 +256,9 @@ abstract class SelectingCommand extends ServerCommand {
                                 ? ""
                                 : "protection threshold reached: consumers get " + effect.getUnhealthyListed()
                                         + " unhealthy",
+                        effect.getFallsBackTo().isEmpty()
+                                ? ""
+                                : "consumers get the instances of " + effect.getFallsBackTo(),
                         named("inherited by ", effect.getInheritedByList()),
                         named(IGNORING, effect.getIgnoringEmptyListList()))
                 .filter(each -> !each.isEmpty())

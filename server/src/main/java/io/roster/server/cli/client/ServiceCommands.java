@@ -110,6 +110,10 @@ final class ServiceCommands {
                                 .setExpectedRevision(summary.getSettingsRevision())
                                 .build());
             }
+            if (!summary.getInheritedFrom().isEmpty()) {
+                invocation.warn("the service is inherited, so the rules of namespace " + summary.getInheritedFrom()
+                        + " apply until it has instances of its own");
+            }
             Table table = new Table("RULE", "VALUE");
             rules.keySet()
                     .forEach(key -> table.row(

@@ -112,6 +112,10 @@ public record Drain(
         return new Drain(selector, scope, told.author, told.reason, told.sinceMs, isHeld || next.isHeld, keepsListed);
     }
 
+    public Drain withoutHold() {
+        return new Drain(selector, scope, author, reason, sinceMs, false, keepsListed);
+    }
+
     /** The instance out of traffic. */
     public Instance applyTo(Instance instance) {
         return keepsListed ? instance.withWeight(0) : instance.withEnabled(false);

@@ -85,6 +85,7 @@ public final class ReleasedForm {
     /** Whether setting these values ends a drain, as it replaced the override of a single drained instance. */
     public static boolean ends(InstanceOverride patch, Drain drain) {
         return drain.isSingle()
+                && !drain.isHeld()
                 && (drain.keepsListed()
                         ? patch.weight() != null && patch.weight() > 0
                         : Boolean.TRUE.equals(patch.enabled()));

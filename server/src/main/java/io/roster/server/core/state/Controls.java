@@ -87,7 +87,10 @@ final class Controls {
             InstanceKey sent = claim.sent().key();
             held.stream()
                     .filter(drain -> drain.matches(claim.service(), sent, listed.ip(), zone, claim.selectedApp()))
-                    .forEach(all::add);
+                    .forEach(drain -> {
+                        all.removeIf(own -> !own.isHeld() && own.selector().equals(drain.selector()));
+                        all.add(drain);
+                    });
         }
         return List.copyOf(all);
     }
