@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  * as any of their names. Thread: the shard's loop, except for {@link #has}.
  */
 final class Controls {
-    /** Most services have none, and share an empty map. */
+
+    /** Shared by the services that have never had any, and never changed. */
+    static final Controls NONE = new Controls();
+
     private volatile Map<InstanceKey, InstanceOverride> overrides = Map.of();
 
     private volatile Map<InstanceKey, List<Drain>> drains = Map.of();

@@ -11,6 +11,7 @@ import io.roster.server.core.model.Zones;
 import io.roster.server.loop.EventLoop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -31,6 +32,9 @@ final class RecentChanges {
 
     /** Changes of the facts of one service. Replacing an instance takes two to four. */
     private static final int FACTS_PER_SERVICE = 128;
+
+    /** Older ones are dropped so many at a time, because reading them misses the processor's cache. */
+    private static final int FACTS_DROPPED = 16;
 
     /** The memory for the changes of one shard: in a large heap about 70,000 of instances with little metadata. */
     static final long MAX_BYTES = Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 200);
@@ -76,8 +80,9 @@ final class RecentChanges {
         private long knownSinceMs;
 
         /** The changes of the facts, the oldest first. Weights follow from time, so their steps take no room here. */
-        private Deque<FactChange> facts = new ArrayDeque<>(2);
+        private FactChange[] facts = new FactChange[2];
 
+        private int factCount;
         private long factsKnownSinceMs;
         private long factBytes;
 
@@ -96,7 +101,8 @@ final class RecentChanges {
         /** Gives the memory back: the service still refers to this object. */
         private void forget() {
             ring = FORGOTTEN;
-            facts = new ArrayDeque<>(0);
+            facts = new FactChange[0];
+            factCount = 0;
         }
 
         private boolean isForgotten() {
@@ -117,9 +123,30 @@ final class RecentChanges {
             return more;
         }
 
+        /** Adds a change of the facts and returns how many bytes more are used. */
+        private long add(FactChange change) {
+            long more = change.bytes();
+            if (factCount == FACTS_PER_SERVICE + FACTS_DROPPED) {
+                // As in the ring, the dropped changes count with the average size.
+                more -= factBytes * FACTS_DROPPED / factCount;
+                factsKnownSinceMs = facts[FACTS_DROPPED - 1].atMs();
+                factCount = FACTS_PER_SERVICE;
+                System.arraycopy(facts, FACTS_DROPPED, facts, 0, factCount);
+            } else if (factCount == facts.length) {
+                facts = Arrays.copyOf(facts, Math.min(2 * factCount, FACTS_PER_SERVICE + FACTS_DROPPED));
+            }
+            facts[factCount++] = change;
+            factBytes += more;
+            return more;
+        }
+
+        private List<FactChange> facts() {
+            return Arrays.asList(facts).subList(0, factCount);
+        }
+
         private boolean has(Predicate<InstanceKey> key) {
             return newestFirst().stream().map(ListChange::key).anyMatch(key)
-                    || facts.stream()
+                    || facts().stream()
                             .anyMatch(change -> change instanceof FactChange.OfInstance one
                                     && (key.test(one.key())
                                             || (one.before() != null
@@ -221,23 +248,18 @@ final class RecentChanges {
             return;
         }
         Changes changes = changesOf(service);
-        long more = change.bytes();
-        if (changes.facts.size() == FACTS_PER_SERVICE) {
-            // As in the ring, the dropped change counts with the average size.
-            more -= changes.factBytes / FACTS_PER_SERVICE;
-            changes.factsKnownSinceMs = changes.facts.remove().atMs();
+        long knownBeforeMs = changes.factsKnownSinceMs;
+        bytes += changes.add(change);
+        if (changes.factsKnownSinceMs != knownBeforeMs) {
             forgottenMs = Math.max(forgottenMs, changes.factsKnownSinceMs);
         }
-        changes.facts.add(change);
-        changes.factBytes += more;
-        bytes += more;
         changes.isInUse = true;
         forgetOldest();
     }
 
     ServicePast.Level level(ServiceName name, @Nullable ServiceState service, Zones zones) {
         Changes changes = services.get(name);
-        List<FactChange> all = new ArrayList<>(changes == null ? List.of() : changes.facts);
+        List<FactChange> all = new ArrayList<>(changes == null ? List.of() : changes.facts());
         long sinceMs = Math.max(startMs, changes == null ? knownSinceMs : changes.factsKnownSinceMs);
         if (service == null) {
             return new ServicePast.Level(
@@ -258,7 +280,7 @@ final class RecentChanges {
                     if (changes.has(key)) {
                         found.add(changes.service);
                     }
-                    return 1 + changes.ring.length + changes.facts.size();
+                    return 1 + changes.ring.length + changes.factCount;
                 },
                 () -> done.accept(found));
     }
@@ -301,7 +323,7 @@ final class RecentChanges {
         bytes -= changes.bytes + changes.factBytes;
         long lastMs = Math.max(
                 changes.added == 0 ? 0 : changes.newestFirst().get(0).atMs(),
-                changes.facts.isEmpty() ? 0 : changes.facts.getLast().atMs());
+                changes.factCount == 0 ? 0 : changes.facts[changes.factCount - 1].atMs());
         knownSinceMs = Math.max(knownSinceMs, lastMs);
         forgottenMs = Math.max(forgottenMs, lastMs);
         changes.forget();

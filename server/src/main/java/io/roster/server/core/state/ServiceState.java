@@ -49,7 +49,7 @@ public final class ServiceState {
 
     private volatile boolean hasEphemeral;
     private volatile boolean hasPersistent;
-    private final Controls controls = new Controls();
+    private volatile Controls controls = Controls.NONE;
 
     /** Null until an address rule affects a registration. */
     private volatile @Nullable Aliases aliases;
@@ -415,13 +415,13 @@ public final class ServiceState {
     void override(InstanceKey key, @Nullable InstanceOverride override) {
         beforeControl(key);
         observer.onConfigured(this);
-        controls.setOverride(key, override);
+        ownControls().setOverride(key, override);
     }
 
     /** Replaces the drains that are stored under a key. */
     void drains(InstanceKey key, List<Drain> drains) {
         beforeControl(key);
-        controls.setDrains(key, drains);
+        ownControls().setDrains(key, drains);
     }
 
     /** Replaces the held drains by those whose scope has this service. */
@@ -435,7 +435,7 @@ public final class ServiceState {
                     beforeControl(head);
                 }
             }
-            controls.held = held;
+            ownControls().held = held;
         }
     }
 
@@ -444,6 +444,13 @@ public final class ServiceState {
         Stream.concat(claims(key).stream(), aliased(key).stream())
                 .filter(this::isNewest)
                 .forEach(this::beforeControl);
+    }
+
+    private Controls ownControls() {
+        if (controls == Controls.NONE) {
+            controls = new Controls();
+        }
+        return controls;
     }
 
     private void beforeControl(Registration head) {

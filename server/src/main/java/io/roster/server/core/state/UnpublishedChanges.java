@@ -7,6 +7,7 @@ import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.VisibleInstance;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,8 +21,11 @@ final class UnpublishedChanges {
 
     private final List<VisibleInstance> before = new ArrayList<>(2);
 
-    /** The facts that belong to each entry of {@link #before}; null where the instance was not registered. */
-    private final List<@Nullable InstanceFacts> factsBefore = new ArrayList<>(2);
+    /**
+     * The facts that belong to each entry of {@link #before}; null where the instance was not registered. The list is
+     * null while all instances are new.
+     */
+    private @Nullable List<@Nullable InstanceFacts> factsBefore;
 
     /** Null unless the settings were set. */
     private @Nullable ServiceSettings settingsBefore;
@@ -38,8 +42,13 @@ final class UnpublishedChanges {
 
     /** Adds what consumers see of an instance before its change. */
     void add(VisibleInstance instance, @Nullable InstanceFacts facts) {
+        if (factsBefore == null && facts != null) {
+            factsBefore = new ArrayList<>(Collections.nCopies(before.size(), null));
+        }
         before.add(instance);
-        factsBefore.add(facts);
+        if (factsBefore != null) {
+            factsBefore.add(facts);
+        }
     }
 
     /** Adds the settings before their change. */
@@ -52,13 +61,14 @@ final class UnpublishedChanges {
         if (settingsBefore != null && !settingsBefore.equals(service.settings())) {
             changes.accept(new FactChange.OfSettings(atMs, revision, settingsBefore));
         }
-        Set<InstanceKey> seen = before.size() > 1 ? new HashSet<>() : null;
+        // An instance that has changed twice was registered at one of these times.
+        Set<InstanceKey> seen = factsBefore != null && before.size() > 1 ? new HashSet<>() : null;
         for (int i = 0; i < before.size(); i++) {
             InstanceKey key = before.get(i).key();
             if (seen != null && !seen.add(key)) {
                 continue;
             }
-            InstanceFacts was = factsBefore.get(i);
+            InstanceFacts was = factsBefore == null ? null : factsBefore.get(i);
             Registration newest = service.instances().newest(key);
             if (newest == null ? was != null : was == null || !was.equals(service.facts(newest))) {
                 Cause cause = causeOf(key);
