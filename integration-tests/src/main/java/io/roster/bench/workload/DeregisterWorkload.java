@@ -41,7 +41,7 @@ final class DeregisterWorkload implements Workload {
         return new Rounds(server, group, plan.seconds(1));
     }
 
-    /** Each round has a new service and a new client, because a client waits only once in a minute. */
+    /** Each round has new clients, because the server waits only once for a frozen subscriber. */
     private static final class Rounds implements Trial {
 
         private final MeasuredServer server;

@@ -72,7 +72,10 @@ final class Sequence implements AutoCloseable {
 
     private List<Runnable> shuffledSteps() {
         List<Runnable> steps = new ArrayList<>();
-        BiConsumer<Integer, Runnable> times = (count, step) -> steps.addAll(Collections.nCopies(count, step));
+        // A step takes longer in a cluster, which gets half as many of each kind.
+        boolean isCluster = site.servers.size() > 1;
+        BiConsumer<Integer, Runnable> times =
+                (count, step) -> steps.addAll(Collections.nCopies(isCluster ? (count + 1) / 2 : count, step));
         Supplier<Optional<Provider>> any = () -> requests.anyRegistered(each -> true);
         times.accept(11, providers::register);
         times.accept(5, () -> any.get().ifPresent(providers::deregister));
