@@ -163,7 +163,7 @@ class DiagnosisTest extends Sites {
         Program leaving = provider(11, "orders", "a");
         program(31, "shop").subscribes("orders");
         leaving.deregisters("orders").join();
-        IntStream.range(0, 130).forEach(port -> site.register("orders", 100 + port));
+        IntStream.range(0, 150).forEach(port -> site.register("orders", 100 + port));
 
         assertThat(roster(3, "why shop 127.0.0.11:80")).contains("not known");
     }

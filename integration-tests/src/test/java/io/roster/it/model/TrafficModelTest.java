@@ -3,6 +3,7 @@
 package io.roster.it.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -11,6 +12,7 @@ import ch.qos.logback.core.AppenderBase;
 import io.roster.it.Seed;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -58,16 +60,13 @@ class TrafficModelTest {
         sdkLog.setLevel(null);
     }
 
+    /** A sequence keeps only one core busy, so both run at the same time. */
     @ParameterizedTest
     @MethodSource("seeds")
-    void aStandaloneServerAgreesWithTheOracle(long seed) {
-        run(seed, 1);
-    }
-
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void aClusterAgreesWithTheOracle(long seed) {
-        run(seed, 3);
+    void aStandaloneServerAndAClusterAgreeWithTheOracle(long seed) {
+        CompletableFuture<Void> cluster =
+                CompletableFuture.runAsync(() -> run(seed, 3), task -> new Thread(task).start());
+        assertAll(() -> run(seed, 1), cluster::join);
     }
 
     @Test
