@@ -2,11 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.drain;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
-import com.google.common.collect.Maps;
-import com.google.common.collect.Multiset;
-import com.google.common.collect.TreeMultiset;
 import io.grpc.ServerServiceDefinition;
 import io.roster.proto.v1.DrainAllRequest;
 import io.roster.proto.v1.DrainEffect;
@@ -14,7 +10,6 @@ import io.roster.proto.v1.DrainRequest;
 import io.roster.proto.v1.DrainResponse;
 import io.roster.proto.v1.DrainsGrpc;
 import io.roster.proto.v1.InstanceSelector;
-import io.roster.proto.v1.ListCallersResponse;
 import io.roster.proto.v1.Propagation;
 import io.roster.proto.v1.ServiceEffect;
 import io.roster.proto.v1.SingleInstance;
@@ -27,7 +22,6 @@ import io.roster.server.core.command.DrainCommand;
 import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.InstanceFacts;
 import io.roster.server.core.model.InstanceKey;
-import io.roster.server.core.model.Lineage;
 import io.roster.server.core.model.ServiceFacts;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
@@ -36,8 +30,6 @@ import io.roster.server.durable.DurableDrains;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -45,23 +37,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The Drains service, whose calls run on threads that may wait, and the call Drain of the Operator service. */
 public final class DrainCalls {
-
-    private static final int MAX_SERVICES = 1_000;
-    private static final int MAX_WITH_CALLERS = 100;
-
-    /** Services that are asked about or waited for at the same time. */
-    private static final int AT_ONCE = 50;
 
     /** How often a drain is checked. Each further check means that another drain has started meanwhile. */
     private static final int MAX_CHECKS = 50;
@@ -69,19 +52,11 @@ public final class DrainCalls {
     /** When the time is over, subscribers of the remaining services still get this long to confirm their lists. */
     private static final long LEAST_WAIT_MS = 100;
 
-    private static final ListCallersResponse NOT_ASKED = ListCallersResponse.newBuilder()
-            .setProblem("only those of " + MAX_WITH_CALLERS + " services are listed")
-            .build();
-
-    private static final Comparator<ServiceEffect.Builder> WORST_FIRST = Comparator.comparing(
-                    ServiceEffect.Builder::getLoss)
-            .reversed()
-            .thenComparing(each -> each.getNeedsForce().isEmpty());
-
     private final AdminContext context;
     private final PropagationCalls propagation;
     private final Registry registry;
     private final Callers callers;
+    private final DrainEffects impact;
 
     /** Held from the check of a drain until it is visible. Beside an older member, the log checks no revision. */
     private final Object guard = new Object();
@@ -94,6 +69,7 @@ public final class DrainCalls {
         this.propagation = propagation;
         this.registry = context.registry();
         this.callers = callers;
+        this.impact = new DrainEffects(registry, callers);
     }
 
     /** The Drains service. */
@@ -102,7 +78,7 @@ public final class DrainCalls {
         methods.waiting(DrainsGrpc.getRehearseMethod(), context.waiting(), (request, caller) -> {
             Selection selection = Selection.of(context, caller, request.getSelector(), "Rehearse");
             Found found = find(selection);
-            return sum(selection, effects(found.services()).values())
+            return DrainEffects.sum(selection, impact.of(found.services()).values())
                     .addAllSimilar(found.similar())
                     .build();
         });
@@ -135,7 +111,7 @@ public final class DrainCalls {
                             .thenCombine(
                                     one.emptiesACluster()
                                             ? callers.of(one.service())
-                                            : CompletableFuture.completedFuture(NOT_ASKED),
+                                            : CompletableFuture.completedFuture(DrainEffects.NOT_ASKED),
                                     (report, asked) -> DrainResponse.newBuilder()
                                             .setOverride(ServiceEncoder.override(entry))
                                             .setPropagation(report)
@@ -174,7 +150,7 @@ public final class DrainCalls {
                     }
                 })
                 .join();
-        List<Forecast> all = forEach(services, registry::facts).values().stream()
+        List<Forecast> all = DrainEffects.forEach(services, registry::facts).values().stream()
                 .map(facts -> Forecast.of(selection, facts, nowMs()))
                 .filter(each -> !each.selected().isEmpty())
                 .sorted(Comparator.comparing(Forecast::service))
@@ -200,11 +176,11 @@ public final class DrainCalls {
                 found = startIfSafe(caller, selection);
             }
         }
-        Map<ServiceName, Propagation> reports = forEach(
+        Map<ServiceName, Propagation> reports = DrainEffects.forEach(
                 Lists.transform(found.services(), Forecast::service),
                 service ->
                         propagation.await(caller, service, 0, Math.max(LEAST_WAIT_MS, deadlineMs - registry.nowMs())));
-        Map<ServiceName, ServiceEffect.Builder> effects = effects(found.services());
+        Map<ServiceName, ServiceEffect.Builder> effects = impact.of(found.services());
         reports.forEach((service, report) -> Objects.requireNonNull(effects.get(service))
                 .setBehind(report.getBehind())
                 .setProblem(report.getProblem()));
@@ -212,7 +188,7 @@ public final class DrainCalls {
                 .flatMap(each -> each.selected().stream())
                 .filter(each -> selection.isAmong(each.drains()))
                 .count();
-        return sum(selection, effects.values())
+        return DrainEffects.sum(selection, effects.values())
                 .addAllSimilar(found.similar())
                 .setDetails(Selection.details(selection.drain()))
                 .setAlreadyDrained((int) alreadyDrained)
@@ -227,7 +203,7 @@ public final class DrainCalls {
         for (int checks = 1; ; checks++) {
             long revision = context.drains().revision().join();
             Found found = find(selection);
-            check(found.services());
+            impact.check(found.services());
             try {
                 start(caller, selection, found.services(), revision).join();
                 return found;
@@ -239,37 +215,6 @@ public final class DrainCalls {
                 }
             }
         }
-    }
-
-    private void check(List<Forecast> all) {
-        Map<ServiceName, ListCallersResponse> asked = forEach(
-                all.stream()
-                        .filter(Forecast::hasClusters)
-                        .map(Forecast::service)
-                        .toList(),
-                callers::of);
-        Map<String, List<ServiceName>> harmed = all.stream()
-                .collect(Collectors.groupingBy(
-                        each -> each.effect(asked.getOrDefault(each.service(), NOT_ASKED))
-                                .getNeedsForce(),
-                        TreeMap::new,
-                        Collectors.mapping(Forecast::service, Collectors.toList())));
-        harmed.remove("");
-        if (!harmed.isEmpty()) {
-            throw RegistryException.precondition(harmed.entrySet().stream()
-                            .map(each -> each.getKey() + " in " + some(each.getValue()))
-                            .collect(Collectors.joining("; "))
-                    + "; nothing was drained (expected: force)");
-        }
-    }
-
-    private static String some(List<ServiceName> services) {
-        int more = services.size() - Forecast.MAX_NAMED;
-        return services.stream()
-                        .limit(Forecast.MAX_NAMED)
-                        .map(ServiceName::toString)
-                        .collect(Collectors.joining(", "))
-                + (more > 0 ? " and " + more + " more" : "");
     }
 
     private CompletableFuture<?> start(
@@ -334,27 +279,27 @@ public final class DrainCalls {
                         .collect(Collectors.groupingBy(
                                 DrainList.Drained::service,
                                 Collectors.mapping(DrainList.Drained::key, Collectors.toSet())));
-        Map<ServiceName, ServiceFacts> before = forEach(drained.keySet(), registry::facts);
+        Map<ServiceName, ServiceFacts> before = DrainEffects.forEach(drained.keySet(), registry::facts);
         execute(
                         caller,
                         "Undrain",
                         selection,
                         new DrainCommand(DrainCommand.Action.END, drain, drain.isSingle() ? drained : Map.of(), null))
                 .join();
-        List<Forecast> all = forEach(drained.keySet(), registry::facts).values().stream()
+        List<Forecast> all = DrainEffects.forEach(drained.keySet(), registry::facts).values().stream()
                 .map(after ->
                         new Forecast(Objects.requireNonNull(before.get(after.service())), after, List.of(), nowMs()))
                 .toList();
-        Map<ServiceName, ServiceEffect.Builder> effects = effects(all);
+        Map<ServiceName, ServiceEffect.Builder> effects = impact.of(all);
         for (Forecast each : all) {
             Set<InstanceKey> keys = drained.getOrDefault(each.service(), Set.of());
             Objects.requireNonNull(effects.get(each.service()))
                     .setInstances(keys.size())
                     .clearLoss()
                     .clearNeedsForce()
-                    .setProblem(stillOut(each.after(), keys));
+                    .setProblem(DrainEffects.stillOut(each.after(), keys));
         }
-        return sum(selection, effects.values()).build();
+        return DrainEffects.sum(selection, effects.values()).build();
     }
 
     /** The names under which a single instance is drained. It need not be registered any more. */
@@ -382,82 +327,6 @@ public final class DrainCalls {
             throw RegistryException.notFound("no drain of the " + selection + " is in force" + hint);
         }
         return Map.of(service, keys);
-    }
-
-    /** Why undrained instances stay out of traffic; empty if none does. */
-    private static String stillOut(ServiceFacts facts, Set<InstanceKey> undrained) {
-        Multiset<String> causes = TreeMultiset.create();
-        for (InstanceFacts each : facts.instances()) {
-            if (undrained.contains(each.key()) || !Collections.disjoint(undrained, each.otherKeys())) {
-                if (!each.drains().isEmpty()) {
-                    causes.add("drained: another drain has them");
-                } else if (!each.effective().isEnabled()) {
-                    causes.add(
-                            each.instance().isEnabled()
-                                    ? "disabled: they have an override"
-                                    : "disabled: they are registered with enabled=false");
-                }
-            }
-        }
-        return causes.entrySet().stream()
-                .map(each -> each.getCount() + " of " + undrained.size() + " instances stay " + each.getElement())
-                .collect(Collectors.joining("; "));
-    }
-
-    /** The subscribers are asked for where the loss is greatest, and where their cluster filters matter. */
-    private Map<ServiceName, ServiceEffect.Builder> effects(List<Forecast> all) {
-        Map<ServiceName, ServiceEffect.Builder> effects = new TreeMap<>();
-        all.forEach(each -> effects.put(each.service(), each.effect(NOT_ASKED)));
-        Set<ServiceName> wanted = Stream.concat(
-                        effects.entrySet().stream()
-                                .sorted(Map.Entry.comparingByValue(WORST_FIRST))
-                                .limit(MAX_WITH_CALLERS)
-                                .map(Map.Entry::getKey),
-                        all.stream().filter(Forecast::hasClusters).map(Forecast::service))
-                .collect(Collectors.toSet());
-        Map<ServiceName, ListCallersResponse> asked = forEach(wanted, callers::of);
-        for (Forecast each : all) {
-            ListCallersResponse subscribers = asked.get(each.service());
-            if (subscribers != null) {
-                effects.put(each.service(), each.effect(subscribers).addAllInheritedBy(heirs(each.service())));
-            }
-        }
-        return effects;
-    }
-
-    /** The namespaces that have no nearer instances of a service. */
-    private List<String> heirs(ServiceName service) {
-        Lineage lineage = registry.inheritance().lineage();
-        return lineage.descendants(service.namespace()).stream()
-                .filter(child -> lineage.withAncestors(child).stream()
-                        .takeWhile(each -> !each.equals(service.namespace()))
-                        .map(each -> registry.snapshot(service.in(each)))
-                        .allMatch(list ->
-                                list.origin() != null || list.all().instances().isEmpty()))
-                .limit(Forecast.MAX_NAMED)
-                .toList();
-    }
-
-    private static DrainEffect.Builder sum(Selection selection, Collection<ServiceEffect.Builder> services) {
-        DrainEffect.Builder effect = DrainEffect.newBuilder()
-                .setTotal(services.size())
-                .setInstances(services.stream()
-                        .mapToInt(ServiceEffect.Builder::getInstances)
-                        .sum());
-        services.stream().sorted(WORST_FIRST).limit(MAX_SERVICES).forEach(effect::addServices);
-        return selection.drain().isSingle()
-                ? effect
-                : effect.setScope(Selection.message(selection.drain().scope()));
-    }
-
-    /** Does something for many services, some at a time, and waits for the results. */
-    private static <R> Map<ServiceName, R> forEach(
-            Collection<ServiceName> all, Function<ServiceName, CompletableFuture<R>> work) {
-        Map<ServiceName, R> results = new HashMap<>();
-        for (List<ServiceName> part : Iterables.partition(all, AT_ONCE)) {
-            Maps.toMap(part, work::apply).forEach((service, result) -> results.put(service, result.join()));
-        }
-        return results;
     }
 
     private long nowMs() {

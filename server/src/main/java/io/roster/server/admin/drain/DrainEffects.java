@@ -1,0 +1,159 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.drain;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
+import io.roster.proto.v1.DrainEffect;
+import io.roster.proto.v1.ListCallersResponse;
+import io.roster.proto.v1.ServiceEffect;
+import io.roster.server.admin.diagnosis.Callers;
+import io.roster.server.core.model.InstanceFacts;
+import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.Lineage;
+import io.roster.server.core.model.ServiceFacts;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.Registry;
+import io.roster.server.outcome.RegistryException;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Judges and reports what a drain does to many services. Waits for other threads and servers. */
+record DrainEffects(Registry registry, Callers callers) {
+
+    private static final int MAX_SERVICES = 1_000;
+
+    private static final int MAX_WITH_CALLERS = 100;
+
+    /** Services that are asked about or waited for at the same time. */
+    private static final int AT_ONCE = 50;
+
+    static final ListCallersResponse NOT_ASKED = ListCallersResponse.newBuilder()
+            .setProblem("only those of " + MAX_WITH_CALLERS + " services are listed")
+            .build();
+
+    private static final Comparator<ServiceEffect.Builder> WORST_FIRST = Comparator.comparing(
+                    ServiceEffect.Builder::getLoss)
+            .reversed()
+            .thenComparing(each -> each.getNeedsForce().isEmpty());
+
+    /** Throws FAILED_PRECONDITION if a drain needs force. */
+    void check(List<Forecast> all) {
+        Map<ServiceName, ListCallersResponse> asked = forEach(
+                all.stream()
+                        .filter(Forecast::hasClusters)
+                        .map(Forecast::service)
+                        .toList(),
+                callers::of);
+        Map<String, List<ServiceName>> harmed = all.stream()
+                .collect(Collectors.groupingBy(
+                        each -> each.effect(asked.getOrDefault(each.service(), NOT_ASKED))
+                                .getNeedsForce(),
+                        TreeMap::new,
+                        Collectors.mapping(Forecast::service, Collectors.toList())));
+        harmed.remove("");
+        if (!harmed.isEmpty()) {
+            throw RegistryException.precondition(harmed.entrySet().stream()
+                            .map(each -> each.getKey() + " in " + some(each.getValue()))
+                            .collect(Collectors.joining("; "))
+                    + "; nothing was drained (expected: force)");
+        }
+    }
+
+    /** The subscribers are asked for where the loss is greatest, and where their cluster filters matter. */
+    Map<ServiceName, ServiceEffect.Builder> of(List<Forecast> all) {
+        Map<ServiceName, ServiceEffect.Builder> effects = new TreeMap<>();
+        all.forEach(each -> effects.put(each.service(), each.effect(NOT_ASKED)));
+        Set<ServiceName> wanted = Stream.concat(
+                        effects.entrySet().stream()
+                                .sorted(Map.Entry.comparingByValue(WORST_FIRST))
+                                .limit(MAX_WITH_CALLERS)
+                                .map(Map.Entry::getKey),
+                        all.stream().filter(Forecast::hasClusters).map(Forecast::service))
+                .collect(Collectors.toSet());
+        Map<ServiceName, ListCallersResponse> asked = forEach(wanted, callers::of);
+        for (Forecast each : all) {
+            ListCallersResponse subscribers = asked.get(each.service());
+            if (subscribers != null) {
+                effects.put(each.service(), each.effect(subscribers).addAllInheritedBy(heirs(each.service())));
+            }
+        }
+        return effects;
+    }
+
+    static DrainEffect.Builder sum(Selection selection, Collection<ServiceEffect.Builder> services) {
+        DrainEffect.Builder effect = DrainEffect.newBuilder()
+                .setTotal(services.size())
+                .setInstances(services.stream()
+                        .mapToInt(ServiceEffect.Builder::getInstances)
+                        .sum());
+        services.stream().sorted(WORST_FIRST).limit(MAX_SERVICES).forEach(effect::addServices);
+        return selection.drain().isSingle()
+                ? effect
+                : effect.setScope(Selection.message(selection.drain().scope()));
+    }
+
+    /** Why undrained instances stay out of traffic; empty if none does. */
+    static String stillOut(ServiceFacts facts, Set<InstanceKey> undrained) {
+        Multiset<String> causes = TreeMultiset.create();
+        for (InstanceFacts each : facts.instances()) {
+            if (undrained.contains(each.key()) || !Collections.disjoint(undrained, each.otherKeys())) {
+                if (!each.drains().isEmpty()) {
+                    causes.add("drained: another drain has them");
+                } else if (!each.effective().isEnabled()) {
+                    causes.add(
+                            each.instance().isEnabled()
+                                    ? "disabled: they have an override"
+                                    : "disabled: they are registered with enabled=false");
+                }
+            }
+        }
+        return causes.entrySet().stream()
+                .map(each -> each.getCount() + " of " + undrained.size() + " instances stay " + each.getElement())
+                .collect(Collectors.joining("; "));
+    }
+
+    /** Does something for many services, some at a time, and waits for the results. */
+    static <R> Map<ServiceName, R> forEach(
+            Collection<ServiceName> all, Function<ServiceName, CompletableFuture<R>> work) {
+        Map<ServiceName, R> results = new HashMap<>();
+        for (List<ServiceName> part : Iterables.partition(all, AT_ONCE)) {
+            Maps.toMap(part, work::apply).forEach((service, result) -> results.put(service, result.join()));
+        }
+        return results;
+    }
+
+    private static String some(List<ServiceName> services) {
+        int more = services.size() - Forecast.MAX_NAMED;
+        return services.stream()
+                        .limit(Forecast.MAX_NAMED)
+                        .map(ServiceName::toString)
+                        .collect(Collectors.joining(", "))
+                + (more > 0 ? " and " + more + " more" : "");
+    }
+
+    /** The namespaces that have no nearer instances of a service. */
+    private List<String> heirs(ServiceName service) {
+        Lineage lineage = registry.inheritance().lineage();
+        return lineage.descendants(service.namespace()).stream()
+                .filter(child -> lineage.withAncestors(child).stream()
+                        .takeWhile(each -> !each.equals(service.namespace()))
+                        .map(each -> registry.snapshot(service.in(each)))
+                        .allMatch(list ->
+                                list.origin() != null || list.all().instances().isEmpty()))
+                .limit(Forecast.MAX_NAMED)
+                .toList();
+    }
+}
