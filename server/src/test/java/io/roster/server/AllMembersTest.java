@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What one member tells an operator covers all members, and names those that are silent. */
+/** One member's response covers all members, and names those that are silent. */
 @Tag("long")
 class AllMembersTest extends Sites {
 

@@ -16,7 +16,7 @@ public interface Protocol extends Feature {
     }
 
     /**
-     * Tells the clients of new members, and sends some of them there. Called often, always on the same loop.
+     * Announces new members, and sends some clients there. Called often, always on the same loop.
      *
      * @param leaving how many clients should go
      */

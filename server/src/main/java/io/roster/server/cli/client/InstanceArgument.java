@@ -132,7 +132,7 @@ final class InstanceArgument {
                 .toList();
     }
 
-    /** The same, also in the namespace from which the service inherits. Empty if the server does not tell. */
+    /** The same, also in the namespace from which the service inherits. Empty if the server rejects this. */
     static List<String> clustersWithInherited(Connection server, ServiceRef service, InstanceKey key) {
         try {
             List<String> own = clusters(server, service, key);

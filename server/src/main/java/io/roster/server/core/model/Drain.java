@@ -108,8 +108,8 @@ public record Drain(
 
     /** This drain after an operator has given the same order again, which may add a reason or a hold. */
     public Drain repeatedAs(Drain next) {
-        Drain told = next.reason.isEmpty() && sinceMs != 0 ? this : next;
-        return new Drain(selector, scope, told.author, told.reason, told.sinceMs, isHeld || next.isHeld, keepsListed);
+        Drain kept = next.reason.isEmpty() && sinceMs != 0 ? this : next;
+        return new Drain(selector, scope, kept.author, kept.reason, kept.sinceMs, isHeld || next.isHeld, keepsListed);
     }
 
     public Drain withoutHold() {
