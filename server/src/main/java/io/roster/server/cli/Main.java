@@ -21,6 +21,9 @@ import io.roster.server.settings.Setting;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -42,12 +45,17 @@ public final class Main {
     /** Enough to save the state of a large registry. */
     private static final long MIN_SHUTDOWN_MS = 5_000;
 
+    // File types, as stat(2) names them.
+    private static final int S_IFMT = 0xf000;
+    private static final int S_IFIFO = 0x1000;
+    private static final int S_IFSOCK = 0xc000;
+
     private Main() {}
 
     /** Runs the server or a command. The exit code is 2 if the settings are invalid, and 1 if the server cannot use its port or data. */
     public static void main(String[] args) throws InterruptedException {
-        List<String> arguments = ClientCommands.commandFirst(List.of(args));
         try {
+            List<String> arguments = ClientCommands.commandFirst(ProcessArguments.recover(List.of(args)));
             if (startsServer(arguments)) {
                 NameCache.shorten();
                 List<String> options = arguments.subList(arguments.indexOf("server") == 0 ? 1 : 0, arguments.size());
@@ -59,12 +67,35 @@ public final class Main {
                                 warnings::add),
                         warnings);
             } else {
-                System.exit(new Commands(System.out, System.err).run(arguments));
+                runCommand(arguments);
             }
         } catch (CommandLine.ParameterException wrong) {
             fail(EXIT_INVALID, Commands.problem(wrong));
+        } catch (InvalidPathException unusable) {
+            fail(
+                    EXIT_FAILED,
+                    Text.shown(unusable.getInput())
+                            + " cannot be opened (expected: a valid path, and a locale such as LC_ALL=C.UTF-8)");
         } catch (ConfigException unusable) {
             fail(EXIT_INVALID, String.valueOf(unusable.getMessage()));
+        }
+    }
+
+    private static void runCommand(List<String> arguments) {
+        int exitCode = new Commands(System.out, System.err).run(arguments);
+        // The reader of a pipe, such as head, may stop early. It reports its own errors.
+        if (System.out.checkError() && !isOutputPiped()) {
+            fail(EXIT_FAILED, "the output could not be written completely");
+        }
+        System.exit(exitCode);
+    }
+
+    private static boolean isOutputPiped() {
+        try {
+            int type = (Integer) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode") & S_IFMT;
+            return type == S_IFIFO || type == S_IFSOCK;
+        } catch (IOException | UnsupportedOperationException unknown) {
+            return false;
         }
     }
 
