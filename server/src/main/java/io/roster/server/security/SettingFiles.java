@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 
 /** Reads the files that settings name. Stateless; thread: any. */
 public final class SettingFiles {
@@ -27,9 +28,7 @@ public final class SettingFiles {
 
     /** The same for a text as editors save it: in UTF-8 or UTF-16, with a byte order mark, with spaces that do not break. */
     public static String text(String setting, Path file, int maxBytes, String expected) throws UnusableFileException {
-        byte[] bytes = read(setting, file, maxBytes, expected);
-        boolean isUtf16 = bytes.length > 1 && (bytes[0] & 0xfe) == 0xfe && (bytes[0] ^ bytes[1]) == 1;
-        String text = new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
+        String text = new String(withoutByteOrderMark(read(setting, file, maxBytes, expected)), StandardCharsets.UTF_8);
         int wrong = CharMatcher.anyOf("\uFFFD\0").indexIn(text);
         if (wrong >= 0) {
             throw new UnusableFileException(
@@ -40,5 +39,15 @@ public final class SettingFiles {
                     "this file saved as UTF-8");
         }
         return text.replaceAll("[\\uFEFF\\u200B]", "").replaceAll("[\\u00A0\\u3000]", " ");
+    }
+
+    /** Content that begins with the byte order mark of UTF-8 or UTF-16, as plain UTF-8. Other content stays as it is. */
+    public static byte[] withoutByteOrderMark(byte[] bytes) {
+        if (bytes.length > 1 && (bytes[0] & 0xfe) == 0xfe && (bytes[0] ^ bytes[1]) == 1) {
+            return new String(bytes, StandardCharsets.UTF_16).getBytes(StandardCharsets.UTF_8);
+        }
+        boolean isMarked =
+                bytes.length > 2 && bytes[0] == (byte) 0xef && bytes[1] == (byte) 0xbb && bytes[2] == (byte) 0xbf;
+        return isMarked ? Arrays.copyOfRange(bytes, 3, bytes.length) : bytes;
     }
 }

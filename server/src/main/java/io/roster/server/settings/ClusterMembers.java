@@ -8,6 +8,7 @@ import io.roster.server.cluster.member.Member;
 import io.roster.server.cluster.member.MemberList;
 import io.roster.server.cluster.member.MemberSource;
 import io.roster.server.security.SettingFiles;
+import io.roster.server.text.Endpoint;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -23,14 +24,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The value of {@link Setting#CLUSTER_MEMBERS}: a list of addresses, a file with one, or a DNS name. */
 final class ClusterMembers implements MemberSource {
 
-    private static final Pattern ADDRESS = Pattern.compile("(?:\\[([^\\]]+)\\]|([^:\\s]+)):(\\d{1,5})");
     private static final int MAX = 9;
     private static final int MAX_FILE_BYTES = 1 << 20;
     private static final String FILE = "file:";
@@ -129,7 +127,7 @@ final class ClusterMembers implements MemberSource {
         List<String> all = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
             for (String address : addresses(lines.get(i))) {
-                if (!ADDRESS.matcher(address).matches()) {
+                if (Endpoint.parseHostPort(address) == null) {
                     throw ConfigException.of(
                             Setting.CLUSTER_MEMBERS, text + " has " + address + " in line " + (i + 1), "HOST:PORT");
                 }
@@ -200,15 +198,14 @@ final class ClusterMembers implements MemberSource {
     }
 
     private Member member(String part) {
-        Matcher address = ADDRESS.matcher(part);
-        int number = address.matches() ? Integer.parseInt(address.group(3)) : 0;
-        if (number < 1 || number > 65_535) {
+        Endpoint address = Endpoint.parseHostPort(part);
+        if (address == null) {
             throw ConfigException.of(
                     Setting.CLUSTER_MEMBERS,
                     isFixed() ? text : text + " with " + part,
                     Setting.CLUSTER_MEMBERS.range());
         }
-        return new Member(address.group(1) == null ? address.group(2) : address.group(1), number);
+        return new Member(address.host(), address.port());
     }
 
     /** Whether the ports of this server are bound to the address of a host. */

@@ -117,7 +117,7 @@ public final class ClusterSetup {
 
     /** Whether registrations of ephemeral instances are acknowledged when all servers of the cluster list them. */
     public boolean isAcknowledgedByAll() {
-        String level = values.text(Setting.ACK_LEVEL);
+        String level = values.word(Setting.ACK_LEVEL);
         if (!level.equals("all") && !level.equals("local")) {
             throw ConfigException.of(Setting.ACK_LEVEL, level, Setting.ACK_LEVEL.range());
         }

@@ -163,10 +163,7 @@ public enum Setting {
             ValueType.number("COUNT", 1, 10_000),
             "How many versions of each configuration are kept. The current version is always kept."),
     CONFIG_HISTORY_DAYS(
-            Group.SERVER,
-            "30",
-            ValueType.number("DAYS", 1, 3_650),
-            "How many days earlier versions of configurations are kept."),
+            Group.SERVER, "30", ValueType.days(1, 3_650), "How many days earlier versions of configurations are kept."),
     NACOS_SINGLE_KIND(
             Group.SERVER,
             "true",

@@ -7,13 +7,16 @@ import io.roster.server.core.model.IpNetwork;
 import io.roster.server.core.model.NetworkMap;
 import io.roster.server.core.model.TrafficSettings;
 import io.roster.server.core.model.Zones;
+import io.roster.server.text.Durations;
 import io.roster.server.text.Text;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -82,6 +85,11 @@ final class SettingValues {
         return texts.getOrDefault(setting, "");
     }
 
+    /** The value of a setting that is one of some words, in lower case. */
+    String word(Setting setting) {
+        return text(setting).toLowerCase(Locale.ROOT);
+    }
+
     /**
      * The value of a setting that is a number, a size in bytes or a time in milliseconds.
      *
@@ -89,9 +97,14 @@ final class SettingValues {
      */
     long number(Setting setting) {
         String value = text(setting);
-        String expected = "a number from " + setting.range();
+        TimeUnit unit = setting.type().unit();
+        String expected = "a number from " + setting.range()
+                + (unit == null
+                        ? ""
+                        : " of " + unit.name().toLowerCase(Locale.ROOT) + ", or a duration such as "
+                                + (unit == TimeUnit.DAYS ? "30d" : "30s"));
         try {
-            long number = Long.parseLong(value);
+            long number = unit == null ? Long.parseLong(value) : Durations.in(unit, value);
             if (number < setting.type().min() || number > setting.type().max()) {
                 throw ConfigException.of(setting, value, expected);
             }
@@ -179,7 +192,8 @@ final class SettingValues {
         return new TrafficSettings(
                 millis(Setting.DEREGISTRATION_WAIT),
                 new Zones(networkMap(Setting.ZONE_NETWORKS, text -> NetworkMap.parse(text, Text::isName))),
-                new AddressRules(networkMap(Setting.ADDRESS_RULES, AddressRules::parse)));
+                new AddressRules(
+                        networkMap(Setting.ADDRESS_RULES, text -> AddressRules.parse(AddressRules.canonical(text)))));
     }
 
     private NetworkMap networkMap(Setting setting, Function<String, @Nullable NetworkMap> parser) {

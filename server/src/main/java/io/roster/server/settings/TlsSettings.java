@@ -68,7 +68,7 @@ record TlsSettings(SettingValues values) {
      * @throws ConfigException if the value is none of the range
      */
     TlsFiles.ClientAuth clientAuth() {
-        String mode = values.text(Setting.TLS_CLIENT_AUTH);
+        String mode = values.word(Setting.TLS_CLIENT_AUTH);
         return switch (mode) {
             case "none" -> TlsFiles.ClientAuth.NONE;
             case "optional" -> TlsFiles.ClientAuth.OPTIONAL;

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.settings;
 
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The values that a setting accepts. Immutable.
  *
@@ -10,8 +13,15 @@ package io.roster.server.settings;
  * @param min the smallest accepted number; unused unless the value is a whole number
  * @param max the largest accepted number; unused unless the value is a whole number
  * @param isNumber whether the value is a whole number
+ * @param unit that of a bare number if the value is a duration, else null
  */
-public record ValueType(String label, String range, long min, long max, boolean isNumber) {
+public record ValueType(
+        String label,
+        String range,
+        long min,
+        long max,
+        boolean isNumber,
+        @Nullable TimeUnit unit) {
 
     static final ValueType BOOLEAN = text("BOOLEAN", "true or false");
     static final ValueType SHARE = text("SHARE", "0 to 1");
@@ -28,16 +38,24 @@ public record ValueType(String label, String range, long min, long max, boolean 
     static final ValueType LENGTH = number("CHARACTERS", 1, Integer.MAX_VALUE);
 
     static ValueType text(String label, String range) {
-        return new ValueType(label, range, 0, 0, false);
+        return new ValueType(label, range, 0, 0, false, null);
     }
 
     static ValueType number(String label, long min, long max) {
-        return new ValueType(label, min + " to " + (max == Long.MAX_VALUE ? "2^63 - 1" : max), min, max, true);
+        return number(label, min, max, null);
+    }
+
+    private static ValueType number(String label, long min, long max, @Nullable TimeUnit unit) {
+        return new ValueType(label, min + " to " + (max == Long.MAX_VALUE ? "2^63 - 1" : max), min, max, true, unit);
     }
 
     /** A time in milliseconds. */
     static ValueType millis(long min, long max) {
-        return number("MS", min, max);
+        return number("MS", min, max, TimeUnit.MILLISECONDS);
+    }
+
+    static ValueType days(long min, long max) {
+        return number("DAYS", min, max, TimeUnit.DAYS);
     }
 
     static ValueType bytes(long min, long max) {

@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.text;
 
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The one rule for text from clients, whatever the protocol. Text must be well-formed Unicode: a surrogate without its
@@ -16,8 +14,6 @@ public final class Text {
 
     /** gRPC sends an error three times in its trailers, and clients accept 8 KiB of these. */
     private static final int MAX_ERROR = 2_000;
-
-    private static final Pattern TIME = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d)");
 
     private Text() {}
 
@@ -137,21 +133,5 @@ public final class Text {
     /** What stands before the port of an address; empty if it has none. */
     public static String host(String address) {
         return address.substring(0, Math.max(0, address.lastIndexOf(':')));
-    }
-
-    /** The milliseconds of a time such as {@code 500ms}, {@code 90s}, {@code 10m}, {@code 2h} or {@code 30d}; -1 for other text. */
-    public static long millis(String time) {
-        Matcher parts = TIME.matcher(time);
-        if (!parts.matches()) {
-            return -1;
-        }
-        return Long.parseLong(parts.group(1))
-                * switch (parts.group(2)) {
-                    case "s" -> 1_000L;
-                    case "m" -> 60_000L;
-                    case "h" -> 3_600_000L;
-                    case "d" -> 86_400_000L;
-                    default -> 1L;
-                };
     }
 }

@@ -3,7 +3,7 @@
 package io.roster.server.admin.rollout;
 
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.text.Text;
+import io.roster.server.text.Durations;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.StringJoiner;
@@ -47,14 +47,14 @@ public record Steps(String text, NavigableMap<Integer, Long> timesMs) {
         StringJoiner text = new StringJoiner(",");
         for (String part : parts) {
             Matcher step = STEP.matcher(part);
-            if (parts.length > MAX_STEPS || !step.matches() || Text.millis(step.group(2)) <= 0) {
+            if (parts.length > MAX_STEPS || !step.matches() || Durations.canonicalMillis(step.group(2)) <= 0) {
                 return null;
             }
             int percent = Integer.parseInt(step.group(1));
             if (timesMs.ceilingKey(percent) != null) {
                 return null;
             }
-            timesMs.put(percent, Text.millis(step.group(2)));
+            timesMs.put(percent, Durations.canonicalMillis(step.group(2)));
             text.add(percent + "%:" + step.group(2));
         }
         return new Steps(text.toString(), timesMs);

@@ -6,6 +6,7 @@ import io.roster.proto.v1.ServerSummary;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -170,11 +171,13 @@ public final class ClientCommands {
 
     /** A new parser for one of the {@link #names}. */
     public static CommandLine parser(String name) {
-        // No option has these types, and loading them takes a while.
+        // No option uses these converters, and loading them takes a while.
         System.setProperty("picocli.converters.excludes", "java.time.*,java.sql.*");
         System.setProperty("picocli.disable.closures", "true");
         return new CommandLine(Objects.requireNonNull(ALL.get(name)))
                 .setCommandName("roster " + name)
+                .registerConverter(Duration.class, DurationOptions::parse)
+                .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExpandAtFiles(false)
                 .setOverwrittenOptionsAllowed(true)
                 .setDefaultValueProvider(argument -> {

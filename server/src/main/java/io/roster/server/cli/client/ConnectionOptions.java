@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.client;
 
+import io.roster.server.security.SettingFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -67,7 +69,8 @@ final class ConnectionOptions {
         if (user != null) {
             connection.logIn(user, password(user));
         } else if (tokenFile != null) {
-            connection.use(Files.readString(tokenFile).strip());
+            byte[] token = SettingFiles.withoutByteOrderMark(Files.readAllBytes(tokenFile));
+            connection.use(new String(token, StandardCharsets.UTF_8).strip());
         } else {
             // No other server gets the saved token.
             connection.use(Objects.requireNonNullElse(

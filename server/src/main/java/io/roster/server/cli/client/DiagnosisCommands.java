@@ -17,13 +17,12 @@ import io.roster.proto.v1.ServiceCaller;
 import io.roster.proto.v1.ServiceRef;
 import io.roster.proto.v1.WhyRequest;
 import io.roster.proto.v1.WhyResponse;
+import io.roster.server.text.Timestamps;
 import java.io.PrintWriter;
 import java.time.Instant;
-import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -131,23 +130,13 @@ final class DiagnosisCommands {
             }
         }
 
-        /** A time of day is the last one that was. */
-        static long epochMs(String text, ZonedDateTime now) {
-            try {
-                if (!text.contains("-")) {
-                    ZonedDateTime today = now.with(LocalTime.parse(text.indexOf(':') == 1 ? '0' + text : text));
-                    return (today.isAfter(now.plusMinutes(1)) ? today.minusDays(1) : today)
-                            .toInstant()
-                            .toEpochMilli();
-                }
-                return DateTimeFormatter.ISO_DATE_TIME
-                        .withZone(now.getZone())
-                        .parse(text.replace(' ', 'T'), Instant::from)
-                        .toEpochMilli();
-            } catch (DateTimeParseException malformed) {
+        private static long epochMs(String text, ZonedDateTime now) {
+            Instant at = Timestamps.parse(text, now);
+            if (at == null) {
                 throw new CommandException(
                         "--at: " + text + " (expected: a time such as 14:03:12 or 2026-03-01T14:03:12)");
             }
+            return at.toEpochMilli();
         }
     }
 

@@ -66,6 +66,7 @@ final class DrainCommands {
         @Option(
                 names = "--timeout",
                 paramLabel = "SECONDS",
+                converter = DurationOptions.Seconds.class,
                 defaultValue = "10",
                 description = "How long to wait, 1 to 30. Default: 10.")
         private int timeoutS;

@@ -8,28 +8,16 @@ import io.roster.proto.v1.InstanceKey;
 import io.roster.proto.v1.SearchRequest;
 import io.roster.proto.v1.ServiceRef;
 import io.roster.server.core.model.IpNetwork;
+import io.roster.server.text.Endpoint;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The arguments that name an instance and its service. */
 final class InstanceArgument {
-    /** A URL with its scheme and its authority. */
-    private static final Pattern URL = Pattern.compile("([A-Za-z][\\w+.:-]*):///?(?:[^/@]*@)?([^/?#]*).*");
-
-    /**
-     * An address, perhaps after a host name as Java prints it, or before a path. A host in brackets is taken as it is,
-     * so that every registered instance can be named.
-     */
-    private static final Pattern ADDRESS = Pattern.compile(
-            "(?:[\\w.-]*/)?(?:\\[(.+)]|([\\p{L}\\w.-]+|\\p{XDigit}*:\\p{XDigit}*:[\\w:.%]*)):(\\d{1,5})(?:/.*)?");
-
-    private static final Map<String, String> DEFAULT_PORTS = Map.of("http", ":80", "https", ":443");
+    private static final Map<String, Integer> DEFAULT_PORTS = Map.of("http", 80, "https", 443);
     private static final String DEFAULT_CLUSTER = "DEFAULT";
 
     @Mixin
@@ -55,13 +43,13 @@ final class InstanceArgument {
 
     /** Reads an address as logs print it. Fails with a {@link CommandException} if it is malformed. */
     static InstanceKey key(String address, String cluster) {
-        Matcher parts = ADDRESS.matcher(withoutUrl(address));
-        if (!parts.matches()) {
+        Endpoint parsed = Endpoint.parseLogged(address);
+        if (parsed == null || port(parsed) == Endpoint.NO_PORT) {
             throw new CommandException("instance: " + address + " (expected: IP:PORT, such as 10.0.0.7:8080)");
         }
         return InstanceKey.newBuilder()
-                .setIp(parts.group(parts.group(1) == null ? 2 : 1))
-                .setPort(Integer.parseInt(parts.group(3)))
+                .setIp(parsed.host())
+                .setPort(port(parsed))
                 .setCluster(cluster)
                 .build();
     }
@@ -77,22 +65,12 @@ final class InstanceArgument {
 
     /** The IP address in a URL or before a port. Any other text, such as a name, is returned as it is. */
     static String host(String text) {
-        if (IpNetwork.literal(text) != null
-                || !ADDRESS.matcher(withoutUrl(text)).matches()) {
-            return text;
-        }
-        String host = key(text, "").getIp();
-        return IpNetwork.literal(host) == null ? text : host;
+        Endpoint parsed = IpNetwork.literal(text) == null ? Endpoint.parseLogged(text) : null;
+        return parsed == null || IpNetwork.literal(parsed.host()) == null ? text : parsed.host();
     }
 
-    private static String withoutUrl(String text) {
-        Matcher url = URL.matcher(text.strip());
-        if (!url.matches()) {
-            return text.strip();
-        }
-        boolean hasPort = url.group(2).matches(".*:[0-9]+");
-        return url.group(2)
-                + (hasPort ? "" : DEFAULT_PORTS.getOrDefault(url.group(1).toLowerCase(Locale.ROOT), ""));
+    private static int port(Endpoint address) {
+        return address.portOr(DEFAULT_PORTS.getOrDefault(address.scheme(), Endpoint.NO_PORT));
     }
 
     /** Gives a key without a cluster the one in which its address is registered. */

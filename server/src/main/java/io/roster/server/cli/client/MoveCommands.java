@@ -260,6 +260,7 @@ final class MoveCommands {
         @Option(
                 names = "--expect",
                 paramLabel = "MINUTES",
+                converter = DurationOptions.Minutes.class,
                 description =
                         "Keep instances listed for this long while clients cut over by themselves, such as after a "
                                 + "DNS change. Redirects no clients.")

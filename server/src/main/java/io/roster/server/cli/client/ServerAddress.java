@@ -8,6 +8,10 @@ import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.roster.server.cli.logging.Logging;
 import io.roster.server.files.PrivateFiles;
+import io.roster.server.security.SettingFiles;
+import io.roster.server.text.Endpoint;
+import io.roster.server.text.Text;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -16,8 +20,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
-import java.util.Objects;
-import java.util.regex.Matcher;
+import java.util.Map;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -31,20 +34,26 @@ import org.jspecify.annotations.Nullable;
  */
 record ServerAddress(String hostPort, @Nullable TrustManagerFactory trust) {
 
-    private static final Pattern FORM =
-            Pattern.compile("(?:(https?)://|dns:///)?([\\w.-]+|\\[[\\w:.%]+])(?::([0-9]{1,5}))?(?:/|/nacos/?|/ui/?)?");
+    private static final Map<String, Integer> DEFAULT_PORTS = Map.of("", 8848, "dns", 8848, "http", 8848, "https", 443);
+
+    /** The paths of the Nacos API and of the console, which people copy with the address. */
+    private static final Pattern IGNORED_PATH = Pattern.compile("/?|/nacos/?|/ui/?(#.*)?");
 
     /** Reads an address as people write it. */
     static ServerAddress of(String text, boolean isEncrypted, @Nullable Path authorities) {
-        Matcher parts = FORM.matcher(text.strip());
-        if (!parts.matches() || (parts.group(3) != null && Integer.parseInt(parts.group(3)) > 65_535)) {
+        Endpoint typed = Endpoint.parse(text);
+        Integer defaultPort = typed == null ? null : DEFAULT_PORTS.get(typed.scheme());
+        if (typed == null
+                || defaultPort == null
+                || !typed.host().matches("[\\w:.%-]+")
+                || !IGNORED_PATH.matcher(typed.path()).matches()) {
             throw new CommandException(
                     "--server: " + text + " (expected: HOST:PORT or a URL, such as http://127.0.0.1:8848)");
         }
-        boolean isHttps = "https".equals(parts.group(1));
-        String port = Objects.requireNonNullElse(parts.group(3), isHttps ? "443" : "8848");
+        boolean isHttps = typed.scheme().equals("https");
         return new ServerAddress(
-                parts.group(2) + ':' + port, isHttps || isEncrypted || authorities != null ? trust(authorities) : null);
+                Text.address(typed.host(), typed.portOr(defaultPort)),
+                isHttps || isEncrypted || authorities != null ? trust(authorities) : null);
     }
 
     private static TrustManagerFactory trust(@Nullable Path authorities) {
@@ -62,7 +71,7 @@ record ServerAddress(String hostPort, @Nullable TrustManagerFactory trust) {
     private static KeyStore certificates(Path file) throws IOException, GeneralSecurityException {
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
-        try (InputStream pem = Files.newInputStream(file)) {
+        try (InputStream pem = new ByteArrayInputStream(SettingFiles.withoutByteOrderMark(Files.readAllBytes(file)))) {
             for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
                 store.setCertificateEntry("ca" + store.size(), each);
             }

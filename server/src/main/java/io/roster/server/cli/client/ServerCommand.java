@@ -8,7 +8,7 @@ import com.google.protobuf.util.JsonFormat;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.roster.server.files.PrivateFiles;
-import io.roster.server.text.Text;
+import io.roster.server.text.Durations;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.HexFormat;
@@ -113,10 +113,11 @@ abstract class ServerCommand {
 
     /** The milliseconds of an option's value such as {@code 30d}. */
     static long millis(String option, String time) {
-        if (Text.millis(time) <= 0) {
-            throw new CommandException(option + ": " + time + " (expected: a time such as 90s, 10m, 12h or 30d)");
+        long ms = Durations.millis(time);
+        if (ms <= 0) {
+            throw new CommandException(option + ": " + time + " (expected: " + Durations.EXPECTED + ')');
         }
-        return Text.millis(time);
+        return ms;
     }
 
     /** Whether answers are printed as JSON. */

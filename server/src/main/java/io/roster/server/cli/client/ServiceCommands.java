@@ -9,7 +9,9 @@ import io.roster.proto.v1.GetServiceRequest;
 import io.roster.proto.v1.ServiceDeclaration;
 import io.roster.proto.v1.ServiceSummary;
 import io.roster.proto.v1.SetServiceRequest;
+import io.roster.server.core.model.AddressRules;
 import io.roster.server.core.model.TrafficRules;
+import io.roster.server.text.Durations;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -62,6 +64,8 @@ final class ServiceCommands {
     @Command(description = "Sets or shows the traffic rules of a service. The value off removes a rule.")
     static final class SetRules extends ServerCommand {
 
+        private static final String OFF = "off";
+
         @Mixin
         private final ServiceArgument service = new ServiceArgument();
 
@@ -87,16 +91,16 @@ final class ServiceCommands {
         @Override
         void run(Connection server, PrintWriter out) {
             Map<String, @Nullable String> rules = new LinkedHashMap<>();
-            rules.put(TrafficRules.SLOW_START, slowStart);
+            rules.put(TrafficRules.SLOW_START, slowStart == null ? null : canonical(slowStart));
             rules.put(TrafficRules.SAME_ZONE, sameZone);
-            rules.put(TrafficRules.ADDRESSES, addresses);
+            rules.put(TrafficRules.ADDRESSES, addresses == null ? null : AddressRules.canonical(addresses));
             if (rules.values().stream().allMatch(Objects::isNull)) {
                 service.requireIn(server);
             }
             ServiceSummary summary = present(server);
             ServiceDeclaration.Builder declaration = summary.getDeclaration().toBuilder();
             rules.forEach((key, value) -> {
-                if ("off".equals(value)) {
+                if (OFF.equalsIgnoreCase(value)) {
                     declaration.removeMetadata(key);
                 } else if (value != null) {
                     declaration.putMetadata(key, value);
@@ -116,9 +120,16 @@ final class ServiceCommands {
             }
             Table table = new Table("RULE", "VALUE");
             rules.keySet()
-                    .forEach(key -> table.row(
-                            key.substring(key.indexOf('.') + 1), declaration.getMetadataOrDefault(key, "off")));
+                    .forEach(key ->
+                            table.row(key.substring(key.indexOf('.') + 1), declaration.getMetadataOrDefault(key, OFF)));
             print(summary, table, out);
+        }
+
+        private static String canonical(String duration) {
+            if (OFF.equalsIgnoreCase(duration) || Durations.canonicalMillis(duration) != Durations.INVALID) {
+                return duration;
+            }
+            return Durations.canonical(millis("--slow-start", duration));
         }
 
         /** Rules can be set before the first instance is registered. */

@@ -28,6 +28,11 @@ public record AddressRules(NetworkMap ofServer) {
         return NetworkMap.parse(text, value -> value.equals(CONNECTION) || IpNetwork.literal(value) != null);
     }
 
+    /** Typed rules in the spelling that servers of all versions read. */
+    public static String canonical(String typed) {
+        return typed.replaceAll("(?i)" + CONNECTION, CONNECTION);
+    }
+
     /** Whether there is a rule for a service. */
     public boolean applyTo(ServiceSettings settings) {
         return !ofServer.isEmpty() || !settings.policy().addresses().isEmpty();

@@ -6,6 +6,7 @@ import io.roster.server.core.model.HealthCheck.Count;
 import io.roster.server.core.model.HealthCheck.Http;
 import io.roster.server.core.model.HealthCheck.StatusRange;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.Durations;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,7 +17,6 @@ import java.util.regex.Pattern;
 /** Reads health checks, each with one parser. Not thread-safe. */
 final class HealthCheckParser {
 
-    private static final Pattern DURATION = Pattern.compile("([0-9]{1,7})(ms|s|m)");
     private static final Pattern STATUSES = Pattern.compile("([1-5][0-9]{2})(?:-([1-5][0-9]{2}))?");
     private static final Pattern COUNT = Pattern.compile("([0-9]{1,2})(?:/([0-9]{1,2}))?");
 
@@ -164,17 +164,10 @@ final class HealthCheckParser {
     }
 
     private long duration(String name, String value, long least, long most) {
-        Matcher matcher = DURATION.matcher(value);
-        if (matcher.matches()) {
-            long unitMs = switch (matcher.group(2)) {
-                case "ms" -> 1;
-                case "s" -> 1_000;
-                default -> 60_000;
-            };
-            long durationMs = Long.parseLong(matcher.group(1)) * unitMs;
-            if (durationMs >= least && durationMs <= most) {
-                return durationMs;
-            }
+        long durationMs = Durations.canonicalMillis(value);
+        // Older members of a cluster cannot read a check with hours.
+        if (durationMs >= least && durationMs <= most && !value.endsWith("h")) {
+            return durationMs;
         }
         throw invalid(name + '=' + value, least + "ms to " + most / 1_000 + "s, such as 5s");
     }

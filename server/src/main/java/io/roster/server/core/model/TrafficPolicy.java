@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.model;
 
-import io.roster.server.text.Text;
+import io.roster.server.text.Durations;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -41,7 +41,8 @@ public final class TrafficPolicy {
     private TrafficPolicy(Map<Rule, String> written) {
         this.written = Map.copyOf(written);
         this.slowStartMs = Math.min(
-                TimeUnit.DAYS.toMillis(1), Math.max(0, Text.millis(written.getOrDefault(Rule.SLOW_START, "0s"))));
+                TimeUnit.DAYS.toMillis(1),
+                Math.max(0, Durations.canonicalMillis(written.getOrDefault(Rule.SLOW_START, "0s"))));
         String count = written.getOrDefault(Rule.SAME_ZONE, "");
         this.sameZone = count.matches("[1-9][0-9]{0,5}") ? Integer.parseInt(count) : 0;
         this.addresses = Objects.requireNonNullElse(

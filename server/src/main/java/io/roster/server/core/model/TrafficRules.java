@@ -3,7 +3,7 @@
 package io.roster.server.core.model;
 
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.text.Text;
+import io.roster.server.text.Durations;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +40,8 @@ public final class TrafficRules {
             return;
         }
         String time = metadata.get(SLOW_START);
-        if (time != null && (Text.millis(time) < 0 || Text.millis(time) > MAX_SLOW_START_MS)) {
+        if (time != null
+                && (Durations.canonicalMillis(time) < 0 || Durations.canonicalMillis(time) > MAX_SLOW_START_MS)) {
             throw invalid(SLOW_START, time, "a time such as 60s or 5m, at most 1d");
         }
         String count = metadata.get(SAME_ZONE);
@@ -71,10 +72,10 @@ public final class TrafficRules {
         }
         String time = metadata.get(SLOW_START);
         if (time != null) {
-            return Text.millis(time);
+            return Durations.canonicalMillis(time);
         }
         String ms = metadata.get(SLOW_START_MS);
-        return ms == null ? -1 : Text.millis(ms + "ms");
+        return ms == null ? -1 : Durations.canonicalMillis(ms + "ms");
     }
 
     /** The share of its weight in percent that a listed instance has during its slow start; else 0. */

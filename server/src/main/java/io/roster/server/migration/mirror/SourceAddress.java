@@ -9,6 +9,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.roster.proto.v1.CheckSourceRequest;
 import io.roster.server.core.model.CheckedNetworks;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.Endpoint;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -87,7 +88,7 @@ public record SourceAddress(
                     parts.group(1),
                     Splitter.on(',')
                             .splitToStream(parts.group(2))
-                            .map(each -> HostAndPort.fromString(each).withDefaultPort(8848))
+                            .map(SourceAddress::server)
                             .toList(),
                     Objects.requireNonNullElse(parts.group(3), ""),
                     options,
@@ -97,6 +98,14 @@ public record SourceAddress(
         } catch (IllegalArgumentException malformed) {
             throw wrong;
         }
+    }
+
+    private static HostAndPort server(String text) {
+        Endpoint server = Endpoint.parse(text);
+        if (server == null) {
+            throw new IllegalArgumentException(text);
+        }
+        return HostAndPort.fromParts(server.host(), server.portOr(8848));
     }
 
     /** The mark of the copies of its instances. */

@@ -79,7 +79,7 @@ record PemFile(String setting, Path path) {
     }
 
     private byte[] bytes(String expected) throws UnusableFileException {
-        return SettingFiles.read(setting, path, MAX_BYTES, expected);
+        return SettingFiles.withoutByteOrderMark(SettingFiles.read(setting, path, MAX_BYTES, expected));
     }
 
     UnusableFileException unusable(String problem, String expected) {
