@@ -14,6 +14,7 @@ import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.admin.clients.ClientCalls;
 import io.roster.server.admin.clients.ClientOperations;
 import io.roster.server.admin.clients.DiscoveryClients;
+import io.roster.server.admin.configs.ConfigChecks;
 import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.admin.diagnosis.Callers;
 import io.roster.server.admin.diagnosis.DiagnosisCalls;
@@ -59,6 +60,7 @@ public record Admin(
         Deregistrations deregistrations,
         AccessOperations accounts,
         ConfigOperations configs,
+        ConfigChecks configChecks,
         NamespaceOperations namespaces,
         Rollouts rollouts)
         implements Feature {
@@ -76,6 +78,7 @@ public record Admin(
         Members members = context.members();
         ConfigOperations configs = new ConfigOperations(store, access, configClients, members);
         Deregistrations deregistrations = new Deregistrations(registry, propagation, members);
+        NamespaceOperations namespaceOperations = new NamespaceOperations(namespaces, registry, configs, access);
         return new Admin(
                 context,
                 new ServerOperations(context, checks, configs, deregistrations),
@@ -87,7 +90,8 @@ public record Admin(
                 deregistrations,
                 new AccessOperations(access),
                 configs,
-                new NamespaceOperations(namespaces, registry, configs, access),
+                new ConfigChecks(configs, namespaceOperations::ids),
+                namespaceOperations,
                 new Rollouts(registry, configs, () -> context.server().state().get() == ServerState.READY));
     }
 

@@ -84,7 +84,7 @@ public final class ConfigRules {
             throw RegistryException.invalid(field, text.length() + " characters", "at most " + most);
         }
         if (!NAME.matcher(text).matches()) {
-            throw RegistryException.invalid(field, text, "letters, digits and _ : . -");
+            throw RegistryException.invalid(field, text, "ASCII letters, digits and _ : . -");
         }
     }
 

@@ -10,14 +10,15 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.dataformat.toml.TomlMapper;
 import com.google.common.collect.Iterators;
+import io.roster.server.text.Text;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.HexFormat;
 import java.util.Iterator;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
@@ -37,13 +38,15 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  * Checks whether a content is written as its type says: JSON, YAML, TOML, XML or properties. Other types have no syntax. Stateless;
  * thread: any that may work for long, because a content can have 10 MiB.
  */
-public final class ConfigSyntax {
+final class ConfigSyntax {
 
     /** Keys come from clients, so the factory does not remember them. */
     private static final JsonFactory JSON = JsonFactory.builder()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
+
+    private static final Set<String> TYPES = Set.of("json", "yaml", "toml", "xml", "properties");
 
     /** The parsers of these types can need 40 times the memory of the content. */
     private static final Set<String> WITH_TREES = Set.of("toml", "xml");
@@ -61,24 +64,33 @@ public final class ConfigSyntax {
 
     private ConfigSyntax() {}
 
-    /** The first mistake, such as {@code line 3, column 7: ...}, or why there is no check; null if all is well. */
-    public static @Nullable String problem(String type, String content) {
-        return problem(type, content, LONGEST_TREE);
+    /** Whether a type has a syntax. */
+    static boolean isKnown(String type) {
+        return TYPES.contains(type);
+    }
+
+    /** Why a content of this length must not be parsed, or null. */
+    static @Nullable String exceededLimit(String type, long length) {
+        return WITH_TREES.contains(type) && length > LONGEST_TREE
+                ? "more than " + LONGEST_TREE + " characters are not checked"
+                : null;
     }
 
     /**
-     * The same with another limit.
+     * The first mistake, such as {@code line 3, column 7: ...}; null if there is none.
      *
-     * @param longestTree the longest content whose parser keeps much of it in memory
+     * @param warnings takes what is valid, but not readable for every application
      */
-    static @Nullable String problem(String type, String content, long longestTree) {
-        String kind = type.toLowerCase(Locale.ROOT);
-        if (WITH_TREES.contains(kind) && content.length() > longestTree) {
-            return "more than " + longestTree + " characters are not checked";
+    static @Nullable String problem(String type, String text, Consumer<String> warnings) {
+        boolean hasMark = text.startsWith("\uFEFF");
+        String content = hasMark ? text.substring(1) : text;
+        // YAML's specification requires parsers to read the mark.
+        if (hasMark && !type.equals("yaml")) {
+            warnings.accept("the content starts with a byte order mark, which some applications cannot read");
         }
-        return switch (kind) {
+        return switch (type) {
             case "json" -> json(content);
-            case "yaml", "yml" -> yaml(content);
+            case "yaml" -> yaml(content, warnings);
             case "toml" -> toml(content);
             case "xml" -> xml(content);
             case "properties" -> properties(content);
@@ -89,7 +101,7 @@ public final class ConfigSyntax {
     private static String at(int line, int column, @Nullable String problem) {
         String text =
                 problem == null ? "a mistake" : problem.lines().findFirst().orElse("a mistake");
-        return "line " + line + ", column " + column + ": " + text;
+        return "line " + line + ", column " + column + ": " + Text.shown(text);
     }
 
     private static String at(JsonProcessingException mistake) {
@@ -122,9 +134,9 @@ public final class ConfigSyntax {
         }
     }
 
-    private static @Nullable String yaml(String content) {
+    private static @Nullable String yaml(String content, Consumer<String> warnings) {
         try {
-            yamlEvents(content).forEachRemaining(new YamlStructure()::check);
+            yamlEvents(content).forEachRemaining(new YamlStructure(warnings)::check);
             return null;
         } catch (YamlEngineException mistake) {
             return problem(mistake);

@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.events.AliasEvent;
 import org.snakeyaml.engine.v2.events.CollectionEndEvent;
@@ -19,8 +20,8 @@ import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.snakeyaml.engine.v2.exceptions.ParserException;
 
 /**
- * Finds what a parser of YAML accepts and Spring refuses: a key twice, an alias without its anchor, a tag of an application. It
- * builds no tree. Used once, by one thread.
+ * Finds the mistakes that YAML's parser leaves to its users: a key twice, an alias without its anchor. It warns of the
+ * first custom tag, and builds no tree. Used once, by one thread.
  */
 final class YamlStructure {
     /** Further keys and anchors are not remembered, so that the longest content needs some 10 MB. */
@@ -31,7 +32,13 @@ final class YamlStructure {
 
     private final Deque<Level> levels = new ArrayDeque<>();
     private final Set<String> anchors = new HashSet<>();
+    private final Consumer<String> warnings;
     private int keys;
+    private boolean hasCustomTag;
+
+    YamlStructure(Consumer<String> warnings) {
+        this.warnings = warnings;
+    }
 
     /** A list or a map that has begun. */
     private static final class Level {
@@ -95,9 +102,10 @@ final class YamlStructure {
         }
     }
 
-    private static void checkTag(Event event, String tag) {
-        if (!STANDARD_TAG.matcher(tag).matches()) {
-            throw mistake(event, "an unknown tag", tag);
+    private void checkTag(Event event, String tag) {
+        if (!hasCustomTag && !STANDARD_TAG.matcher(tag).matches()) {
+            hasCustomTag = true;
+            warnings.accept(ConfigSyntax.at(event, "Spring Boot cannot read the custom tag " + tag));
         }
     }
 

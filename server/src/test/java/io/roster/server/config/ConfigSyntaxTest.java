@@ -13,7 +13,7 @@ class ConfigSyntaxTest {
 
     /** In the contents, | stands for the end of a line. */
     private static String problem(String type, String content) {
-        return String.valueOf(ConfigSyntax.problem(type, content.replace('|', '\n')));
+        return String.valueOf(ConfigSyntax.problem(type, content.replace('|', '\n'), warning -> {}));
     }
 
     @ParameterizedTest
@@ -27,6 +27,7 @@ class ConfigSyntaxTest {
                 "toml; [orders]|limit = 5",
                 "xml; <?xml version='1.0'?><a b='c'>d</a>",
                 "properties; a=1|b = \\u00e9 \\|  c|# \\u comment|d=C:\\\\users",
+                "yaml; a: !secret b",
                 "text; {",
                 "html; <br>"
             })
@@ -49,7 +50,6 @@ class ConfigSyntaxTest {
                 "yaml; a: 1|a: 2; line 2, column 1: a key twice",
                 "yaml; a:|  b: 1|  c: [b]|  b: 2; line 4, column 3: a key twice",
                 "yaml; a: *b; line 1, column 4: an alias without its anchor",
-                "yaml; a: !secret b; line 1, column 4: an unknown tag",
                 "properties; a=\\\\\\u12x4; line 1, column 1: ",
                 "properties; a=1|b=\\u12; line 2, column 1: \\u is not followed by four hexadecimal digits"
             })
@@ -65,11 +65,6 @@ class ConfigSyntaxTest {
     }
 
     @Test
-    void theTypeMayHaveCapitalLetters() {
-        assertThat(problem("JSON", "{")).startsWith("line 1, column ");
-    }
-
-    @Test
     void anEmptyJsonHasNoValue() {
         assertThat(problem("json", " ")).contains("there is no value");
     }
@@ -77,7 +72,8 @@ class ConfigSyntaxTest {
     @ParameterizedTest
     @ValueSource(strings = {"toml", "xml"})
     void aContentThatCouldNeedTooMuchMemoryIsNotChecked(String type) {
-        assertThat(ConfigSyntax.problem(type, "a = 1", 4)).isEqualTo("more than 4 characters are not checked");
-        assertThat(ConfigSyntax.problem("yaml", "a = 1", 4)).isNull();
+        assertThat(ConfigSyntax.exceededLimit(type, Long.MAX_VALUE)).endsWith("characters are not checked");
+        assertThat(ConfigSyntax.exceededLimit(type, 1_000)).isNull();
+        assertThat(ConfigSyntax.exceededLimit("yaml", Long.MAX_VALUE)).isNull();
     }
 }

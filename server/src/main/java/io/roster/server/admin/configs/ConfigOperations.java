@@ -15,7 +15,6 @@ import io.roster.server.config.ConfigQuota;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigState;
 import io.roster.server.config.ConfigStore;
-import io.roster.server.config.ConfigSyntax;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
@@ -36,10 +35,8 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -58,14 +55,6 @@ public final class ConfigOperations {
     /** Calls that wait because others look through all configurations. */
     private static final int MAX_SEARCHES = 1_000;
 
-    /** The most contents that wait for a check of their syntax. */
-    private static final int MAX_CHECKS = 10_000;
-
-    /** The most characters in them. Each request is in memory with its text and its bytes until the check is done. */
-    private static final long MAX_CHECKED_LENGTH = Math.max(
-            ConfigRules.MAX_CONTENT_BYTES,
-            Math.min(100 << 20, Runtime.getRuntime().maxMemory() / 16));
-
     private static final String LISTENED_CONFIGS = "ListenedConfigs";
 
     private final ConfigStore store;
@@ -81,12 +70,6 @@ public final class ConfigOperations {
 
     /** Answers calls that look through many configurations. */
     private final Executor searches = threads("roster-config-search", 2, MAX_SEARCHES, "searches that wait");
-
-    /** Checks the syntax of contents. This takes long for some, so other contents are read meanwhile. */
-    private final Executor syntax = threads("roster-syntax", 1, MAX_CHECKS, "contents that wait for a check");
-
-    /** The characters of the contents that wait for a check. */
-    private final AtomicLong checkedLength = new AtomicLong();
 
     /**
      * @param clients the clients of this server that listen to configurations
@@ -311,24 +294,6 @@ public final class ConfigOperations {
     /** Copies configurations out of the server and into it. */
     public ConfigTransfers transfers() {
         return transfers;
-    }
-
-    /** The first mistake in the syntax of a content, or an empty text. */
-    public CompletableFuture<String> syntaxProblem(String type, String content) {
-        int length = content.length();
-        if (checkedLength.addAndGet(length) > MAX_CHECKED_LENGTH) {
-            checkedLength.addAndGet(-length);
-            throw RegistryException.exhausted(
-                    "characters that wait for a check", MAX_CHECKED_LENGTH, "try again later, or do without the check");
-        }
-        try {
-            return CompletableFuture.supplyAsync(
-                            () -> Objects.requireNonNullElse(ConfigSyntax.problem(type, content), ""), syntax)
-                    .whenComplete((problem, failure) -> checkedLength.addAndGet(-length));
-        } catch (RegistryException full) {
-            checkedLength.addAndGet(-length);
-            throw full;
-        }
     }
 
     /** The clients of this server that listen to configurations. Each protocol adds its own. */

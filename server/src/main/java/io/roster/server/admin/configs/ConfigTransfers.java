@@ -9,7 +9,6 @@ import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
-import io.roster.server.config.ConfigSyntax;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ContentDigest;
 import io.roster.server.outcome.Futures;
@@ -17,7 +16,6 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
 import io.roster.server.text.Text;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -72,6 +70,9 @@ public final class ConfigTransfers {
     /** One configuration of an import. */
     public record Imported(ConfigKey key, Effect effect) {}
 
+    /** What an import would do, with an effect for each item. */
+    public record Plan(List<Imported> effects, List<ConfigCommand> commands, boolean isRefused) {}
+
     /**
      * What an import has done.
      *
@@ -96,17 +97,6 @@ public final class ConfigTransfers {
     /** For calls that read an archive: it can take seconds, and much memory. */
     public Executor imports() {
         return imports;
-    }
-
-    /** The first mistake in the syntax of each configuration of an archive, or an empty text. Takes long. */
-    public static List<String> syntaxProblems(List<ConfigArchive.Item> items) {
-        return items.stream()
-                .map(item -> {
-                    String type = Objects.requireNonNullElse(item.attributes().type(), ConfigAttributes.DEFAULT_TYPE);
-                    String content = new String(item.content(), StandardCharsets.UTF_8);
-                    return Objects.requireNonNullElse(ConfigSyntax.problem(type, content), "");
-                })
-                .toList();
     }
 
     private ConfigArchive.Item item(ConfigEntry entry) {
@@ -162,6 +152,28 @@ public final class ConfigTransfers {
             boolean isPreview,
             ConfigChange change,
             String action) {
+        Plan plan = plan(caller, namespace, items, existing, change, action);
+        return isPreview
+                ? CompletableFuture.completedFuture(new Import(plan.effects(), 0))
+                : publish(caller, namespace, plan, action);
+    }
+
+    /** The same for a plan that was made for this caller. */
+    public CompletableFuture<Import> publish(Caller caller, String namespace, Plan plan, String action) {
+        return plan.isRefused() || plan.commands().isEmpty()
+                ? CompletableFuture.completedFuture(new Import(plan.effects(), 0))
+                : configs.executeAll(caller, namespace, action, plan.commands())
+                        .thenApply(revision -> new Import(plan.effects(), revision));
+    }
+
+    /** Authorizes an import and finds its effects. Changes nothing. */
+    public Plan plan(
+            Caller caller,
+            String namespace,
+            List<ConfigArchive.Item> items,
+            Existing existing,
+            ConfigChange change,
+            String action) {
         List<Imported> effects = new ArrayList<>();
         List<ConfigCommand> commands = new ArrayList<>();
         Set<ConfigKey> keys = new HashSet<>();
@@ -189,11 +201,7 @@ public final class ConfigTransfers {
                         change));
             }
         }
-        if (isPreview || isRefused || commands.isEmpty()) {
-            return CompletableFuture.completedFuture(new Import(effects, 0));
-        }
-        return configs.executeAll(caller, namespace, action, commands)
-                .thenApply(revision -> new Import(effects, revision));
+        return new Plan(effects, commands, isRefused);
     }
 
     private static ConfigKey key(String namespace, ConfigArchive.Item item) {

@@ -60,6 +60,11 @@ public final class NamespaceOperations {
                 .toList();
     }
 
+    /** The ids in that list. */
+    public List<String> ids(Caller caller) {
+        return list(caller).stream().map(Namespace::id).toList();
+    }
+
     /**
      * Creates, changes or removes a namespace. The default one cannot be changed, and one that has services cannot be
      * removed (FAILED_PRECONDITION).
@@ -107,7 +112,7 @@ public final class NamespaceOperations {
 
     /** With a mistyped parent, programs would find nothing. */
     private void checkKnown(Caller caller, Namespace child) {
-        List<String> known = list(caller).stream().map(Namespace::id).toList();
+        List<String> known = ids(caller);
         if (!known.contains(child.parent()) && !child.id().equals(child.parent())) {
             throw RegistryException.notFound(
                     "parent: namespace " + child.parent() + " does not exist" + Suggestion.of(child.parent(), known));

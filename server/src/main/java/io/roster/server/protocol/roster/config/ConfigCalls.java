@@ -17,10 +17,10 @@ import io.roster.proto.v1.PublishConfigResponse;
 import io.roster.proto.v1.RollbackConfigRequest;
 import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.UnaryMethods;
+import io.roster.server.admin.configs.ConfigChecks;
 import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.admin.rollout.Rollouts;
 import io.roster.server.client.ClientHosts;
-import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigEntry;
@@ -52,17 +52,20 @@ public final class ConfigCalls {
     private static final String PUBLISH = "Config.Publish";
 
     private final ConfigOperations configs;
+    private final ConfigChecks checks;
     private final NativeDecoder decoder;
 
-    private ConfigCalls(ConfigOperations configs, NativeDecoder decoder) {
+    private ConfigCalls(ConfigOperations configs, ConfigChecks checks, NativeDecoder decoder) {
         this.configs = configs;
+        this.checks = checks;
         this.decoder = decoder;
     }
 
     /** The service with its calls and its stream. */
     public static ServerServiceDefinition definition(RosterContext context, Rollouts rollouts) {
         ConfigOperations configs = context.shared().operator().configs();
-        ConfigCalls calls = new ConfigCalls(configs, context.decoder());
+        ConfigChecks checks = context.shared().operator().configChecks();
+        ConfigCalls calls = new ConfigCalls(configs, checks, context.decoder());
         UnaryMethods methods = new UnaryMethods(context.shared().admin(), ConfigGrpc.getServiceDescriptor());
         methods.later(ConfigGrpc.getGetMethod(), calls::get);
         methods.later(ConfigGrpc.getPublishMethod(), calls::publish);
@@ -70,6 +73,10 @@ public final class ConfigCalls {
         methods.later(ConfigGrpc.getRollbackMethod(), calls::rollBack);
         methods.now(ConfigGrpc.getHistoryMethod(), calls::history);
         methods.slow(ConfigGrpc.getListMethod(), configs.searches(), calls::list);
+        methods.slow(
+                ConfigGrpc.getImportMethod(),
+                configs.transfers().imports(),
+                new ImportCall(configs, checks, context.decoder())::run);
         new ConfigTransferCalls(configs, context.decoder()).addTo(methods);
         new RolloutCalls(context, rollouts, calls::publish).addTo(methods);
         return methods.service()
@@ -116,40 +123,24 @@ public final class ConfigCalls {
     private CompletableFuture<PublishConfigResponse> publish(PublishConfigRequest request, Caller caller) {
         ConfigKey key = key(request.getKey(), decoder);
         configs.authorize(caller, Role.WRITE, key, PUBLISH);
-        byte[] content = ConfigRules.content(request.getContent());
-        ConfigAttributes.Patch attributes = ConfigRules.attributes(new ConfigAttributes.Patch(
-                request.hasType() ? request.getType() : null,
-                request.hasApp() ? request.getApp() : null,
-                request.hasTags() ? request.getTags() : null,
-                request.hasDescription() ? request.getDescription() : null,
-                null,
-                null,
-                null,
-                request.getEncryptedDataKey()));
         if (request.getGray().isEmpty() && request.hasRule()) {
             throw RegistryException.invalid("gray", "", "a name for the gray version");
         }
-        ConfigCommand.Publish command = new ConfigCommand.Publish(
-                key,
-                request.getGray(),
-                request.getGray().isEmpty() ? null : rule(request.getGray(), request.getRule()),
-                content,
-                attributes,
-                condition(request.hasExpectedRevision() ? (Long) request.getExpectedRevision() : null),
-                change(caller, request.getMessage()));
-        CompletableFuture<String> syntax = request.getForce() && !request.getCheckOnly()
-                ? CompletableFuture.completedFuture("")
-                : configs.syntaxProblem(type(key, request), request.getContent());
-        return syntax.thenCompose(problem -> {
-                    if (!problem.isEmpty()) {
-                        throw RegistryException.invalid(
-                                "content", problem, "the syntax of its type, or force to publish it nevertheless");
-                    }
-                    return request.getCheckOnly()
-                            ? CompletableFuture.completedFuture(0L)
-                            : execute(caller, key, PUBLISH, command, request.getRequestKey());
-                })
-                .thenApply(ConfigCalls::published);
+        GrayRule rule = request.getGray().isEmpty() ? null : rule(request.getGray(), request.getRule());
+        ConfigCommand.Condition condition =
+                condition(request.hasExpectedRevision() ? (Long) request.getExpectedRevision() : null);
+        ConfigChange change = change(caller, request.getMessage());
+        return checks.accept(caller, key, request).thenCompose(accepted -> {
+            PublishConfigResponse.Builder response =
+                    PublishConfigResponse.newBuilder().setCheck(accepted.check());
+            if (request.getCheckOnly()) {
+                return CompletableFuture.completedFuture(response.build());
+            }
+            ConfigCommand command = new ConfigCommand.Publish(
+                    key, request.getGray(), rule, accepted.content(), accepted.attributes(), condition, change);
+            return execute(caller, key, PUBLISH, command, request.getRequestKey())
+                    .thenApply(revision -> response.setRevision(revision).build());
+        });
     }
 
     private static PublishConfigResponse published(long revision) {
@@ -163,16 +154,6 @@ public final class ConfigCalls {
         return Futures.<@Nullable Void>applied(
                         ack -> configs.execute(caller, key, action, command, Ack.keyed(unique, ack)))
                 .thenApply(Outcome::revision);
-    }
-
-    /** The type that the configuration will have. */
-    private String type(ConfigKey key, PublishConfigRequest request) {
-        if (request.hasType()) {
-            return request.getType();
-        }
-        ConfigEntry entry = configs.all().find(key);
-        ConfigVersion current = entry == null ? null : entry.current();
-        return current == null ? "" : current.attributes().type();
     }
 
     /** Checks and decodes the rule of a gray version. */

@@ -7,29 +7,20 @@ import io.roster.proto.v1.ConfigGrpc;
 import io.roster.proto.v1.ConfigListener;
 import io.roster.proto.v1.ExportConfigsRequest;
 import io.roster.proto.v1.ExportConfigsResponse;
-import io.roster.proto.v1.ImportConfigsRequest;
-import io.roster.proto.v1.ImportConfigsResponse;
-import io.roster.proto.v1.ImportedConfig;
 import io.roster.proto.v1.ListConfigListenersResponse;
 import io.roster.proto.v1.ListConfigQuotasResponse;
 import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.admin.configs.ConfigOperations;
-import io.roster.server.admin.configs.ConfigTransfers;
 import io.roster.server.cluster.member.Answers;
-import io.roster.server.config.ConfigArchive;
-import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigQuota;
-import io.roster.server.config.ConfigRules;
 import io.roster.server.config.GrayRule;
 import io.roster.server.config.ListeningClient;
-import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -37,8 +28,6 @@ import java.util.function.Predicate;
 
 /** The calls of operators about many configurations, or about their clients. Thread: any that may work for long. */
 record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
-
-    private static final String IMPORT = "Config.Import";
 
     void addTo(UnaryMethods methods) {
         methods.slow(ConfigGrpc.getListListenersMethod(), configs.searches(), (request, caller) -> {
@@ -50,7 +39,6 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
                             all, client -> rule != null && rule.matches(key, client.hosts(), client.labels())));
         });
         methods.slow(ConfigGrpc.getExportMethod(), configs.searches(), this::export);
-        methods.slow(ConfigGrpc.getImportMethod(), configs.transfers().imports(), this::importAll);
         methods.now(ConfigGrpc.getListQuotasMethod(), (request, caller) -> listQuotas(caller));
         methods.empty(ConfigGrpc.getSetQuotaMethod(), (request, caller) -> {
             String namespace = decoder.limits().namespace(request.getNamespace());
@@ -113,55 +101,5 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
                         .setConfigs(entries.size())
                         .setArchive(UnsafeByteOperations.unsafeWrap(archive))
                         .build());
-    }
-
-    private CompletableFuture<ImportConfigsResponse> importAll(ImportConfigsRequest request, Caller caller) {
-        String namespace = decoder.limits().namespace(request.getNamespace());
-        configs.authorizeSome(caller, Role.WRITE, namespace, IMPORT);
-        ConfigTransfers.Existing existing = switch (request.getExisting()) {
-            case EXISTING_CONFIGS_SKIP -> ConfigTransfers.Existing.SKIP;
-            case EXISTING_CONFIGS_REPLACE -> ConfigTransfers.Existing.REPLACE;
-            default -> ConfigTransfers.Existing.REFUSE;
-        };
-        ConfigChange change = configs.change(caller, ConfigRules.message(request.getMessage()));
-        ConfigArchive.Content content = ConfigArchive.read(request.getArchive().toByteArray());
-        List<ConfigArchive.Item> items = content.items();
-        List<String> mistakes =
-                request.getForce() ? Collections.nCopies(items.size(), "") : ConfigTransfers.syntaxProblems(items);
-        if (!request.getCheckOnly()) {
-            refuseMistakes(items, mistakes);
-        }
-        return configs.transfers()
-                .publish(caller, namespace, items, existing, request.getCheckOnly(), change, IMPORT)
-                .thenApply(done -> response(done, existing, mistakes)
-                        .addAllLeftOut(
-                                content.leftOut().stream().map(Object::toString).toList())
-                        .build());
-    }
-
-    private static void refuseMistakes(List<ConfigArchive.Item> items, List<String> mistakes) {
-        for (int i = 0; i < items.size(); i++) {
-            if (!mistakes.get(i).isEmpty()) {
-                throw RegistryException.invalid(
-                        "archive",
-                        items.get(i).group() + '/' + items.get(i).dataId() + ": " + mistakes.get(i),
-                        "the syntax of its type, or force to publish it nevertheless");
-            }
-        }
-    }
-
-    private static ImportConfigsResponse.Builder response(
-            ConfigTransfers.Import done, ConfigTransfers.Existing existing, List<String> mistakes) {
-        ImportConfigsResponse.Builder response =
-                ImportConfigsResponse.newBuilder().setRevision(done.revision());
-        List<ConfigTransfers.Imported> effects = done.configurations();
-        for (ConfigTransfers.Imported each : effects) {
-            response.addConfigsBuilder()
-                    .setProblem(mistakes.get(response.getConfigsCount() - 1))
-                    .setKey(ConfigEncoder.key(each.key()))
-                    .setEffect(ImportedConfig.Effect.valueOf("EFFECT_" + each.effect()));
-        }
-        return response.setRefused(existing == ConfigTransfers.Existing.REFUSE
-                && effects.stream().anyMatch(each -> each.effect() == ConfigTransfers.Effect.SKIPPED));
     }
 }

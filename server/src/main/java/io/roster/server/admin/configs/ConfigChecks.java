@@ -1,0 +1,120 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.configs;
+
+import io.roster.proto.v1.ContentCheck;
+import io.roster.proto.v1.PublishConfigRequest;
+import io.roster.server.config.ConfigAttributes;
+import io.roster.server.config.ConfigCheck;
+import io.roster.server.config.ConfigEntry;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ConfigRules;
+import io.roster.server.config.ConfigVersion;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.Caller;
+import io.roster.server.text.Suggestion;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the {@link ConfigCheck} for requests that are authorized already. Thread: any; no method blocks. */
+public final class ConfigChecks {
+
+    /** The most contents that wait for a check of their syntax. */
+    private static final int MAX_CHECKS = 10_000;
+
+    /** The most bytes in them. Each request is in memory with its text and its bytes until the check is done. */
+    private static final long MAX_WAITING_BYTES = Math.max(
+            ConfigRules.MAX_CONTENT_BYTES,
+            Math.min(100 << 20, Runtime.getRuntime().maxMemory() / 16));
+
+    private final ConfigOperations configs;
+    private final Function<Caller, List<String>> namespaces;
+    private final Executor parser =
+            ConfigOperations.threads("roster-syntax", 1, MAX_CHECKS, "contents that wait for a check");
+    private final AtomicLong waitingBytes = new AtomicLong();
+
+    /** An accepted content, the attributes to store with it, and the check for the response. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    public record Accepted(byte[] content, ConfigAttributes.Patch attributes, ContentCheck check) {}
+
+    /** @param namespaces the ids of the namespaces that a caller may see */
+    public ConfigChecks(ConfigOperations configs, Function<Caller, List<String>> namespaces) {
+        this.configs = configs;
+        this.namespaces = namespaces;
+    }
+
+    /** Decodes and checks the content and the attributes of a request. Throws, or fails with, its rejection. */
+    public CompletableFuture<Accepted> accept(Caller caller, ConfigKey key, PublishConfigRequest request) {
+        byte[] content = ConfigRules.content(request.getContent());
+        ConfigAttributes.Patch attributes = ConfigRules.attributes(new ConfigAttributes.Patch(
+                request.hasType() ? request.getType() : null,
+                request.hasApp() ? request.getApp() : null,
+                request.hasTags() ? request.getTags() : null,
+                request.hasDescription() ? request.getDescription() : null,
+                null,
+                null,
+                null,
+                request.getEncryptedDataKey()));
+        ConfigCheck check = new ConfigCheck(
+                key.dataId(), content, attributes, current(key), ConfigCheck.Source.AUTHOR, request.getStrict());
+        List<String> warnings = namespaceWarnings(caller, key.namespace());
+        CompletableFuture<ConfigCheck.Result> checked = request.getForce() && !request.getCheckOnly()
+                ? CompletableFuture.completedFuture(check.skip())
+                : run(check, content.length);
+        return checked.thenApply(result -> new Accepted(
+                content,
+                result.orReject("content", "").attributes(),
+                message(result).addAllWarnings(warnings).build()));
+    }
+
+    /** The check of a file. The caller runs it, on a thread that may work for long. */
+    public ConfigCheck ofFile(ConfigKey key, byte[] content, ConfigAttributes.Patch attributes, boolean isStrict) {
+        return new ConfigCheck(key.dataId(), content, attributes, current(key), ConfigCheck.Source.FILE, isStrict);
+    }
+
+    /** A warning if a namespace does not exist yet, with the likely name. */
+    public List<String> namespaceWarnings(Caller caller, String namespace) {
+        if (configs.count(namespace) > 0) {
+            return List.of();
+        }
+        List<String> known = namespaces.apply(caller);
+        return known.contains(namespace)
+                ? List.of()
+                : List.of(
+                        "unknown namespace " + namespace + Suggestion.of(namespace, known) + "; publishing creates it");
+    }
+
+    /** A result as the API returns it. */
+    public static ContentCheck.Builder message(ConfigCheck.Result result) {
+        return ContentCheck.newBuilder().setCheckedAs(result.checkedAs()).addAllWarnings(result.warnings());
+    }
+
+    private @Nullable ConfigVersion current(ConfigKey key) {
+        ConfigEntry entry = configs.all().find(key);
+        return entry == null ? null : entry.current();
+    }
+
+    private CompletableFuture<ConfigCheck.Result> run(ConfigCheck check, int bytes) {
+        if (!check.hasSyntax()) {
+            return CompletableFuture.completedFuture(check.run());
+        }
+        try {
+            if (waitingBytes.addAndGet(bytes) > MAX_WAITING_BYTES) {
+                throw RegistryException.exhausted(
+                        "bytes that wait for a check", MAX_WAITING_BYTES, "try again later, or do without the check");
+            }
+            return CompletableFuture.supplyAsync(check::run, parser)
+                    .whenComplete((result, failure) -> waitingBytes.addAndGet(-bytes));
+        } catch (RegistryException full) {
+            waitingBytes.addAndGet(-bytes);
+            if (check.rejectsSyntaxErrors()) {
+                throw full;
+            }
+            return CompletableFuture.completedFuture(check.skip());
+        }
+    }
+}

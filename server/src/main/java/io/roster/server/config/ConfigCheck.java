@@ -1,0 +1,183 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.config;
+
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.Suggestion;
+import io.roster.server.text.Text;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Derives the type of a new content and checks the content. It compares with the current version, so the user must be
+ * authorized first. Immutable; thread: any.
+ */
+public final class ConfigCheck {
+    private static final List<String> TYPES = List.of("text", "yaml", "json", "properties", "toml", "xml", "html");
+
+    /** The types that a configuration gets when its author names none. */
+    private static final List<String> DEFAULT_TYPES = List.of("", ConfigAttributes.DEFAULT_TYPE, "unset");
+
+    private final String dataId;
+    private final byte[] content;
+    private final ConfigAttributes.Patch given;
+    private final @Nullable ConfigVersion current;
+    private final Source source;
+    private final boolean isStrict;
+
+    /** Where the attributes come from. */
+    public enum Source {
+        /** The author has chosen them for this content. */
+        AUTHOR,
+        /** They were saved with the content: the type text may be a default, and a data key fits the content. */
+        FILE
+    }
+
+    /**
+     * What a check has found.
+     *
+     * @param attributes those to store
+     * @param checkedAs the type whose syntax was checked; empty if nothing was checked
+     * @param problem why the content must be rejected; empty if it is accepted
+     */
+    public record Result(ConfigAttributes.Patch attributes, String checkedAs, String problem, List<String> warnings) {
+
+        /**
+         * Throws INVALID_ARGUMENT if there is a problem.
+         *
+         * @param name the content's name, if the field holds several; otherwise empty
+         */
+        public Result orReject(String field, String name) {
+            if (problem.isEmpty()) {
+                return this;
+            }
+            throw RegistryException.invalidText(
+                    field,
+                    field + ": " + (name.isEmpty() ? "" : name + ": ") + problem + " (expected: "
+                            + (checkedAs.isEmpty() ? "" : "valid " + checkedAs + ", or ")
+                            + "force to publish it nevertheless)");
+        }
+    }
+
+    /**
+     * @param current the version that the content replaces
+     * @param isStrict whether every problem rejects the content, and a new configuration gets the type of its name.
+     *     Otherwise only a syntax error for the declared type rejects it, and the type is stored as given.
+     */
+    public ConfigCheck(
+            String dataId,
+            byte[] content,
+            ConfigAttributes.Patch given,
+            @Nullable ConfigVersion current,
+            Source source,
+            boolean isStrict) {
+        this.dataId = dataId;
+        this.content = content;
+        this.given = given;
+        this.current = current;
+        this.source = source;
+        this.isStrict = isStrict;
+    }
+
+    /** Checks the content. This can take seconds if it {@link #hasSyntax}. */
+    public Result run() {
+        List<String> warnings = typeWarnings();
+        String encryption = encryptionProblem();
+        if (encryption != null && isStrict) {
+            return new Result(attributes(), "", encryption, warnings);
+        } else if (encryption != null) {
+            warnings.add(encryption);
+        }
+        if (!hasSyntax()) {
+            return new Result(attributes(), "", "", warnings);
+        }
+        String type = syntax();
+        String text = new String(content, StandardCharsets.UTF_8);
+        String limit = ConfigSyntax.exceededLimit(type, text.length());
+        String problem = limit != null ? limit : ConfigSyntax.problem(type, text, warnings::add);
+        if (problem != null && !rejectsSyntaxErrors()) {
+            warnings.add(limit != null ? limit : "the content is not valid " + type + ": " + problem);
+            problem = null;
+        }
+        return new Result(attributes(), limit == null ? type : "", Objects.requireNonNullElse(problem, ""), warnings);
+    }
+
+    /** Accepts the content without parsing it, as for force. */
+    public Result skip() {
+        List<String> warnings = typeWarnings();
+        String encryption = encryptionProblem();
+        if (encryption != null) {
+            warnings.add(encryption);
+        }
+        return new Result(attributes(), "", "", warnings);
+    }
+
+    /** Whether there is anything to parse. */
+    public boolean hasSyntax() {
+        return given.encryptedDataKey().isEmpty() && ConfigSyntax.isKnown(syntax());
+    }
+
+    /** Whether a syntax error is more than a warning. */
+    public boolean rejectsSyntaxErrors() {
+        return isStrict || (ConfigSyntax.isKnown(declaredType()) && (source == Source.AUTHOR || given.type() != null));
+    }
+
+    private List<String> typeWarnings() {
+        List<String> warnings = new ArrayList<>();
+        String type = declaredType();
+        if (!TYPES.contains(type) && !DEFAULT_TYPES.contains(type)) {
+            warnings.add("unknown type " + Text.shown(type) + Suggestion.of(type, TYPES));
+        }
+        return warnings;
+    }
+
+    private String declaredType() {
+        String stored = current == null ? "" : current.attributes().type();
+        return ConfigRules.usualType(
+                Objects.requireNonNullElse(given.type(), stored).toLowerCase(Locale.ROOT));
+    }
+
+    /** Applications parse a configuration by its name, so the name decides unless a known type was chosen. */
+    private String syntax() {
+        String type = declaredType();
+        boolean isChosen = !DEFAULT_TYPES.contains(type) || (source == Source.AUTHOR && given.type() != null);
+        return isChosen && TYPES.contains(type) ? type : Objects.requireNonNullElse(ConfigRules.typeOf(dataId), type);
+    }
+
+    private @Nullable String encryptionProblem() {
+        if (current == null || current.attributes().encryptedDataKey().isEmpty()) {
+            return null;
+        }
+        if (given.encryptedDataKey().isEmpty()) {
+            return "plain text replaces an encrypted configuration, and its data key is dropped";
+        }
+        // A client that encrypts may use its key again; the console and the commands cannot encrypt.
+        boolean isEdited = isStrict
+                && source == Source.AUTHOR
+                && given.encryptedDataKey().equals(current.attributes().encryptedDataKey())
+                && !ContentDigest.of(content).equals(current.digest());
+        return isEdited
+                ? "the configuration is encrypted, so clients will decrypt this text with the old data key"
+                : null;
+    }
+
+    private ConfigAttributes.Patch attributes() {
+        String type = given.type();
+        if (!isStrict || (type == null && current != null)) {
+            return given;
+        }
+        return new ConfigAttributes.Patch(
+                type == null ? ConfigRules.typeOf(dataId) : ConfigRules.usualType(type),
+                given.app(),
+                given.tags(),
+                given.description(),
+                given.use(),
+                given.effect(),
+                given.schema(),
+                given.encryptedDataKey());
+    }
+}

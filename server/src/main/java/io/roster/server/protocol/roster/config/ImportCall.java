@@ -1,0 +1,72 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.roster.config;
+
+import io.roster.proto.v1.ImportConfigsRequest;
+import io.roster.proto.v1.ImportConfigsResponse;
+import io.roster.proto.v1.ImportedConfig;
+import io.roster.server.admin.api.NativeDecoder;
+import io.roster.server.admin.configs.ConfigChecks;
+import io.roster.server.admin.configs.ConfigOperations;
+import io.roster.server.admin.configs.ConfigTransfers;
+import io.roster.server.config.ConfigArchive;
+import io.roster.server.config.ConfigChange;
+import io.roster.server.config.ConfigCheck;
+import io.roster.server.config.ConfigRules;
+import io.roster.server.security.Caller;
+import io.roster.server.security.Role;
+import java.util.concurrent.CompletableFuture;
+
+/** The call Config.Import. Thread: any that may work for long. */
+record ImportCall(ConfigOperations configs, ConfigChecks checks, NativeDecoder decoder) {
+
+    private static final String IMPORT = "Config.Import";
+
+    CompletableFuture<ImportConfigsResponse> run(ImportConfigsRequest request, Caller caller) {
+        String namespace = decoder.limits().namespace(request.getNamespace());
+        configs.authorizeSome(caller, Role.WRITE, namespace, IMPORT);
+        ConfigTransfers.Existing existing = switch (request.getExisting()) {
+            case EXISTING_CONFIGS_SKIP -> ConfigTransfers.Existing.SKIP;
+            case EXISTING_CONFIGS_REPLACE -> ConfigTransfers.Existing.REPLACE;
+            default -> ConfigTransfers.Existing.REFUSE;
+        };
+        ConfigChange change = configs.change(caller, ConfigRules.message(request.getMessage()));
+        ConfigArchive.Content content = ConfigArchive.read(request.getArchive().toByteArray());
+        ConfigTransfers.Plan plan =
+                configs.transfers().plan(caller, namespace, content.items(), existing, change, IMPORT);
+        ImportConfigsResponse.Builder response = ImportConfigsResponse.newBuilder()
+                .setRefused(plan.isRefused())
+                .addAllWarnings(checks.namespaceWarnings(caller, namespace));
+        content.leftOut().forEach(each -> response.addLeftOut(each.toString()));
+        for (int i = 0; i < content.items().size(); i++) {
+            response.addConfigs(
+                    checked(request, content.items().get(i), plan.effects().get(i)));
+        }
+        return request.getCheckOnly()
+                ? CompletableFuture.completedFuture(response.build())
+                : configs.transfers()
+                        .publish(caller, namespace, plan, IMPORT)
+                        .thenApply(done -> response.setRevision(done.revision()).build());
+    }
+
+    private ImportedConfig checked(
+            ImportConfigsRequest request, ConfigArchive.Item item, ConfigTransfers.Imported planned) {
+        ConfigCheck check = switch (planned.effect()) {
+            case ADDED, REPLACED ->
+                checks.ofFile(planned.key(), item.content(), item.attributes(), request.getStrict());
+            // These replace nothing and reach no application.
+            case SKIPPED, UNCHANGED ->
+                new ConfigCheck(item.dataId(), item.content(), item.attributes(), null, ConfigCheck.Source.FILE, false);
+        };
+        ConfigCheck.Result result = request.getForce() ? check.skip() : check.run();
+        if (!request.getCheckOnly()) {
+            result.orReject("archive", item.group() + '/' + item.dataId());
+        }
+        return ImportedConfig.newBuilder()
+                .setKey(ConfigEncoder.key(planned.key()))
+                .setEffect(ImportedConfig.Effect.valueOf("EFFECT_" + planned.effect()))
+                .setProblem(result.problem())
+                .setCheck(ConfigChecks.message(result))
+                .build();
+    }
+}
