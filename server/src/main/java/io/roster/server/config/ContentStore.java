@@ -165,14 +165,16 @@ public final class ContentStore implements AutoCloseable {
         unwritten.forEach(this::write);
     }
 
-    private void write(ContentDigest digest, byte[] content) {
+    /** One at a time, so that {@link #close} also waits for the file that another thread has begun. */
+    private synchronized void write(ContentDigest digest, byte[] content) {
+        if (!unwritten.containsKey(digest)) {
+            return;
+        }
         try {
             open();
             Path file = file(digest);
             if (!has(file, content)) {
-                // Two threads may write the same content.
-                Path next = file.resolveSibling(
-                        file.getFileName() + "." + Thread.currentThread().getId());
+                Path next = file.resolveSibling(file.getFileName() + ".new");
                 try {
                     PrivateFiles.write(next, content);
                 } catch (NoSuchFileException firstOfItsDirectory) {
