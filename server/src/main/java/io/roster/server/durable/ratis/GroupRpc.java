@@ -121,7 +121,9 @@ final class GroupRpc implements RaftServerRpc {
     @Override
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) throws IOException {
         return AppendEntriesReplyProto.parseFrom(call(
-                request.getServerRequest(), LogCall.newBuilder().setAppend(bytes(request.toByteString())), TIMEOUT_MS));
+                request.getServerRequest(),
+                LogCall.newBuilder().setAppend(bytes(request.toByteString())),
+                TIMEOUT_MS + LogSettings.transferMs(request.getSerializedSize())));
     }
 
     @Override

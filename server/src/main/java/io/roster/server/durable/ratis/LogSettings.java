@@ -37,6 +37,9 @@ final class LogSettings {
     /** Longer than the time in which a server repeats a command. */
     private static final long REPEATED_WRITES_MS = 60_000;
 
+    /** One megabyte a second: a slow link, or a very busy machine. */
+    private static final int MIN_BYTES_PER_MS = 1_000;
+
     private LogSettings() {}
 
     /**
@@ -70,6 +73,9 @@ final class LogSettings {
         if (hasPeers) {
             RaftServerConfigKeys.Rpc.setTimeoutMin(properties, ms(MIN_ELECTION_MS));
             RaftServerConfigKeys.Rpc.setTimeoutMax(properties, ms(MAX_ELECTION_MS));
+            // A leader steps down if a large entry delays its heartbeats. It may be the only member that can win the
+            // next election, and would by default stay out of it for 10 s.
+            RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, ms(MAX_ELECTION_MS));
             RaftServerConfigKeys.RetryCache.setExpiryTime(properties, ms(REPEATED_WRITES_MS));
         } else {
             RaftServerConfigKeys.RetryCache.setExpiryTime(properties, ms(1_000));
@@ -80,6 +86,11 @@ final class LogSettings {
             RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, ms(2));
         }
         return properties;
+    }
+
+    /** What a timeout adds for sending, writing and applying so many bytes. */
+    static long transferMs(int bytes) {
+        return bytes / MIN_BYTES_PER_MS;
     }
 
     private static TimeDuration ms(long ms) {

@@ -104,7 +104,7 @@ final class Writes {
         private final long number;
         private final List<Write> writes;
         private final byte[] entry;
-        private final long deadline = newDeadline();
+        private final long deadline;
 
         /** Whether a server may have written it. Guarded by the {@link Writes}. */
         private boolean isUncertain;
@@ -114,6 +114,8 @@ final class Writes {
             this.writes = writes;
             this.entry =
                     LogEntries.entry(writes.stream().map(write -> write.command).toList());
+            // The entry travels to the leader, and from there to the others.
+            this.deadline = newDeadline() + TimeUnit.MILLISECONDS.toNanos(2 * LogSettings.transferMs(entry.length));
         }
     }
 
@@ -194,7 +196,8 @@ final class Writes {
         try {
             result = leader.equals(peers.self())
                     ? writeHere(client, next.number, next.entry)
-                    : peers.call(leader, forwarded(next), CALL_TIMEOUT_MS).thenApply(answer -> answer.getWrite());
+                    : peers.call(leader, forwarded(next), CALL_TIMEOUT_MS + LogSettings.transferMs(next.entry.length))
+                            .thenApply(answer -> answer.getWrite());
         } catch (RuntimeException | Error unexpected) {
             result = CompletableFuture.failedFuture(unexpected);
         }
