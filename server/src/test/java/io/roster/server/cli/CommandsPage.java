@@ -52,6 +52,16 @@ final class CommandsPage {
 
         An option that has no effect, such as `--weight` with `override --remove`, causes a warning on standard error.
         With `-o json`, each message is one line; only `roster call` indents its output.
+        Output that cannot be written, as on a full disk, gives exit code 1. The reader of a pipe may stop early.
+
+        ## Durations, times and addresses
+
+        - A duration is written as `90s`, `1m30s`, `1.5 min` or `PT90S`, with the units `ms`, `s`, `m`, `h` and `d`. An option
+          labelled `SECONDS` or `MINUTES` also takes a bare number. Metadata and health checks take one number and one unit.
+        - A time is written as logs print it: `14:03:12`, `2026-03-01 14:03:12,250`, `2026/03/01 14:03:12`,
+          `01/Mar/2026:14:03:12 +0100`, or Unix seconds or milliseconds. Without an offset, it is local time.
+        - An address is `HOST:PORT` or a URL, with IPv6 in brackets.
+        - Where the locale cannot decode an argument, it is read as UTF-8 or rejected.
 
         ## Client commands
         %s

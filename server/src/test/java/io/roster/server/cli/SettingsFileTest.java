@@ -8,12 +8,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.roster.server.settings.ConfigException;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;
+import io.roster.server.text.Durations;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,6 +52,21 @@ class SettingsFileTest {
             assertThat(List.of(config.text(Setting.PORT), config.text(Setting.DATA_DIR)))
                     .containsExactly("1", "a");
         }
+    }
+
+    @Test
+    void eachDurationMayNameItsUnit() throws IOException {
+        for (Setting setting : Setting.values()) {
+            TimeUnit unit = setting.type().unit();
+            if (unit != null && !setting.defaultValue().isEmpty()) {
+                int bare = Integer.parseInt(setting.defaultValue());
+                ServerConfig config = read(setting.key() + '=' + Durations.canonical(unit.toMillis(bare)), "UTF-8");
+
+                assertThat(config.count(setting)).as(setting.key()).isEqualTo(bare);
+            }
+        }
+        assertThat(read("shutdown-grace=30s", "UTF-8").count(Setting.SHUTDOWN_GRACE))
+                .isEqualTo(30_000);
     }
 
     @ParameterizedTest

@@ -25,6 +25,9 @@ final class SettingsPage {
         2. An environment variable: `ROSTER_GRPC_PORT=9848`.
         3. A line in the settings file: `grpc-port=9848`. Name the file with `--config FILE` or `ROSTER_CONFIG`.
 
+        A [duration](commands.md#durations-times-and-addresses) may name its unit, as in `--shutdown-grace 30s`. A bare number
+        has the unit in the tables below.
+
         The server validates all values at startup. If one is invalid, it prints the setting, the value and the expected
         values, and [exits with code 2](exit-codes.md).
 
