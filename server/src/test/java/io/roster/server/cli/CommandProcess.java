@@ -83,7 +83,8 @@ public final class CommandProcess implements AutoCloseable {
         ByteArrayOutputStream out = new ByteArrayOutputStream() {
             @Override
             public void flush() throws IOException {
-                if (arguments.get(0).equals("watch")) {
+                if (arguments.get(0).equals("watch")
+                        || (arguments.containsAll(List.of("get", "--follow")) && size() > 0)) {
                     throw new IOException("the reader ends after the first list, and so the command");
                 }
             }

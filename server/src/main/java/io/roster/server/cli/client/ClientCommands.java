@@ -60,13 +60,13 @@ public final class ClientCommands {
 
         ALL.put("override", OverrideCommand.class);
         ALL.put("held", HeldCommand.class);
-        ALL.put("config get", ConfigQueries.Get.class);
+        ALL.put("config get", ConfigGetCommand.class);
         ALL.put("config put", ConfigChanges.Put.class);
         ALL.put("config edit", ConfigChanges.Edit.class);
         ALL.put("config list", ConfigQueries.ListAll.class);
         ALL.put("config listeners", ConfigQueries.Listeners.class);
         ALL.put("config history", ConfigQueries.History.class);
-        ALL.put("config diff", ConfigQueries.Diff.class);
+        ALL.put("config diff", ConfigDiffCommand.class);
         ALL.put("config rollback", ConfigChanges.Rollback.class);
         ALL.put("config delete", ConfigChanges.Delete.class);
         ALL.put("config import", ConfigChanges.Import.class);

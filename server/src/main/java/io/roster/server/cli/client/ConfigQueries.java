@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.client;
 
-import com.github.difflib.DiffUtils;
-import com.github.difflib.UnifiedDiffUtils;
 import io.roster.proto.v1.ConfigHistoryResponse;
 import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.ExportConfigsRequest;
@@ -20,7 +18,6 @@ import java.io.PrintWriter;
 import java.nio.channels.Channels;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,25 +27,6 @@ import picocli.CommandLine.Parameters;
 final class ConfigQueries {
 
     private ConfigQueries() {}
-
-    @Command(description = "Prints the content of a configuration.")
-    static final class Get extends ConfigCommand {
-        @Option(
-                names = "--revision",
-                paramLabel = "NUMBER",
-                description = "Print this revision instead of the current one.")
-        private long revision;
-
-        @Override
-        void run(Connection server, PrintWriter out) {
-            Configuration config = get(server, revision);
-            if (isJson()) {
-                out.println(json(config, true));
-            } else {
-                printContent(config.getContent(), out);
-            }
-        }
-    }
 
     @Command(description = "Lists the configurations.")
     static final class ListAll extends ServerCommand {
@@ -115,42 +93,6 @@ final class ConfigQueries {
         }
     }
 
-    @Command(description = "Compares two versions of a configuration.")
-    static final class Diff extends ConfigCommand {
-        @Parameters(
-                index = "1",
-                arity = "0..1",
-                paramLabel = "FROM",
-                description = "The old revision. Default: the one before the latest.")
-        private long from;
-
-        @Parameters(
-                index = "2",
-                arity = "0..1",
-                paramLabel = "TO",
-                description = "The new revision. Default: the latest.")
-        private long to;
-
-        @Override
-        void run(Connection server, PrintWriter out) {
-            invocation.warnOfIgnored("here: the output is a unified diff", "--json", "--output");
-            List<Long> revisions = versions(server).stream()
-                    .filter(each -> !each.getRemoved())
-                    .map(Configuration::getRevision)
-                    .toList();
-            if (revisions.isEmpty()) {
-                throw notFound();
-            }
-            long older = from == 0 ? revisions.get(Math.min(1, revisions.size() - 1)) : from;
-            long newer = to == 0 ? revisions.get(0) : to;
-            List<String> before = get(server, older).getContent().lines().toList();
-            List<String> after = get(server, newer).getContent().lines().toList();
-            UnifiedDiffUtils.generateUnifiedDiff(
-                            "revision " + older, "revision " + newer, before, DiffUtils.diff(before, after), 3)
-                    .forEach(line -> printContent(line + '\n', out));
-        }
-    }
-
     @Command(description = "Lists the clients that listen to a configuration, and the revision that each one has.")
     static final class Listeners extends ConfigCommand {
         @Override
@@ -181,7 +123,9 @@ final class ConfigQueries {
 
     @Command(description = "Exports the configurations of a namespace to a zip file in Nacos format.")
     static final class Export extends ServerCommand {
-        @Parameters(paramLabel = "FILE", description = "The zip file to write. An existing file is replaced.")
+        @Parameters(
+                paramLabel = "FILE",
+                description = "The zip file to write, or - for standard output. An existing file is replaced.")
         private String file = "";
 
         @Mixin
@@ -195,6 +139,13 @@ final class ConfigQueries {
 
         @Override
         void run(Connection server, PrintWriter out) throws IOException {
+            boolean isPiped = file.equals("-");
+            if (isPiped) {
+                if (Terminal.isPresent()) {
+                    throw new CommandException("standard output is a terminal (expected: a pipe or a file)");
+                }
+                invocation.warnOfIgnored("here: the output is a zip file", "--json", "--output");
+            }
             ExportConfigsResponse export = server.configs()
                     .export(ExportConfigsRequest.newBuilder()
                             .setNamespace(namespace.name)
@@ -202,6 +153,13 @@ final class ConfigQueries {
                             .build());
             if (export.getConfigs() == 0) {
                 throw new CommandException("there are no configurations to export");
+            }
+            if (isPiped) {
+                export.getArchive().writeTo(System.out);
+                if (System.out.checkError()) {
+                    throw new CommandException("cannot write to standard output");
+                }
+                return;
             }
             try (OutputStream zip =
                     Channels.newOutputStream(PrivateFiles.open(Path.of(file), StandardOpenOption.TRUNCATE_EXISTING))) {

@@ -54,6 +54,8 @@ class OptionsTest {
             "false",
             "--metadata",
             "a=b",
+            "--exec",
+            "true",
             "--existing",
             "skip",
             "--grant",
@@ -113,6 +115,10 @@ class OptionsTest {
             }
         }
         String revision = works("config put a.yaml content.yaml").out().replaceAll("\\D", "");
+        for (String elsewhere : List.of("-n 7", "-g 7")) {
+            // Config get --follow would wait for it.
+            works("config put a.yaml --force editor " + elsewhere);
+        }
         List<String> problems = new ArrayList<>();
         Set<String> accepted = new HashSet<>();
         for (String line : forms()) {
@@ -315,6 +321,10 @@ class OptionsTest {
     }
 
     private Run replay(String line) {
+        if (line.startsWith("config get") && line.contains("--follow")) {
+            Run followed = stream(line);
+            return followed.result().exitCode() == 2 ? new Run(List.of(), followed.result()) : followed;
+        }
         Result result = commands.run(line);
         return new Run(proxy.takeRequests(), result);
     }
