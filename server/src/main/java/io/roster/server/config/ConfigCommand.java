@@ -59,6 +59,57 @@ public sealed interface ConfigCommand {
     record Rollback(ConfigKey key, long toRevision, Condition condition, ConfigChange change)
             implements ConfigCommand {}
 
+    /**
+     * Starts a rollout; FAILED_PRECONDITION if one is running.
+     *
+     * @param attributes changes those of the stable version, which may be inherited
+     * @param condition applies to the stable version in the namespace of the key
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Contents are never compared by this record.
+    record StartRollout(
+            ConfigKey key,
+            byte[] content,
+            ConfigAttributes.Patch attributes,
+            Steps steps,
+            Rollout.Progress progress,
+            Condition condition,
+            ConfigChange change)
+            implements ConfigCommand {}
+
+    /**
+     * Replaces the progress of a rollout; ABORTED unless it still runs with this revision and serial.
+     *
+     * @param outcome ends it unless null; a promotion publishes its content for all clients
+     */
+    record UpdateRollout(
+            ConfigKey key, long revision, long serial, Rollout.Progress progress, Rollout.@Nullable Outcome outcome)
+            implements ConfigCommand {
+
+        public UpdateRollout(
+                ConfigKey key, Rollout seen, Rollout.Progress progress, Rollout.@Nullable Outcome outcome) {
+            this(
+                    key,
+                    seen.revision(),
+                    seen.serial(),
+                    outcome == null ? progress : progress.withPlaces(List.of()),
+                    outcome);
+        }
+    }
+
+    /**
+     * Converts the rollout of a configuration from the form of {@link ReleasedRollouts}. Its version keeps its revision.
+     *
+     * @param revision of the rollout that must be running in that form; 0 if none may be
+     * @param progress of the running rollout from now on
+     */
+    record MigrateRollout(ConfigKey key, long revision, Rollout.Progress progress) implements ConfigCommand {}
+
+    /**
+     * Sets or clears the ownership without a new revision; ABORTED while a rollout is running. Has no effect if there is
+     * no entry.
+     */
+    record Own(ConfigKey key, @Nullable Ownership ownership, Condition condition) implements ConfigCommand {}
+
     /** Sets a quota, or removes it if it limits nothing. */
     record SetQuota(ConfigQuota quota) implements ConfigCommand {}
 

@@ -5,9 +5,11 @@ package io.roster.server.config;
 import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The effect of one command on the configurations, before any reader sees it. Used by the thread that applies the command. */
@@ -21,6 +23,10 @@ final class ConfigEdit {
     private final SharedValues shared;
     private final HistoryLimits limits;
     private final Map<ConfigKey, ConfigEntry> changed = new LinkedHashMap<>();
+
+    /** The keys that this command has migrated before their entries exist. */
+    private final Set<ConfigKey> migrated = new HashSet<>();
+
     private long revision;
 
     ConfigEdit(ConfigState state, SharedValues shared, HistoryLimits limits) {
@@ -52,6 +58,14 @@ final class ConfigEdit {
             remove(remove);
         } else if (command instanceof ConfigCommand.Rollback rollback) {
             rollBack(rollback);
+        } else if (command instanceof ConfigCommand.StartRollout start) {
+            start(start);
+        } else if (command instanceof ConfigCommand.UpdateRollout update) {
+            update(update);
+        } else if (command instanceof ConfigCommand.MigrateRollout migrate) {
+            migrate(migrate);
+        } else if (command instanceof ConfigCommand.Own own) {
+            own(own);
         } else {
             ((ConfigCommand.Batch) command).commands().forEach(each -> apply(each));
         }
@@ -92,9 +106,7 @@ final class ConfigEdit {
         ConfigEntry entry = present(publish.key());
         ConfigVersion present = present(entry, publish.gray());
         check(publish.key(), present, publish.condition());
-        if (entry == null && state.size() >= MAX_CONFIGS) {
-            throw RegistryException.exhausted("configurations", MAX_CONFIGS, "remove some");
-        }
+        checkRoom(entry);
         if (!publish.gray().isEmpty()
                 && present == null
                 && entry != null
@@ -104,9 +116,11 @@ final class ConfigEdit {
         }
         ConfigAttributes attributes =
                 (present == null ? ConfigAttributes.NONE : present.attributes()).with(publish.attributes());
+        if (publish.gray().isEmpty()) {
+            supersede(publish.key(), ReleasedRollouts.SUPERSEDED, publish.change());
+        }
         put(
                 publish.key(),
-                entry,
                 publish.rule(),
                 new ConfigVersion(
                         nextRevision(),
@@ -114,6 +128,12 @@ final class ConfigEdit {
                         state.contents().put(publish.content()),
                         attributes,
                         publish.change()));
+    }
+
+    private void checkRoom(@Nullable ConfigEntry entry) {
+        if (entry == null && state.size() >= MAX_CONFIGS) {
+            throw RegistryException.exhausted("configurations", MAX_CONFIGS, "remove some");
+        }
     }
 
     private long nextRevision() {
@@ -124,6 +144,14 @@ final class ConfigEdit {
         ConfigEntry entry = present(remove.key());
         ConfigVersion present = present(entry, remove.gray());
         check(remove.key(), present, remove.condition());
+        Rollout running = entry == null ? null : entry.runningRollout();
+        if (remove.gray().isEmpty()) {
+            supersede(remove.key(), "the configuration was deleted", remove.change());
+        } else if (present == null
+                && running != null
+                && running.version().gray().equals(remove.gray())) {
+            throw RegistryException.precondition(isRunning(remove.key()));
+        }
         if (entry != null && remove.gray().isEmpty() && !remove.keepsGray()) {
             entry.grays().forEach(each -> remove(each.version(), remove));
         }
@@ -135,7 +163,6 @@ final class ConfigEdit {
     private void remove(ConfigVersion version, ConfigCommand.Remove remove) {
         put(
                 remove.key(),
-                present(remove.key()),
                 null,
                 new ConfigVersion(nextRevision(), version.gray(), null, version.attributes(), remove.change()));
     }
@@ -148,31 +175,168 @@ final class ConfigEdit {
                     "configuration " + rollback.key() + " has no content with revision " + rollback.toRevision());
         }
         check(rollback.key(), entry.current(), rollback.condition());
+        supersede(rollback.key(), ReleasedRollouts.SUPERSEDED, rollback.change());
         put(
                 rollback.key(),
-                entry,
                 null,
                 new ConfigVersion(nextRevision(), "", former.content(), former.attributes(), rollback.change()));
     }
 
-    private void put(ConfigKey key, @Nullable ConfigEntry entry, @Nullable GrayRule rule, ConfigVersion version) {
-        changed.put(key, next(entry == null ? shared.of(key) : entry.key(), entry, rule, shared.of(version), limits));
+    private void start(ConfigCommand.StartRollout start) {
+        ConfigKey key = start.key();
+        checkStart(present(key), start);
+        checkRoom(present(key));
+        checkProgress(start.steps(), start.progress());
+        state.rollouts().checkRoom(key.namespace());
+        ConfigEntry entry = addToHistory(
+                key,
+                new ConfigVersion(
+                        nextRevision(),
+                        start.steps().gray(),
+                        state.contents().put(start.content()),
+                        state.stableAttributes(key).with(start.attributes()),
+                        start.change()));
+        changed.put(
+                key,
+                entry.withRollout(new Rollout(
+                        entry.history().get(0), entry.currentRevision(), start.steps(), 0, start.progress(), null)));
+    }
+
+    static void checkStart(@Nullable ConfigEntry entry, ConfigCommand.StartRollout start) {
+        if (entry != null && entry.isRollingOut()) {
+            throw RegistryException.precondition(isRunning(start.key()));
+        }
+        check(start.key(), present(entry, ""), start.condition());
+    }
+
+    private static String isRunning(ConfigKey key) {
+        return "a rollout of " + key + " is running (expected: none; stop or finish it first)";
+    }
+
+    private static void checkProgress(Steps steps, Rollout.Progress progress) {
+        if (progress.step() < 0 || progress.step() >= steps.all().size()) {
+            throw RegistryException.invalid("step", Integer.toString(progress.step()), "one of " + steps.text());
+        }
+        if (progress.places().size() > Rollout.MAX_PLACES) {
+            throw RegistryException.exhausted("clients of a rollout", Rollout.MAX_PLACES, "promote or abort it");
+        }
+        if (progress.failures().size() > Rollout.MAX_FAILURES) {
+            throw RegistryException.exhausted("failures of a rollout", Rollout.MAX_FAILURES, "abort it");
+        }
+        if (progress.exclusions().size() > Rollout.MAX_EXCLUSIONS) {
+            throw RegistryException.exhausted(
+                    "exclusions of a rollout", Rollout.MAX_EXCLUSIONS, "exclude a user instead");
+        }
+    }
+
+    private void update(ConfigCommand.UpdateRollout update) {
+        ConfigEntry entry = present(update.key());
+        Rollout running = entry == null ? null : entry.runningRollout();
+        if (entry == null
+                || running == null
+                || running.revision() != update.revision()
+                || running.serial() != update.serial()) {
+            throw hasChanged(update.key());
+        }
+        checkProgress(running.steps(), update.progress());
+        replace(entry, running.next(update.progress(), update.outcome()));
+    }
+
+    private static RegistryException hasChanged(ConfigKey key) {
+        return RegistryException.aborted("the rollout of " + key + " has changed meanwhile");
+    }
+
+    /** Ends the running rollout, if there is one, because the stable version changes. */
+    private void supersede(ConfigKey key, String reason, ConfigChange by) {
+        ConfigEntry entry = present(key);
+        Rollout running = entry == null ? null : entry.runningRollout();
+        if (entry != null && running != null) {
+            ConfigChange change = new ConfigChange(by.author(), by.address(), reason, by.atMs());
+            replace(
+                    entry,
+                    running.next(
+                            running.progress(), new Rollout.Outcome(Rollout.Outcome.Kind.SUPERSEDED, reason, change)));
+        }
+    }
+
+    /** Replaces the rollout. The history shows an end as the removal of its version. */
+    private void replace(ConfigEntry entry, Rollout next) {
+        ConfigKey key = entry.key();
+        changed.put(key, entry.withRollout(next));
+        Rollout.Outcome outcome = next.outcome();
+        if (outcome == null) {
+            return;
+        }
+        ConfigVersion version = next.version();
+        if (outcome.kind() == Rollout.Outcome.Kind.PROMOTED) {
+            ConfigChange change = new ConfigChange(
+                    version.change().author(),
+                    "",
+                    version.change().message(),
+                    outcome.change().atMs());
+            put(key, null, new ConfigVersion(nextRevision(), "", version.content(), version.attributes(), change));
+        }
+        addToHistory(
+                key, new ConfigVersion(nextRevision(), version.gray(), null, version.attributes(), outcome.change()));
+    }
+
+    private void migrate(ConfigCommand.MigrateRollout migrate) {
+        ConfigKey key = migrate.key();
+        ConfigEntry entry = present(key);
+        GrayVersion gray = ReleasedRollouts.running(entry);
+        if (migrate.revision() != (gray == null ? 0 : gray.version().revision())) {
+            throw migrate.revision() == 0 ? RegistryException.precondition(isRunning(key)) : hasChanged(key);
+        }
+        if (entry == null) {
+            migrated.add(key);
+            return;
+        }
+        Rollout rollout = entry.lastRollout();
+        if (gray == null || rollout == null) {
+            changed.put(key, entry.withRollout(rollout));
+            return;
+        }
+        checkProgress(rollout.steps(), migrate.progress());
+        List<GrayVersion> others =
+                entry.grays().stream().filter(each -> !each.equals(gray)).toList();
+        replace(entry.withVersions(entry.current(), others, entry.history()), rollout.next(migrate.progress(), null));
+        // An older server would have ended it with its next check.
+        if (entry.currentRevision() > rollout.revision()) {
+            supersede(key, ReleasedRollouts.SUPERSEDED, entry.history().get(0).change());
+        }
+    }
+
+    private void own(ConfigCommand.Own own) {
+        ConfigEntry entry = present(own.key());
+        check(own.key(), present(entry, ""), own.condition());
+        if (entry != null && entry.isRollingOut()) {
+            throw RegistryException.aborted(isRunning(own.key()));
+        }
+        if (entry != null) {
+            changed.put(own.key(), entry.withOwnership(own.ownership()));
+        }
+    }
+
+    private void put(ConfigKey key, @Nullable GrayRule rule, ConfigVersion version) {
+        changed.put(key, next(presentOrNew(key, version), rule, shared.of(version), limits));
+    }
+
+    /** Adds a version of a rollout. A gray version with the same name stays. */
+    private ConfigEntry addToHistory(ConfigKey key, ConfigVersion version) {
+        ConfigEntry entry = withLatest(presentOrNew(key, version), shared.of(version), limits);
+        changed.put(key, entry);
+        return entry;
+    }
+
+    private ConfigEntry presentOrNew(ConfigKey key, ConfigVersion first) {
+        ConfigEntry entry = present(key);
+        return entry != null ? entry : ConfigEntry.empty(shared.of(key), first.revision(), migrated.contains(key));
     }
 
     /** An entry with one more version. */
-    static ConfigEntry next(
-            ConfigKey key,
-            @Nullable ConfigEntry entry,
-            @Nullable GrayRule rule,
-            ConfigVersion version,
-            HistoryLimits limits) {
-        List<ConfigVersion> history = new ArrayList<>();
-        history.add(version);
-        if (entry != null) {
-            history.addAll(entry.history());
-        }
-        List<GrayVersion> grays = new ArrayList<>(entry == null ? List.of() : entry.grays());
-        ConfigVersion current = entry == null ? null : entry.current();
+    static ConfigEntry next(ConfigEntry entry, @Nullable GrayRule rule, ConfigVersion version, HistoryLimits limits) {
+        List<GrayVersion> grays = new ArrayList<>(entry.grays());
+        ConfigVersion current = entry.current();
         if (version.gray().isEmpty()) {
             current = version.isRemoval() ? null : version;
         } else {
@@ -182,11 +346,14 @@ final class ConfigEdit {
                 grays.sort(Comparator.comparingInt(gray -> -gray.rule().priority()));
             }
         }
-        return new ConfigEntry(
-                key,
-                entry == null ? version.revision() : entry.created(),
-                current,
-                List.copyOf(grays),
-                limits.kept(history, current, grays, version.change().atMs()));
+        return withLatest(entry.withVersions(current, List.copyOf(grays), entry.history()), version, limits);
+    }
+
+    private static ConfigEntry withLatest(ConfigEntry entry, ConfigVersion version, HistoryLimits limits) {
+        List<ConfigVersion> history = new ArrayList<>();
+        history.add(version);
+        history.addAll(entry.history());
+        return entry.withHistory(
+                limits.kept(entry.withHistory(history), version.change().atMs()));
     }
 }

@@ -17,19 +17,88 @@ import org.jspecify.annotations.Nullable;
  * @param current what clients get; null if the configuration was removed
  * @param grays versions for some clients, the highest priority first
  * @param history all versions that are still known, the newest first
+ * @param rollout the running or last rollout, unless that has the form of {@link ReleasedRollouts}
+ * @param isMigrated whether that form has lost its meaning for this entry; true if it has a {@code rollout}
+ * @param ownership null unless it is managed from files
  */
 public record ConfigEntry(
         ConfigKey key,
         long created,
         @Nullable ConfigVersion current,
         List<GrayVersion> grays,
-        List<ConfigVersion> history) {
+        List<ConfigVersion> history,
+        @Nullable Rollout rollout,
+        boolean isMigrated,
+        @Nullable Ownership ownership) {
+
+    /** An entry that is about to get its first version. */
+    static ConfigEntry empty(ConfigKey key, long created, boolean isMigrated) {
+        return new ConfigEntry(key, created, null, List.of(), List.of(), null, isMigrated, null);
+    }
+
+    /** The revision of the stable version; 0 if there is none. */
+    public long currentRevision() {
+        return current == null ? 0 : current.revision();
+    }
+
+    /** The running rollout, or null. One in the released form is among the gray versions instead. */
+    public @Nullable Rollout runningRollout() {
+        return rollout != null && rollout.isRunning() ? rollout : null;
+    }
+
+    /** The running or last rollout in either form, or null. */
+    public @Nullable Rollout lastRollout() {
+        return isMigrated ? rollout : ReleasedRollouts.of(this);
+    }
+
+    /** Whether a rollout is running in either form. */
+    public boolean isRollingOut() {
+        return runningRollout() != null || ReleasedRollouts.running(this) != null;
+    }
+
+    /** Whether a client may get the version with this revision. */
+    boolean isInForce(long revision) {
+        Rollout running = runningRollout();
+        return currentRevision() == revision
+                || (running != null && running.revision() == revision)
+                || grays.stream().anyMatch(gray -> gray.version().revision() == revision);
+    }
+
+    ConfigEntry withVersions(@Nullable ConfigVersion stable, List<GrayVersion> others, List<ConfigVersion> all) {
+        return new ConfigEntry(key, created, stable, others, all, rollout, isMigrated, ownership);
+    }
+
+    ConfigEntry withHistory(List<ConfigVersion> kept) {
+        return withVersions(current, grays, kept);
+    }
+
+    ConfigEntry withRollout(@Nullable Rollout next) {
+        return new ConfigEntry(key, created, current, grays, history, next, true, ownership);
+    }
+
+    ConfigEntry withOwnership(@Nullable Ownership next) {
+        return new ConfigEntry(key, created, current, grays, history, rollout, isMigrated, next);
+    }
 
     /** A digest of what clients get, which all servers of a cluster compare; 0 if they get nothing. */
     long digest() {
         long digest = current == null ? 0 : digest("", current);
         for (GrayVersion gray : grays) {
             digest += digest(gray.name(), gray.version());
+        }
+        Rollout running = runningRollout();
+        if (running != null) {
+            digest += digest("#" + running.serial(), running.version());
+            for (Rollout.Place place : running.progress().places()) {
+                ClientIdentity client = place.client();
+                digest += Digest.mix(Objects.hash(
+                        running.revision(),
+                        client.namespace(),
+                        client.user(),
+                        client.app(),
+                        client.address(),
+                        client.process()));
+            }
         }
         return digest;
     }

@@ -3,6 +3,8 @@
 package io.roster.server.config;
 
 import com.google.common.collect.FluentIterable;
+import com.google.common.collect.Iterables;
+import io.roster.server.config.ResolvedConfig.Source;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.Lineage;
 import io.roster.server.outcome.RegistryException;
@@ -36,6 +38,7 @@ public final class ConfigState {
 
     private final SharedValues shared = new SharedValues();
     private final ConfigQuotas quotas = new ConfigQuotas();
+    private final RunningRollouts rollouts = new RunningRollouts();
 
     private volatile long revision;
     private volatile Lineage lineage = Lineage.NONE;
@@ -83,7 +86,61 @@ public final class ConfigState {
         lineage = next;
     }
 
-    /** The configuration that programs get: that of the nearest namespace that has one. Else a removed one, or null. */
+    /**
+     * The version that a client gets. The nearest namespace that has one for it decides: a gray version, else the
+     * rollout, else the stable version.
+     */
+    public ResolvedConfig resolve(ConfigKey key, ConfigClient client) {
+        ResolvedConfig nearest = resolve(entries.get(key), key.namespace(), client);
+        if (nearest.version() != null || lineage.isEmpty()) {
+            return nearest;
+        }
+        for (String ancestor : Iterables.skip(lineage.withAncestors(key.namespace()), 1)) {
+            ResolvedConfig inherited = resolve(entries.get(key.in(ancestor)), key.namespace(), client);
+            if (inherited.version() != null) {
+                return inherited;
+            }
+            nearest = nearest.entry() == null ? inherited : nearest;
+        }
+        return nearest;
+    }
+
+    private static ResolvedConfig resolve(@Nullable ConfigEntry entry, String namespace, ConfigClient client) {
+        if (entry == null) {
+            return ResolvedConfig.NONE;
+        }
+        for (GrayVersion gray : entry.grays()) {
+            if (gray.rule().matches(entry.key(), client.hosts(), client.labels())) {
+                return new ResolvedConfig(entry, gray.version(), Source.GRAY);
+            }
+        }
+        Rollout rollout = entry.runningRollout();
+        if (rollout != null && rollout.progress().reaches(client.identity(namespace))) {
+            return new ResolvedConfig(entry, rollout.version(), Source.ROLLOUT);
+        }
+        Source stable = entry.key().namespace().equals(namespace) ? Source.OWN : Source.INHERITED;
+        return new ResolvedConfig(entry, entry.current(), entry.current() == null ? Source.NONE : stable);
+    }
+
+    /** The configurations with a running rollout in either form, sorted by key. */
+    public List<ConfigEntry> rollingOut() {
+        return rollouts.keys()
+                .map(entries::get)
+                .filter(entry -> entry != null && entry.isRollingOut())
+                .toList();
+    }
+
+    RunningRollouts rollouts() {
+        return rollouts;
+    }
+
+    /** The attributes of the stable version, own or inherited. */
+    public ConfigAttributes stableAttributes(ConfigKey key) {
+        ConfigVersion stable = ConfigEdit.present(findOrInherit(key), "");
+        return stable == null ? ConfigAttributes.NONE : stable.attributes();
+    }
+
+    /** The entry of the nearest namespace that has a stable version. Else a removed one, or null. */
     public @Nullable ConfigEntry findOrInherit(ConfigKey key) {
         if (lineage.isEmpty()) {
             return entries.get(key);
@@ -213,7 +270,9 @@ public final class ConfigState {
             return 0;
         }
         ConfigEntry entry = entries.get(key);
-        return ConfigMemory.of(ConfigEdit.next(key, entry, rule, version, ofCommand)) - ConfigMemory.of(entry);
+        return ConfigMemory.of(ConfigEdit.next(
+                        entry == null ? ConfigEntry.empty(key, 0, false) : entry, rule, version, ofCommand))
+                - ConfigMemory.of(entry);
     }
 
     /**
@@ -246,7 +305,7 @@ public final class ConfigState {
      */
     private void expire(long nowMs, HistoryLimits limits) {
         for (ConfigEntry entry : entries.values()) {
-            List<ConfigVersion> kept = limits.kept(entry.history(), entry.current(), entry.grays(), nowMs);
+            List<ConfigVersion> kept = limits.kept(entry, nowMs);
             if (kept.size() == entry.history().size()) {
                 continue;
             }
@@ -255,8 +314,7 @@ public final class ConfigState {
                 entries.remove(entry.key());
                 size--;
             } else {
-                ConfigEntry shorter =
-                        new ConfigEntry(entry.key(), entry.created(), entry.current(), entry.grays(), kept);
+                ConfigEntry shorter = entry.withHistory(kept);
                 entries.put(entry.key(), shorter);
                 count(shorter, 1);
             }
@@ -297,6 +355,7 @@ public final class ConfigState {
         int added = (entry.current() == null ? 0 : 1) - (before == null || before.current() == null ? 0 : 1);
         count.addAndGet(added);
         quotas.add(entry.key(), added);
+        rollouts.update(entry);
         ConfigVersion latest = entry.history().get(0);
         if (latest.revision() >= changedRevision) {
             changedRevision = latest.revision();
@@ -361,6 +420,7 @@ public final class ConfigState {
         entries.values().forEach(entry -> count(entry, -1));
         entries.clear();
         quotas.clear();
+        rollouts.clear();
         count.set(0);
         size = 0;
         revision = 0;

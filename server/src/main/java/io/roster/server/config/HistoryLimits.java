@@ -5,7 +5,6 @@ package io.roster.server.config;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * How many versions of one configuration are kept, and for how long. The one in force is always kept. Each command has its own
@@ -15,25 +14,16 @@ public record HistoryLimits(int versions, long ageMs) {
 
     public static final HistoryLimits DEFAULT = new HistoryLimits(100, TimeUnit.DAYS.toMillis(30));
 
-    /**
-     * The versions that are not too many or too old, and those in force.
-     *
-     * @param history the newest first
-     */
-    List<ConfigVersion> kept(
-            List<ConfigVersion> history, @Nullable ConfigVersion current, List<GrayVersion> grays, long nowMs) {
-        List<ConfigVersion> kept = new ArrayList<>(history.size());
-        for (ConfigVersion version : history) {
+    /** The versions that are not too many or too old, and those in force. An owned entry remembers its removal. */
+    List<ConfigVersion> kept(ConfigEntry entry, long nowMs) {
+        List<ConfigVersion> kept = new ArrayList<>(entry.history().size());
+        for (ConfigVersion version : entry.history()) {
             if ((kept.size() < versions && version.change().atMs() >= nowMs - ageMs)
-                    || isInForce(version.revision(), current, grays)) {
+                    || (kept.isEmpty() && entry.ownership() != null)
+                    || entry.isInForce(version.revision())) {
                 kept.add(version);
             }
         }
         return List.copyOf(kept);
-    }
-
-    private static boolean isInForce(long revision, @Nullable ConfigVersion current, List<GrayVersion> grays) {
-        return (current != null && current.revision() == revision)
-                || grays.stream().anyMatch(gray -> gray.version().revision() == revision);
     }
 }

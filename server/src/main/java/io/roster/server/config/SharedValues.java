@@ -59,6 +59,9 @@ final class SharedValues {
                 entry.grays().stream()
                         .map(gray -> new GrayVersion(gray.name(), gray.rule(), shared.apply(gray.version())))
                         .toList(),
-                entry.history().stream().map(shared).toList());
+                entry.history().stream().map(shared).toList(),
+                entry.rollout(),
+                entry.isMigrated(),
+                entry.ownership());
     }
 }

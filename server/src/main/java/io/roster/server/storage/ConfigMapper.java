@@ -275,7 +275,10 @@ public final class ConfigMapper {
                 stored.getCreated(),
                 stored.getCurrent() == 0 ? null : inForce(history, stored.getCurrent()),
                 grays,
-                history);
+                history,
+                null,
+                false,
+                null);
     }
 
     private static ConfigVersion inForce(List<ConfigVersion> history, long revision) {

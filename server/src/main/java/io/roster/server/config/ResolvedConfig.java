@@ -1,0 +1,26 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.config;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The version that a client gets, and why.
+ *
+ * @param entry holds the version, perhaps in an ancestor namespace; without a version, the nearest entry if any
+ * @param version null if the client gets none
+ */
+public record ResolvedConfig(
+        @Nullable ConfigEntry entry, @Nullable ConfigVersion version, Source source) {
+
+    static final ResolvedConfig NONE = new ResolvedConfig(null, null, Source.NONE);
+
+    /** Where the version comes from. Gray versions and rollouts may be inherited too. */
+    public enum Source {
+        NONE,
+        OWN,
+        INHERITED,
+        GRAY,
+        ROLLOUT
+    }
+}

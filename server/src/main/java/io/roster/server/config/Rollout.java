@@ -1,0 +1,213 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.config;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A canary rollout, running or ended. Immutable.
+ *
+ * @param version what the chosen clients get in all steps; its change names the author and the start. After the end,
+ *     its content is only kept while the history has it
+ * @param baseRevision the stable version of its own namespace at the start; 0 if there was none
+ * @param serial counts the updates, for compare-and-set
+ * @param outcome null while it runs
+ */
+public record Rollout(
+        ConfigVersion version,
+        long baseRevision,
+        Steps steps,
+        long serial,
+        Progress progress,
+        @Nullable Outcome outcome) {
+
+    /** Each update writes all places to the Raft log. */
+    public static final int MAX_PLACES = 10_000;
+
+    public static final int MAX_FAILURES = 2_000;
+    public static final int MAX_EXCLUSIONS = 100;
+
+    /** Longer details and outcomes are truncated. */
+    public static final int MAX_TEXT = 2_000;
+
+    /**
+     * The part of a rollout that changes while it runs.
+     *
+     * @param step the index of the present step
+     * @param quota how many clients it may reach; 0 until that is fixed
+     * @param places the chosen clients; empty after the end
+     * @param pause who paused it and why; null unless an operator did
+     */
+    public record Progress(
+            int step,
+            int quota,
+            List<Place> places,
+            List<Failure> failures,
+            List<Exclusion> exclusions,
+            @Nullable ConfigChange pause) {
+
+        public static final Progress NONE = new Progress(0, 0, List.of(), List.of(), List.of(), null);
+
+        public Progress {
+            exclusions = List.copyOf(exclusions);
+            places = new ChosenClients(places, exclusions);
+            failures = List.copyOf(failures);
+        }
+
+        /** Whether a client gets the version of the rollout. */
+        public boolean reaches(ClientIdentity client) {
+            return chosen().includes(client);
+        }
+
+        public boolean excludes(ClientIdentity client) {
+            return chosen().excludes(client);
+        }
+
+        ChosenClients chosen() {
+            return (ChosenClients) places;
+        }
+
+        public Progress withStep(int index, int itsQuota) {
+            return new Progress(index, itsQuota, places, failures, exclusions, pause);
+        }
+
+        public Progress withPlaces(List<Place> next) {
+            return new Progress(step, quota, next, failures, exclusions, pause);
+        }
+
+        public Progress withFailures(List<Failure> next) {
+            return new Progress(step, quota, places, next, exclusions, pause);
+        }
+
+        public Progress withExclusions(List<Exclusion> next) {
+            return new Progress(step, quota, places, failures, next, pause);
+        }
+
+        public Progress withPause(@Nullable ConfigChange next) {
+            return new Progress(step, quota, places, failures, exclusions, next);
+        }
+    }
+
+    /**
+     * A chosen client. It gets the version also while its place is vacant.
+     *
+     * @param size how many clients have this identity
+     * @param application the name that it is judged under
+     * @param services where it had healthy instances when it was chosen
+     * @param sessions the IDs of its connections or its process
+     * @param isAlone whether its application has no other process at its address; then a new process there is its
+     *     successor, and gets the version while the place is vacant
+     */
+    public record Place(
+            ClientIdentity client,
+            int size,
+            String application,
+            List<String> services,
+            List<String> sessions,
+            long chosenMs,
+            Presence presence,
+            boolean isAlone,
+            int crashes,
+            int restarts) {
+
+        public Place {
+            services = List.copyOf(services);
+            sessions = List.copyOf(sessions);
+        }
+
+        public boolean isVacant() {
+            return presence != Presence.PRESENT;
+        }
+    }
+
+    /** Whether a chosen client listens, or how it left. The names are stored. */
+    public enum Presence {
+        PRESENT,
+        STOPPED,
+        BROKEN,
+        UNKNOWN
+    }
+
+    /** What happened to a chosen client. */
+    public record Failure(ClientIdentity client, String application, Kind kind, String detail) {
+
+        /** The names are stored. */
+        public enum Kind {
+            REJECTED,
+            CRASHED,
+            CRASH_LOOP,
+            LOST,
+            UNHEALTHY
+        }
+
+        public Failure {
+            detail = truncated(detail);
+        }
+    }
+
+    /**
+     * Clients that the rollout must not reach.
+     *
+     * @param value a {@link ClientIdentity#id} or the name of a user
+     */
+    public record Exclusion(Kind kind, String value) {
+
+        /** The names are stored. */
+        public enum Kind {
+            CLIENT,
+            USER
+        }
+    }
+
+    /**
+     * How a rollout ended.
+     *
+     * @param text what was observed; it may name clients
+     * @param change goes into the history, which all readers see, so its message must name no client
+     */
+    public record Outcome(Kind kind, String text, ConfigChange change) {
+
+        /** The names are stored. */
+        public enum Kind {
+            PROMOTED,
+            ROLLED_BACK,
+            ABORTED,
+            SUPERSEDED
+        }
+
+        public Outcome {
+            text = truncated(text);
+        }
+    }
+
+    /** The revision of its version, which identifies the rollout. */
+    public long revision() {
+        return version.revision();
+    }
+
+    public boolean isRunning() {
+        return outcome == null;
+    }
+
+    /** The present step. */
+    public Steps.Step step() {
+        return steps.all().get(progress.step());
+    }
+
+    public boolean isLastStep() {
+        return progress.step() == steps.all().size() - 1;
+    }
+
+    /** This rollout after an update, which ends it if there is an outcome. */
+    public Rollout next(Progress next, @Nullable Outcome end) {
+        return new Rollout(
+                version, baseRevision, steps, serial + 1, end == null ? next : next.withPlaces(List.of()), end);
+    }
+
+    private static String truncated(String text) {
+        return text.length() <= MAX_TEXT
+                ? text
+                : text.substring(0, Character.isLowSurrogate(text.charAt(MAX_TEXT)) ? MAX_TEXT - 1 : MAX_TEXT);
+    }
+}
