@@ -49,6 +49,9 @@ final class ConnectionOptions {
                     "Log in as this user. The password is read from the variable ROSTER_PASSWORD or the terminal.")
     private @Nullable String user;
 
+    /** A command that reconnects asks only once. */
+    private @Nullable String knownPassword;
+
     String address() {
         return server.isBlank() ? LOCAL : server;
     }
@@ -67,7 +70,8 @@ final class ConnectionOptions {
                 .map(each -> address(each, saved))
                 .toList());
         if (user != null) {
-            connection.logIn(user, password(user));
+            knownPassword = knownPassword == null ? password(user) : knownPassword;
+            connection.logIn(user, knownPassword);
         } else if (tokenFile != null) {
             byte[] token = SettingFiles.withoutByteOrderMark(Files.readAllBytes(tokenFile));
             connection.use(new String(token, StandardCharsets.UTF_8).strip());

@@ -21,6 +21,7 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -95,6 +96,9 @@ record ServerAddress(String hostPort, @Nullable TrustManagerFactory trust) {
     ManagedChannel overGrpc() {
         Logging.start(Level.ERROR);
         NettyChannelBuilder channel = NettyChannelBuilder.forTarget("dns:///" + hostPort)
+                // A stream would otherwise wait forever for a server that has vanished.
+                .keepAliveTime(20, TimeUnit.SECONDS)
+                .keepAliveTimeout(10, TimeUnit.SECONDS)
                 .maxInboundMessageSize(Connection.MAX_RESPONSE_BYTES);
         try {
             return (trust == null
