@@ -135,6 +135,7 @@ final class ArchiveMetadata {
     }
 
     private static RegistryException invalid(String problem, String expected) {
-        return RegistryException.invalid(ConfigArchive.METADATA, problem, expected);
+        return RegistryException.invalidText(
+                ConfigArchive.METADATA, ConfigArchive.METADATA + ": " + problem + " (expected: " + expected + ')');
     }
 }

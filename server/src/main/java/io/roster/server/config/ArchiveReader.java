@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import static io.roster.server.config.ConfigArchive.invalid;
+
 import com.google.common.base.Utf8;
-import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Text;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -14,8 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads an archive as Nacos, people and their packers make it. Used once, by one thread. */
@@ -27,28 +25,34 @@ final class ArchiveReader {
     private static final Pattern JUNK =
             Pattern.compile("(?is)(.*/)?(__MACOSX/.*|\\.git/.*|\\.DS_Store|\\._[^/]*|desktop\\.ini|Thumbs\\.db)");
 
+    private static final Pattern HIDDEN_OR_README =
+            Pattern.compile("(?i)(^|/)(\\.[^./]|readme(\\.(md|txt|adoc|rst))?$)");
+
     /** Longer than the longest group and dataId in a folder. */
     private static final int MAX_NAME = 1_024;
 
     private final Map<String, byte[]> entries = new LinkedHashMap<>();
     private final List<ConfigArchive.LeftOut> leftOut = new ArrayList<>();
+    private final String commonGroup;
 
-    ArchiveReader(byte[] archive) {
-        // Names that are not marked as UTF-8 may be in any charset. Those of configurations are ASCII.
-        try (ZipInputStream zip = new ZipInputStream(new ByteArrayInputStream(archive), StandardCharsets.ISO_8859_1)) {
+    /** @param commonGroup the group of all entries, at any depth; empty if their directories are the groups */
+    ArchiveReader(byte[] archive, String commonGroup) {
+        this.commonGroup = commonGroup;
+        ZipEntries zip = new ZipEntries(archive);
+        try {
             int left = MAX_BYTES;
             int count = 0;
-            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                byte[] content = zip.readNBytes(left + 1);
-                left -= content.length;
+            while (zip.hasNext()) {
+                ZipEntries.Entry entry = zip.next(left);
+                left -= entry.content().length;
                 if (left < 0) {
                     throw invalid("more than " + MAX_BYTES + " bytes after decompression", "several smaller archives");
                 } else if (++count > 2 * ConfigArchive.MAX_ENTRIES || entries.size() == ConfigArchive.MAX_ENTRIES) {
                     throw invalid("too many entries", "at most " + ConfigArchive.MAX_ENTRIES);
                 }
-                add(entry.getName(), content);
+                add(entry.name(), entry.content());
             }
-        } catch (IOException | IllegalArgumentException damaged) {
+        } catch (IOException damaged) {
             throw invalid(String.valueOf(damaged.getMessage()), "a zip file");
         }
     }
@@ -81,12 +85,16 @@ final class ArchiveReader {
         entries.forEach((name, content) -> {
             String[] parts = name.split("/", -1);
             ConfigAttributes.Patch attributes = listed == null ? ConfigAttributes.Patch.NONE : listed.remove(name);
-            if (parts.length != 2) {
+            if (parts.length != 2 && commonGroup.isEmpty()) {
                 leaveOut(name, "not group/dataId");
+            } else if (listed == null
+                    && !commonGroup.isEmpty()
+                    && HIDDEN_OR_README.matcher(name).find()) {
+                leaveOut(name, "not a configuration");
             } else if (attributes == null) {
                 leaveOut(name, ConfigArchive.LeftOut.NOT_LISTED);
             } else {
-                items.add(item(parts[0], parts[1], content, attributes, apps));
+                items.add(item(name, parts[0], parts[parts.length - 1], content, attributes, apps));
             }
         });
         if (listed != null) {
@@ -95,7 +103,7 @@ final class ArchiveReader {
         if (items.isEmpty()) {
             throw invalid(
                     leftOut.isEmpty() ? "no configurations" : "only " + leftOut.get(0),
-                    "a zip file with entries group/dataId");
+                    "a zip file with entries group/dataId, or an import with a group for all files");
         }
         return new ConfigArchive.Content(items, leftOut);
     }
@@ -116,16 +124,20 @@ final class ArchiveReader {
         }
     }
 
-    private static ConfigArchive.Item item(
-            String group, String dataId, byte[] content, ConfigAttributes.Patch given, Map<String, String> apps) {
-        String name = group + '/' + dataId;
+    private ConfigArchive.Item item(
+            String name,
+            String group,
+            String dataId,
+            byte[] content,
+            ConfigAttributes.Patch given,
+            Map<String, String> apps) {
         if (text(name, content).isBlank()) {
-            throw invalidEntry(name, "is blank", "a content");
+            throw invalid(name + " is blank", "a content");
         }
         String type = given.type() == null ? ConfigRules.typeOf(dataId) : ConfigRules.usualType(given.type());
         String app = apps.getOrDefault(ConfigArchive.appKey(group, dataId), given.app());
         return new ConfigArchive.Item(
-                group,
+                commonGroup.isEmpty() ? group : commonGroup,
                 dataId,
                 content,
                 new ConfigAttributes.Patch(
@@ -136,7 +148,7 @@ final class ArchiveReader {
     private static String text(String name, byte[] content) {
         String text = new String(content, StandardCharsets.UTF_8);
         if (!Utf8.isWellFormed(content) || text.indexOf('\0') >= 0) {
-            throw invalidEntry(name, "is no text in UTF-8", "this file saved as UTF-8");
+            throw invalid(name + " is no text in UTF-8", "this file saved as UTF-8");
         }
         return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }
@@ -153,14 +165,5 @@ final class ArchiveReader {
                     .forEach(pair -> apps.put(pair[0].strip(), pair[1].strip()));
         }
         return apps;
-    }
-
-    private static RegistryException invalidEntry(String name, String problem, String expected) {
-        return RegistryException.invalidText(
-                "archive", "archive: " + Text.shown(name) + ' ' + problem + " (expected: " + expected + ')');
-    }
-
-    private static RegistryException invalid(String problem, String expected) {
-        return RegistryException.invalid("archive", problem, expected);
     }
 }

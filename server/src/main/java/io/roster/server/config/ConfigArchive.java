@@ -3,6 +3,7 @@
 package io.roster.server.config;
 
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.Text;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -43,7 +44,19 @@ public final class ConfigArchive {
     public record Item(String group, String dataId, byte[] content, ConfigAttributes.Patch attributes) {}
 
     /** What an archive contains. */
-    public record Content(List<Item> items, List<LeftOut> leftOut) {}
+    public record Content(List<Item> items, List<LeftOut> leftOut, List<String> warnings) {
+        public Content(List<Item> items, List<LeftOut> leftOut) {
+            this(items, leftOut, List.of());
+        }
+    }
+
+    /**
+     * Where the configurations of a file go.
+     *
+     * @param group empty for the groups that the file names
+     * @param sourceNamespace the namespace to take from a dump; empty if the user has chosen none
+     */
+    public record Target(String namespace, String group, String sourceNamespace) {}
 
     /** An entry that is no configuration. */
     public record LeftOut(String name, String reason) {
@@ -62,7 +75,27 @@ public final class ConfigArchive {
      * @throws RegistryException with INVALID_ARGUMENT if it is damaged or too long, or if a configuration is no text
      */
     public static Content read(byte[] archive) {
-        return new ArchiveReader(archive).content();
+        return new ArchiveReader(archive, "").content();
+    }
+
+    /** The same for a file that may also be a MySQL dump. */
+    public static Content read(byte[] file, Target target) {
+        if (!target.group().isEmpty()) {
+            ConfigRules.group(target.group());
+        }
+        if (!ZipEntries.isZip(file)) {
+            return new DumpReader(target).read(file);
+        }
+        if (!target.sourceNamespace().isEmpty()) {
+            throw RegistryException.invalid("source_namespace", target.sourceNamespace(), "none, except for a dump");
+        }
+        return new ArchiveReader(file, target.group()).content();
+    }
+
+    /** The rejection of a file. */
+    static RegistryException invalid(String problem, String expected) {
+        return RegistryException.invalidText(
+                "archive", "archive: " + Text.shown(problem) + " (expected: " + expected + ')');
     }
 
     /**

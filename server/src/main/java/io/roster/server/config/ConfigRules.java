@@ -79,6 +79,11 @@ public final class ConfigRules {
         return quota;
     }
 
+    /** Checks the name of a group. */
+    static void group(String group) {
+        name("group", group, MAX_GROUP);
+    }
+
     private static void name(String field, String text, int most) {
         if (text.length() > most) {
             throw RegistryException.invalid(field, text.length() + " characters", "at most " + most);

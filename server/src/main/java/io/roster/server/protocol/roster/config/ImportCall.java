@@ -31,11 +31,14 @@ record ImportCall(ConfigOperations configs, ConfigChecks checks, NativeDecoder d
             default -> ConfigTransfers.Existing.REFUSE;
         };
         ConfigChange change = configs.change(caller, ConfigRules.message(request.getMessage()));
-        ConfigArchive.Content content = ConfigArchive.read(request.getArchive().toByteArray());
+        ConfigArchive.Content content = ConfigArchive.read(
+                request.getArchive().toByteArray(),
+                new ConfigArchive.Target(namespace, request.getGroup(), request.getSourceNamespace()));
         ConfigTransfers.Plan plan =
                 configs.transfers().plan(caller, namespace, content.items(), existing, change, IMPORT);
         ImportConfigsResponse.Builder response = ImportConfigsResponse.newBuilder()
                 .setRefused(plan.isRefused())
+                .addAllWarnings(content.warnings())
                 .addAllWarnings(checks.namespaceWarnings(caller, namespace));
         content.leftOut().forEach(each -> response.addLeftOut(each.toString()));
         for (int i = 0; i < content.items().size(); i++) {

@@ -1,0 +1,128 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.config;
+
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.text.Text;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Reads the configurations of one namespace from a MySQL dump of Nacos's database. Used once, by one thread. */
+final class DumpReader {
+    private final ConfigArchive.Target target;
+    private final List<ConfigArchive.LeftOut> leftOut = new ArrayList<>();
+
+    DumpReader(ConfigArchive.Target target) {
+        this.target = target;
+    }
+
+    ConfigArchive.Content read(byte[] file) {
+        if (file.length > ConfigRules.MAX_CONTENT_BYTES) {
+            throw ConfigArchive.invalid("more than 10 MiB", "a dump of the table config_info alone");
+        }
+        // Among their first four bytes, UTF-16 and gzip usually have a zero.
+        if (new String(file, 0, Math.min(4, file.length), StandardCharsets.ISO_8859_1).contains("\0")) {
+            throw ConfigArchive.invalid("a binary file, or text in UTF-16", "a zip file, or a MySQL dump in UTF-8");
+        }
+        DumpRows dump = new DumpRows(file);
+        Map<String, List<Map<String, String>>> namespaces = dump.rows().stream()
+                .collect(Collectors.groupingBy(
+                        row -> value(row, "tenant_id", ServiceName.DEFAULT_NAMESPACE),
+                        TreeMap::new,
+                        Collectors.toList()));
+        String source = source(namespaces.keySet());
+        List<ConfigArchive.Item> items = items(namespaces.getOrDefault(source, List.of()));
+        if (items.isEmpty()) {
+            throw ConfigArchive.invalid("no configurations", "a zip file, or a MySQL dump with rows of config_info");
+        }
+        namespaces.remove(source);
+        namespaces.forEach(
+                (name, rows) -> leaveOut("namespace " + name, "not the source namespace; rows: " + rows.size()));
+        dump.relatedTables().forEach(table -> leaveOut("table " + table, "gray versions and tags are not imported"));
+        List<String> warnings = source.equals(target.namespace())
+                        || !target.sourceNamespace().isEmpty()
+                ? List.of()
+                : List.of("the dump's namespace " + Text.shown(source) + " is imported into " + target.namespace());
+        return new ConfigArchive.Content(items, leftOut, warnings);
+    }
+
+    private String source(Set<String> namespaces) {
+        boolean isChosen = !target.sourceNamespace().isEmpty();
+        String wanted = isChosen ? target.sourceNamespace() : target.namespace();
+        if (namespaces.isEmpty() || namespaces.contains(wanted)) {
+            return wanted;
+        }
+        if (!isChosen && namespaces.size() == 1) {
+            return namespaces.iterator().next();
+        }
+        throw ConfigArchive.invalid(
+                "the dump has no namespace " + wanted,
+                "one of these as the source namespace: " + Text.shown(String.join(", ", namespaces)));
+    }
+
+    private List<ConfigArchive.Item> items(List<Map<String, String>> rows) {
+        // Nacos 3 keeps the default namespace twice: it reads the rows of "public", and Nacos 2 those without an id.
+        Map<String, Map<String, String>> withId = new LinkedHashMap<>();
+        Map<String, Map<String, String>> withoutId = new LinkedHashMap<>();
+        for (Map<String, String> row : rows) {
+            String name = group(row) + '/' + value(row, "data_id", "");
+            if ((value(row, "tenant_id", "").isEmpty() ? withoutId : withId).put(name, row) != null) {
+                throw ConfigArchive.invalid("two rows for " + name, "the dump of one database");
+            }
+        }
+        withoutId.forEach((name, row) -> {
+            Map<String, String> preferred = withId.putIfAbsent(name, row);
+            if (preferred != null && !Objects.equals(preferred.get("content"), row.get("content"))) {
+                leaveOut(name + " without tenant_id", "differs from the imported row of public");
+            }
+        });
+        List<ConfigArchive.Item> items = new ArrayList<>();
+        withId.forEach((name, row) -> {
+            if (value(row, "content", "").isBlank()) {
+                leaveOut(name, "blank");
+            } else {
+                items.add(item(row));
+            }
+        });
+        return items;
+    }
+
+    private ConfigArchive.Item item(Map<String, String> row) {
+        String dataId = value(row, "data_id", "");
+        // Nacos's console has saved missing values as this word.
+        String type = value(row, "type", "null");
+        return new ConfigArchive.Item(
+                target.group().isEmpty() ? group(row) : target.group(),
+                dataId,
+                value(row, "content", "").getBytes(StandardCharsets.UTF_8),
+                new ConfigAttributes.Patch(
+                        type.equals("null") ? ConfigRules.typeOf(dataId) : ConfigRules.usualType(type),
+                        row.get("app_name"),
+                        null,
+                        row.get("c_desc"),
+                        row.get("c_use"),
+                        row.get("effect"),
+                        row.get("c_schema"),
+                        value(row, "encrypted_data_key", "")));
+    }
+
+    private static String group(Map<String, String> row) {
+        return value(row, "group_id", ServiceName.DEFAULT_GROUP);
+    }
+
+    private static String value(Map<String, String> row, String column, String ifEmpty) {
+        String value = row.getOrDefault(column, "");
+        return value.isEmpty() ? ifEmpty : value;
+    }
+
+    private void leaveOut(String name, String reason) {
+        leftOut.add(new ConfigArchive.LeftOut(Text.shown(name), reason));
+    }
+}
