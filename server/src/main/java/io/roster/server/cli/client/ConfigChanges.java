@@ -2,23 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.client;
 
-import com.google.protobuf.ByteString;
 import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.DeleteConfigRequest;
-import io.roster.proto.v1.ExistingConfigs;
-import io.roster.proto.v1.ImportConfigsRequest;
-import io.roster.proto.v1.ImportConfigsResponse;
 import io.roster.proto.v1.PublishConfigRequest;
 import io.roster.proto.v1.RollbackConfigRequest;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -26,7 +19,7 @@ import picocli.CommandLine.Parameters;
 final class ConfigChanges {
 
     private static final String WHY = "A change message for the history.";
-    private static final String FORCE = "Publish even if the syntax is invalid.";
+    static final String FORCE = "Publish even if the syntax is invalid or the configuration is encrypted.";
 
     private ConfigChanges() {}
 
@@ -56,13 +49,27 @@ final class ConfigChanges {
         @Option(names = "--force", description = FORCE)
         private boolean isForced;
 
+        @Option(
+                names = "--if-revision",
+                paramLabel = "NUMBER",
+                description =
+                        "Publish only if this is the current revision; 0: only if the configuration does not exist.")
+        private @Nullable Long ifRevision;
+
         @Override
         void run(Connection server, PrintWriter out) throws IOException {
-            PublishConfigRequest.Builder request = publication(revision(server))
-                    .setContent(readText(file))
-                    .setMessage(message)
-                    .setForce(isForced);
-            print(server.configs().publish((type == null ? request : request.setType(type)).build()), out);
+            if (ifRevision != null && ifRevision < 0) {
+                throw invocation.wrong("--if-revision: " + ifRevision + " (expected: 0 or a revision)");
+            }
+            PublishConfigRequest.Builder request =
+                    publication(server, isForced).setContent(readText(file)).setMessage(message);
+            if (type != null) {
+                request.setType(type);
+            }
+            if (ifRevision != null) {
+                request.setExpectedRevision(ifRevision);
+            }
+            publish(server, request.build(), out);
         }
     }
 
@@ -76,9 +83,13 @@ final class ConfigChanges {
                 description = WHY)
         private String message = "";
 
+        @Option(names = "--force", description = FORCE)
+        private boolean isForced;
+
         @Override
         void run(Connection server, PrintWriter out) throws IOException {
             long revision = revision(server);
+            PublishConfigRequest.Builder request = publication(server, isForced);
             Configuration before = revision == 0 ? Configuration.getDefaultInstance() : get(server, revision);
             Path draft = Files.writeString(
                     Files.createTempFile(
@@ -91,17 +102,16 @@ final class ConfigChanges {
                 isKept = true;
                 String content = readText(draft.toString());
                 if (content.equals(before.getContent())) {
-                    invocation.warnOfIgnored("if nothing is published", "--json", "--output", "--message");
+                    invocation.warnOfIgnored("if nothing is published", "--json", "--output", "--message", "--force");
                     out.println("Nothing has changed.");
                 } else {
-                    print(
-                            server.configs()
-                                    .publish(publication(revision)
-                                            .setContent(content)
-                                            .setEncryptedDataKey(before.getEncryptedDataKey())
-                                            .setMessage(message)
-                                            .setExpectedRevision(revision)
-                                            .build()),
+                    publish(
+                            server,
+                            request.setContent(content)
+                                    .setEncryptedDataKey(before.getEncryptedDataKey())
+                                    .setMessage(message)
+                                    .setExpectedRevision(revision)
+                                    .build(),
                             out);
                 }
                 isKept = false;
@@ -170,57 +180,6 @@ final class ConfigChanges {
                                     .build()),
                     "Deleted.",
                     out);
-        }
-    }
-
-    @Command(description = "Imports a Roster or Nacos export atomically: all configurations are published, or none.")
-    static final class Import extends ServerCommand {
-        @Parameters(paramLabel = "FILE", description = "The zip file.")
-        private String file = "";
-
-        @Mixin
-        private NamespaceOption namespace = new NamespaceOption();
-
-        @Option(
-                names = "--existing",
-                paramLabel = "RULE",
-                description = "How to handle existing configurations with different content: refuse (default), skip or "
-                        + "replace.")
-        private String existing = "refuse";
-
-        @Option(names = "--dry-run", description = "Show what would be imported, and change nothing.")
-        private boolean isDryRun;
-
-        @Option(names = "--force", description = FORCE)
-        private boolean isForced;
-
-        @Override
-        void run(Connection server, PrintWriter out) throws IOException {
-            if (!List.of("refuse", "skip", "replace").contains(existing)) {
-                throw new CommandException("--existing: " + existing + " (expected: refuse, skip or replace)");
-            }
-            ImportConfigsResponse result = server.configs()
-                    .import_(ImportConfigsRequest.newBuilder()
-                            .setNamespace(namespace.name)
-                            .setArchive(ByteString.copyFrom(ConfigCommand.read(file)))
-                            .setExisting(
-                                    ExistingConfigs.valueOf("EXISTING_CONFIGS_" + existing.toUpperCase(Locale.ROOT)))
-                            .setCheckOnly(isDryRun)
-                            .setForce(isForced)
-                            .build());
-            Table table = new Table("GROUP", "CONFIG", "EFFECT", "PROBLEM");
-            result.getConfigsList()
-                    .forEach(each -> table.row(
-                            each.getKey().getGroup(),
-                            each.getKey().getDataId(),
-                            Table.words(each.getEffect()),
-                            each.getProblem()));
-            result.getLeftOutList().forEach(each -> table.row("", "", "left out", each));
-            print(result, table, out);
-            if (result.getRefused()) {
-                throw new CommandException(
-                        "some exist already, so nothing is published; try --existing skip or --existing replace");
-            }
         }
     }
 }

@@ -6,6 +6,7 @@ import io.roster.proto.v1.ConfigHistoryRequest;
 import io.roster.proto.v1.ConfigHistoryResponse;
 import io.roster.proto.v1.ConfigKey;
 import io.roster.proto.v1.Configuration;
+import io.roster.proto.v1.ContentCheck;
 import io.roster.proto.v1.GetConfigRequest;
 import io.roster.proto.v1.PublishConfigRequest;
 import io.roster.proto.v1.PublishConfigResponse;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Parameters;
 abstract class ConfigCommand extends ServerCommand {
 
     static final int MAX_BYTES = 10 << 20;
+    static final String OLDER_CHECK = "this older server does not check a configuration of the type text by its name";
 
     @Parameters(index = "0", paramLabel = "CONFIG", description = "The name (data id) of the configuration.")
     private String name = "";
@@ -60,11 +62,28 @@ abstract class ConfigCommand extends ServerCommand {
 
     /** The revision in force; 0 if there is none. */
     final long revision(Connection server) {
+        return current(server).getRevision();
+    }
+
+    /** The version in force, without its content; empty if there is none. */
+    private Configuration current(Connection server) {
         return versions(server).stream()
                 .findFirst()
                 .filter(each -> !each.getRemoved())
-                .map(Configuration::getRevision)
-                .orElse(0L);
+                .orElse(Configuration.getDefaultInstance());
+    }
+
+    /** A request for this configuration, with the strict check. Call it before the user types the content. */
+    final PublishConfigRequest.Builder publication(Connection server, boolean isForced) {
+        Configuration current = current(server);
+        if (!isForced && !current.getEncryptedDataKey().isEmpty()) {
+            throw new CommandException(name + " is encrypted, and this command cannot encrypt"
+                    + " (expected: a client with the encryption plug-in, or --force)");
+        }
+        PublishConfigRequest.Builder request =
+                PublishConfigRequest.newBuilder().setKey(key()).setStrict(true).setForce(isForced);
+        String type = current.getRevision() == 0 ? ConfigRules.typeOf(name) : null;
+        return type == null || derivesTypes(server) ? request : request.setType(type);
     }
 
     /** A request for this configuration. A new one has the type that its name ends with. */
@@ -72,6 +91,37 @@ abstract class ConfigCommand extends ServerCommand {
         PublishConfigRequest.Builder request = PublishConfigRequest.newBuilder().setKey(key());
         String type = revision == 0 ? ConfigRules.typeOf(name) : null;
         return type == null ? request : request.setType(type);
+    }
+
+    /** An older server would store a new configuration as unchecked text. */
+    private boolean derivesTypes(Connection server) {
+        return server.configs()
+                .publish(PublishConfigRequest.newBuilder()
+                        .setKey(key())
+                        .setType("text")
+                        .setContent("?")
+                        .setCheckOnly(true)
+                        .build())
+                .hasCheck();
+    }
+
+    /** Publishes a content, and prints the result with its warnings. */
+    final void publish(Connection server, PublishConfigRequest request, PrintWriter out) {
+        PublishConfigResponse published = server.configs().publish(request);
+        if (published.hasCheck()) {
+            warn(published.getCheck());
+        } else if (!request.getForce()) {
+            invocation.warn(OLDER_CHECK);
+        }
+        print(published, out);
+    }
+
+    /** Prints the warnings of a check, and says if nothing was checked. */
+    final void warn(ContentCheck check) {
+        check.getWarningsList().forEach(invocation::warn);
+        if (check.getCheckedAs().isEmpty() && !invocation.has("--force")) {
+            invocation.warn("the syntax was not checked: the type is not yaml, json, toml, xml or properties");
+        }
     }
 
     final CommandException notFound() {
