@@ -1,0 +1,32 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.config;
+
+/**
+ * The version of a configuration that a listener has, and what it has reported about that version.
+ *
+ * @param revision 0 if it has none, or an unknown one
+ * @param error why it has rejected the version; else empty
+ */
+public record Delivery(long revision, State state, String error) {
+
+    /** How far the version has come. */
+    public enum State {
+        /** The client does not report, so nothing more will be known. */
+        DELIVERED,
+        /** The client reports, but has not yet done so for this version. */
+        PENDING,
+        APPLIED,
+        REJECTED
+    }
+
+    /** For a client that does not report. */
+    public static Delivery unreported(long revision) {
+        return new Delivery(revision, State.DELIVERED, "");
+    }
+
+    /** A client's report; without an error, it has applied the version. */
+    public static Delivery reported(long revision, String error) {
+        return new Delivery(revision, error.isEmpty() ? State.APPLIED : State.REJECTED, error);
+    }
+}
