@@ -3,31 +3,44 @@
 package io.roster.client;
 
 import io.grpc.Status;
+import io.roster.client.internal.config.ConfigCache;
 import io.roster.client.internal.config.ConfigMessages;
 import io.roster.client.internal.config.ConfigSubscriptions;
 import io.roster.client.internal.session.Calls;
 import io.roster.client.internal.session.Session;
 import io.roster.client.internal.session.UnaryCall;
 import io.roster.proto.v1.ConfigGrpc;
+import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.DeleteConfigRequest;
-import io.roster.proto.v1.GetConfigRequest;
 import io.roster.proto.v1.PublishConfigRequest;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The configurations of the server of one client. Any thread. */
 final class ClientConfigs implements Configs {
+    private static final Logger log = LoggerFactory.getLogger(ClientConfigs.class);
+
     private final Answers answers;
     private final Calls calls;
+    private final ConfigCache cache;
     private final ConfigSubscriptions subscriptions;
     private final String namespace;
     private final Map<String, String> labels;
     private final long timeoutMs;
 
-    ClientConfigs(Answers answers, Calls calls, ConfigSubscriptions subscriptions, ClientSettings settings) {
+    ClientConfigs(
+            Answers answers,
+            Calls calls,
+            ConfigCache cache,
+            ConfigSubscriptions subscriptions,
+            ClientSettings settings) {
         this.answers = answers;
         this.calls = calls;
+        this.cache = cache;
         this.subscriptions = subscriptions;
         this.namespace = settings.namespace();
         this.labels = settings.configLabels();
@@ -37,6 +50,11 @@ final class ClientConfigs implements Configs {
     @Override
     public Optional<Config> get(ConfigName name) {
         return answers.await(calls.submit(new Get(name.within(namespace))));
+    }
+
+    @Override
+    public Optional<Duration> cacheAge(ConfigName name) {
+        return cache.age(name.within(namespace));
     }
 
     @Override
@@ -74,22 +92,35 @@ final class ClientConfigs implements Configs {
 
         @Override
         protected void sendOn(Session session) {
-            GetConfigRequest request = GetConfigRequest.newBuilder()
-                    .setKey(ConfigMessages.key(name))
-                    .putAllLabels(labels)
-                    .setClientIp(session.hello().getClientIp())
-                    .build();
-            request(
-                    session,
-                    ConfigGrpc.getGetMethod(),
-                    request,
-                    found -> answer().complete(Optional.of(ConfigMessages.config(found))));
+            request(session, ConfigGrpc.getGetMethod(), ConfigMessages.get(name, labels, session), this::onReceived);
+        }
+
+        private void onReceived(Configuration version) {
+            if (answer().isDone()) {
+                return;
+            }
+            cache.onReceived(name);
+            // A subscription saves only what its listeners have applied.
+            if (!subscriptions.isSubscribed(name)) {
+                cache.save(name, version);
+            }
+            answer().complete(ConfigMessages.config(version));
+        }
+
+        @Override
+        protected void answerFromCache(Runnable then) {
+            cache.load(name, this, saved -> answer().complete(ConfigMessages.config(saved)), then);
+        }
+
+        @Override
+        protected void onDenied() {
+            cache.onDenied(name);
         }
 
         @Override
         protected void onRefusal(Status status) {
             if (status.getCode() == Status.Code.NOT_FOUND) {
-                answer().complete(Optional.empty());
+                onReceived(ConfigMessages.ABSENT);
             } else {
                 super.onRefusal(status);
             }
@@ -126,11 +157,12 @@ final class ClientConfigs implements Configs {
                 isSent = true;
                 request.setExpectedRevision(expectedRevision);
             }
-            request(
-                    session,
-                    ConfigGrpc.getPublishMethod(),
-                    request.build(),
-                    response -> answer().complete(response.getRevision()));
+            request(session, ConfigGrpc.getPublishMethod(), request.build(), response -> {
+                response.getCheck()
+                        .getWarningsList()
+                        .forEach(warning -> log.warn("{} was published with a warning: {}", name, warning));
+                answer().complete(response.getRevision());
+            });
         }
     }
 

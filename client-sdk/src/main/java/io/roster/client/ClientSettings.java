@@ -5,6 +5,7 @@ package io.roster.client;
 import io.roster.client.internal.registration.Registrations.Lifetime;
 import io.roster.client.internal.session.ClientIdentity;
 import io.roster.client.internal.session.ServerAddress;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param gracePeriodMs how long the server keeps the client's instances after its connection breaks
  * @param listenerExecutor null means a thread of the client's own
+ * @param cacheDirectory the local cache for these servers, this namespace and this user; null if there is none
  */
 record ClientSettings(
         List<ServerAddress> servers,
@@ -26,7 +28,8 @@ record ClientSettings(
         long gracePeriodMs,
         Lifetime lifetime,
         @Nullable Executor listenerExecutor,
-        ClientIdentity identity) {
+        ClientIdentity identity,
+        @Nullable Path cacheDirectory) {
     private static final int MAX_LABELS = 32;
 
     static final long DEFAULT_TIMEOUT_MS = 5_000;

@@ -7,6 +7,9 @@ import java.util.Optional;
 /**
  * Receives the changes of a configuration, on the client's listener executor, one at a time and in order. If it is slow, it
  * receives only the latest content. See {@link ServiceListener} about blocking and exceptions.
+ *
+ * <p>The client reports a content to the server as applied when all listeners have returned, and as rejected when one
+ * throws an exception. See also {@link AcknowledgingConfigListener}.
  */
 @FunctionalInterface
 public interface ConfigListener {

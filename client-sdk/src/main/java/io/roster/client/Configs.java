@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.client;
 
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -9,12 +10,20 @@ import java.util.Optional;
  * for the client's timeout, and throw {@link RosterException}.
  */
 public interface Configs {
-    /** A configuration as the server has it now; empty if there is none. */
+    /** A configuration as the server has it now; empty if there is none. See also {@link #cacheAge}. */
     Optional<Config> get(ConfigName name);
 
     /** {@link #get(ConfigName)} in the default group. */
     default Optional<Config> get(String dataId) {
         return get(ConfigName.of(dataId));
+    }
+
+    /**
+     * How long ago a configuration was saved, if the client has last taken it from the {@linkplain
+     * RosterClientBuilder#localCache local cache}; it may be stale then. Empty once a server has sent it. Does not wait.
+     */
+    default Optional<Duration> cacheAge(ConfigName name) {
+        return Optional.empty();
     }
 
     /**

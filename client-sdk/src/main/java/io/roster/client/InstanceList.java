@@ -2,10 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.client;
 
+import io.roster.client.internal.cache.Saved;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.AbstractList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.RandomAccess;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The instances of a service at one moment, sorted by ip, port and cluster. It contains unhealthy instances, but no disabled
@@ -24,11 +30,29 @@ public final class InstanceList extends AbstractList<Instance> implements Random
 
     private final List<Instance> instances;
     private final Set<Condition> conditions;
+    private final @Nullable Instant savedAt;
 
     /** Makes a list. Programs need this only in their own tests. */
     public InstanceList(List<Instance> instances, Set<Condition> conditions) {
+        this(instances, conditions, null);
+    }
+
+    private InstanceList(List<Instance> instances, Set<Condition> conditions, @Nullable Instant savedAt) {
         this.instances = List.copyOf(instances);
         this.conditions = Set.copyOf(conditions);
+        this.savedAt = savedAt;
+    }
+
+    /** This list as one from the local cache: stale, and with an age. Applications need this only in their tests. */
+    public InstanceList cachedAt(Instant time) {
+        Set<Condition> stale = new HashSet<>(conditions);
+        stale.add(Condition.STALE);
+        return new InstanceList(instances, stale, time);
+    }
+
+    /** How long ago this list was saved, if it is from the {@linkplain RosterClientBuilder#localCache local cache}. */
+    public Optional<Duration> cacheAge() {
+        return Optional.ofNullable(savedAt).map(Saved::age);
     }
 
     @Override

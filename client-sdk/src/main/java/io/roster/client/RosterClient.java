@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.client;
 
+import io.roster.client.internal.cache.LocalCache;
+import io.roster.client.internal.config.ConfigCache;
 import io.roster.client.internal.config.ConfigSubscriptions;
 import io.roster.client.internal.lookup.Balancers;
 import io.roster.client.internal.lookup.Lookups;
@@ -62,6 +64,8 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
     private final Runnable stopLoop;
     private final @Nullable ListenerThreads ownExecutor;
     private final Calls calls;
+    private final LocalCache cache;
+    private final ConfigCache configCache;
     private final Answers answers;
     private final Registrations registrations;
     private final Subscriptions subscriptions;
@@ -83,18 +87,22 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
         Executor listeners = ownExecutor == null ? Objects.requireNonNull(settings.listenerExecutor()) : ownExecutor;
         String namespace = settings.namespace();
         calls = new Calls(loop, settings.timeoutMs(), () -> serverStatus().summary());
+        cache = new LocalCache(loop, settings.cacheDirectory(), settings.app());
+        configCache = new ConfigCache(cache);
         answers = new Answers(loop, calls);
         registrations = new Registrations(loop, calls, settings.lifetime(), random);
-        subscriptions = new Subscriptions(loop, calls, listeners, random, namespace);
-        configSubscriptions = new ConfigSubscriptions(loop, calls, listeners, settings.configLabels(), random);
-        lookups = new Lookups(calls, settings.timeoutMs(), namespace);
+        subscriptions = new Subscriptions(loop, calls, cache, listeners, random, namespace);
+        configSubscriptions =
+                new ConfigSubscriptions(loop, calls, configCache, listeners, settings.configLabels(), random);
+        lookups = new Lookups(calls, cache, settings.timeoutMs(), namespace);
         Heartbeats heartbeats =
                 settings.lifetime() == Lifetime.HEARTBEATS ? new Heartbeats(loop, registrations, namespace) : null;
         connector = new Connector(
                 loop,
                 new Connector.Target(settings.servers(), channels, settings.identity(), hello(settings)),
                 random,
-                new SessionRestorer(registrations, subscriptions, configSubscriptions, calls, heartbeats));
+                new SessionRestorer(registrations, subscriptions, configSubscriptions, calls, cache, heartbeats));
+        loop.execute(calls::onLost);
         loop.execute(connector::connect);
     }
 
@@ -205,7 +213,7 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
 
     /** The configurations of the server. */
     public Configs configs() {
-        return new ClientConfigs(answers, calls, configSubscriptions, settings);
+        return new ClientConfigs(answers, calls, configCache, configSubscriptions, settings);
     }
 
     @Override
@@ -216,13 +224,14 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
     /**
      * Closes the client. The server removes its instances at once; without a connection at this moment, after the grace period;
      * instances that live by heartbeats, when these time out. Pending operations fail with {@link
-     * RosterException.Code#CLOSED}. Returns when the server has closed the stream, after a second at the latest. Calling it
-     * again has no effect.
+     * RosterException.Code#CLOSED}. Returns when the server has closed the stream, after two seconds at the
+     * latest, and the local cache is written. Calling it again has no effect.
      */
     @Override
     public void close() {
         try {
-            disconnect().get(2 * Session.LEAVE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            disconnect().get(3 * Session.LEAVE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            cache.awaitClosed();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
@@ -239,8 +248,11 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
         boolean isRunning = loop.execute(() -> {
             calls.close();
             subscriptions.close();
-            configSubscriptions.close();
-            var unused = connector.close().thenRun(() -> ended.complete(null));
+            var unused = configSubscriptions
+                    .close()
+                    .thenCompose(left -> connector.close())
+                    .thenRun(() -> ended.complete(null));
+            cache.close();
         });
         return isRunning ? ended : CompletableFuture.allOf();
     }

@@ -3,13 +3,20 @@
 package io.roster.client;
 
 import io.grpc.TlsChannelCredentials;
+import io.roster.client.internal.cache.CacheKey;
 import io.roster.client.internal.loop.ThreadEventLoop;
 import io.roster.client.internal.registration.Registrations.Lifetime;
 import io.roster.client.internal.session.ChannelFactory;
 import io.roster.client.internal.session.ClientIdentity;
 import io.roster.client.internal.session.ServerAddress;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link RosterClient}. Not thread-safe. */
@@ -31,6 +39,10 @@ public final class RosterClientBuilder {
     private @Nullable Executor listenerExecutor;
     private ClientIdentity identity = new ClientIdentity.Anonymous();
     private ChannelFactory channels = ChannelFactory.PLAINTEXT;
+    private @Nullable Path localCache;
+
+    /** Who the client's certificate says it is; empty without one. */
+    private String certificateOwner = "";
 
     RosterClientBuilder() {}
 
@@ -135,11 +147,24 @@ public final class RosterClientBuilder {
      * @throws RosterException INVALID_ARGUMENT if one of the files cannot be used
      */
     public RosterClientBuilder tls(Path certificate, Path key, Path authorities) {
-        return secured(
-                "certificate, key and authorities",
-                () -> TlsChannelCredentials.newBuilder()
-                        .trustManager(authorities.toFile())
-                        .keyManager(certificate.toFile(), key.toFile()));
+        return secured("certificate, key and authorities", () -> {
+            certificateOwner = owner(Files.readAllBytes(certificate));
+            return TlsChannelCredentials.newBuilder()
+                    .trustManager(authorities.toFile())
+                    .keyManager(certificate.toFile(), key.toFile());
+        });
+    }
+
+    /** It stays the same when the certificate is renewed. */
+    private static String owner(byte[] pem) {
+        try {
+            X509Certificate first = (X509Certificate)
+                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(pem));
+            return first.getSubjectX500Principal() + " " + first.getSubjectAlternativeNames();
+        } catch (CertificateException unusual) {
+            // gRPC also accepts a file that begins with the key.
+            return CacheKey.hash(List.of(new String(pem, StandardCharsets.ISO_8859_1)));
+        }
     }
 
     private interface Reading {
@@ -175,6 +200,18 @@ public final class RosterClientBuilder {
     }
 
     /**
+     * Saves configurations and lists in a directory, so that the application can start while no server responds. After
+     * the {@link #timeout}, reads and subscriptions then get the saved values; see {@link Configs#cacheAge} and {@link
+     * InstanceList#cacheAge}. Canary versions and rejected contents are not saved, and values are deleted when a server
+     * denies access to them. Clients may share the directory. If it cannot be written, the client logs a warning.
+     * Default: no local cache.
+     */
+    public RosterClientBuilder localCache(Path directory) {
+        localCache = directory;
+        return this;
+    }
+
+    /**
      * Makes the client. It connects in the background.
      *
      * @throws RosterException INVALID_ARGUMENT without a server or with a value out of range
@@ -186,6 +223,26 @@ public final class RosterClientBuilder {
 
     ClientSettings settings() {
         return new ClientSettings(
-                servers, app, namespace, labels, timeoutMs, gracePeriodMs, lifetime, listenerExecutor, identity);
+                servers,
+                app,
+                namespace,
+                labels,
+                timeoutMs,
+                gracePeriodMs,
+                lifetime,
+                listenerExecutor,
+                identity,
+                localCache == null ? null : localCache.resolve(cacheName()));
+    }
+
+    private String cacheName() {
+        String user = identity instanceof ClientIdentity.Password login ? login.user() : "";
+        String token = identity instanceof ClientIdentity.Token fixed ? fixed.secret() : "";
+        String addresses = servers.stream()
+                .map(ServerAddress::toString)
+                .sorted()
+                .distinct()
+                .collect(Collectors.joining(","));
+        return CacheKey.hash(List.of(addresses, namespace, user, token, certificateOwner));
     }
 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.client;
 
+import io.roster.client.internal.cache.LocalCache;
 import io.roster.client.internal.config.ConfigSubscriptions;
 import io.roster.client.internal.registration.Heartbeats;
 import io.roster.client.internal.registration.Registrations;
@@ -22,12 +23,14 @@ record SessionRestorer(
         Subscriptions subscriptions,
         ConfigSubscriptions configs,
         Calls calls,
+        LocalCache cache,
         @Nullable Heartbeats heartbeats)
         implements SessionListener {
 
     /** Registrations come first, because other programs wait for them; calls come last, because they depend on both. */
     @Override
     public void onReady(Session session) {
+        cache.onAccepted();
         registrations.restore(session);
         subscriptions.resume(session);
         configs.resume(session);
@@ -46,6 +49,13 @@ record SessionRestorer(
         if (heartbeats != null) {
             heartbeats.onLost();
         }
+    }
+
+    @Override
+    public void onDenied() {
+        cache.onDenied();
+        subscriptions.onDenied();
+        configs.onDenied();
     }
 
     @Override

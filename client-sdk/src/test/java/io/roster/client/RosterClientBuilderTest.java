@@ -30,7 +30,8 @@ final class RosterClientBuilderTest {
                         5_000,
                         Lifetime.CONNECTION,
                         null,
-                        new ClientIdentity.Anonymous()));
+                        new ClientIdentity.Anonymous(),
+                        null));
     }
 
     @Test
@@ -59,7 +60,8 @@ final class RosterClientBuilderTest {
                         750,
                         Lifetime.HEARTBEATS,
                         executor,
-                        new ClientIdentity.Password("deployer", "hunter2")));
+                        new ClientIdentity.Password("deployer", "hunter2"),
+                        null));
         assertThat(settings.toString()).contains("deployer").doesNotContain("hunter2");
     }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.client.internal.config;
 
+import io.roster.client.AcknowledgingConfigListener;
 import io.roster.client.Config;
 import io.roster.client.ConfigListener;
 import io.roster.client.ConfigName;
@@ -9,32 +10,81 @@ import io.roster.client.internal.loop.EventLoop;
 import io.roster.client.internal.subscription.Mailbox;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
-/** Delivers the contents of a configuration to one listener. */
+/** Delivers the contents of a configuration to one listener, and keeps what it says about the last one. */
 final class ConfigMailbox extends Mailbox<Optional<Config>> {
+    /** The message of an exception may quote a whole content. */
+    private static final int MAX_REASON_CHARS = 1_000;
+
     private final ConfigListener listener;
-    /** Whether there was an event. Only {@link #deliver} uses it, like {@link #delivered}. */
-    private boolean hasDelivered;
+    private final Runnable onOutcome;
 
-    private Optional<String> delivered = Optional.empty();
+    /** Written by {@link #deliver}. */
+    private volatile @Nullable Delivery last;
 
-    ConfigMailbox(ConfigName name, ConfigListener listener, Executor executor, EventLoop loop) {
+    /**
+     * @param onOutcome runs on the loop when the listener has applied or rejected a content
+     */
+    ConfigMailbox(ConfigName name, ConfigListener listener, Executor executor, EventLoop loop, Runnable onOutcome) {
         super(name, listener, executor, loop);
         this.listener = listener;
+        this.onOutcome = () -> loop.execute(onOutcome);
     }
 
     ConfigListener listener() {
         return listener;
     }
 
+    /** Why the listener has rejected a content; empty if it has applied it, null if it has done neither yet. */
+    @Nullable
+    String error(Optional<Config> config) {
+        Delivery delivery = last;
+        return delivery != null && delivery.content.equals(config.map(Config::content)) ? delivery.error : null;
+    }
+
     /** The same content may have been published again. */
     @Override
     protected void deliver(Optional<Config> config) {
-        Optional<String> content = config.map(Config::content);
-        if (!hasDelivered || !delivered.equals(content)) {
-            hasDelivered = true;
-            delivered = content;
-            listener.onChange(config);
+        Delivery before = last;
+        Delivery delivery = new Delivery(config.map(Config::content));
+        if (before != null && before.content.equals(delivery.content)) {
+            return;
+        }
+        last = delivery;
+        try {
+            if (listener instanceof AcknowledgingConfigListener acknowledging) {
+                acknowledging.onChange(config, delivery);
+            } else {
+                listener.onChange(config);
+                delivery.applied();
+            }
+        } catch (Throwable failure) {
+            delivery.rejected(failure.toString());
+            throw failure;
+        }
+    }
+
+    private final class Delivery implements AcknowledgingConfigListener.Acknowledgement {
+        private final Optional<String> content;
+        private volatile @Nullable String error;
+
+        Delivery(Optional<String> content) {
+            this.content = content;
+        }
+
+        @Override
+        public void applied() {
+            error = "";
+            onOutcome.run();
+        }
+
+        @Override
+        public void rejected(String reason) {
+            error = reason.isBlank()
+                    ? "no reason given"
+                    : reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARS));
+            onOutcome.run();
         }
     }
 }

@@ -4,11 +4,19 @@ package io.roster.client.internal.config;
 
 import io.roster.client.Config;
 import io.roster.client.ConfigName;
+import io.roster.client.internal.session.Session;
 import io.roster.proto.v1.ConfigKey;
 import io.roster.proto.v1.Configuration;
+import io.roster.proto.v1.GetConfigRequest;
+import java.util.Map;
+import java.util.Optional;
 
 /** Converts between configurations and their messages. Any thread. */
 public final class ConfigMessages {
+    /** Stands for a configuration that does not exist. */
+    public static final Configuration ABSENT =
+            Configuration.newBuilder().setRemoved(true).build();
+
     private ConfigMessages() {}
 
     /**
@@ -24,14 +32,27 @@ public final class ConfigMessages {
                 .build();
     }
 
-    /** A configuration with its content. */
-    public static Config config(Configuration message) {
+    /** A read that names the client as its watches do, so that both get the same version. */
+    public static GetConfigRequest get(ConfigName name, Map<String, String> labels, Session session) {
+        return GetConfigRequest.newBuilder()
+                .setKey(key(name))
+                .putAllLabels(labels)
+                .setClientIp(session.hello().getClientIp())
+                .setProcess(session.hello().getProcess())
+                .build();
+    }
+
+    /** A configuration with its content; empty if it does not exist. */
+    public static Optional<Config> config(Configuration message) {
+        if (message.getRemoved()) {
+            return Optional.empty();
+        }
         ConfigKey key = message.getKey();
-        return new Config(
+        return Optional.of(new Config(
                 new ConfigName(key.getNamespace(), key.getGroup(), key.getDataId()),
                 message.getContent(),
                 message.getRevision(),
                 message.getMd5(),
-                message.getType());
+                message.getType()));
     }
 }

@@ -9,18 +9,19 @@ import io.roster.client.ConfigName;
 import io.roster.client.RosterException;
 import io.roster.client.internal.loop.Backoff;
 import io.roster.client.internal.loop.EventLoop;
+import io.roster.client.internal.session.ProtoMapper;
 import io.roster.client.internal.session.Session;
 import io.roster.client.internal.session.UnaryCall;
 import io.roster.proto.v1.ConfigEvent;
 import io.roster.proto.v1.ConfigGrpc;
 import io.roster.proto.v1.ConfigSelector;
 import io.roster.proto.v1.Configuration;
-import io.roster.proto.v1.GetConfigRequest;
 import io.roster.proto.v1.WatchConfigsRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,13 +41,26 @@ final class ConfigSubscription {
     private final ConfigName name;
     private final Map<String, String> labels;
     private final Backoff backoff;
+    private final ConfigCache cache;
     private final List<ConfigMailbox> mailboxes = new ArrayList<>();
     private final List<Consumer<@Nullable RosterException>> waiting = new ArrayList<>();
 
-    private boolean isKnown;
+    /** The latest version; null before it is known. */
+    private @Nullable Configuration latest;
 
-    /** The latest content; empty if there is none, or before it is known. */
-    private Optional<Config> latest = Optional.empty();
+    private boolean isFromCache;
+
+    /** Whether a server has denied access, and none has sent an event since. */
+    private boolean isDenied;
+
+    /** Counts the versions in events, so that a late response does not replace a newer version. */
+    private int versions;
+
+    /** Whether the content of the last event is being requested. */
+    private boolean isFetching;
+
+    /** Those of the present stream, from its first event on. */
+    private @Nullable WatchReports reports;
 
     /** The client has all changes until this revision. */
     private long revision;
@@ -58,11 +72,13 @@ final class ConfigSubscription {
     private int attempt;
     private EventLoop.@Nullable Timer retry;
 
-    ConfigSubscription(EventLoop loop, ConfigName name, Map<String, String> labels, Backoff backoff) {
+    ConfigSubscription(
+            EventLoop loop, ConfigName name, Map<String, String> labels, Backoff backoff, ConfigCache cache) {
         this.loop = loop;
         this.name = name;
         this.labels = labels;
         this.backoff = backoff;
+        this.cache = cache;
     }
 
     /** Adds a listener; returns false if there is an equal one. */
@@ -71,8 +87,8 @@ final class ConfigSubscription {
             return false;
         }
         mailboxes.add(mailbox);
-        if (isKnown) {
-            mailbox.put(latest);
+        if (latest != null) {
+            mailbox.put(ConfigMessages.config(latest));
         }
         return true;
     }
@@ -85,6 +101,7 @@ final class ConfigSubscription {
             }
             return isFound;
         });
+        onOutcome();
     }
 
     boolean hasListeners() {
@@ -93,7 +110,7 @@ final class ConfigSubscription {
 
     /** Calls a function when the first content is known, with null, or when the server refuses the subscription. */
     void whenKnown(Consumer<@Nullable RosterException> done) {
-        if (isKnown) {
+        if (latest != null) {
             done.accept(null);
         } else {
             waiting.add(done);
@@ -104,12 +121,14 @@ final class ConfigSubscription {
     void open(Session session) {
         endStream();
         int opened = number;
+        WatchReports next = new WatchReports(loop, session, name, backoff);
         WatchConfigsRequest request = WatchConfigsRequest.newBuilder()
                 .addSelectors(ConfigSelector.newBuilder()
                         .setNamespace(String.valueOf(name.namespace()))
                         .setGroup(name.group())
                         .setDataId(name.dataId()))
                 .setAfterRevision(revision)
+                .setWatchId(next.watchId())
                 .setProcess(session.hello().getProcess())
                 .putAllLabels(labels)
                 .setClientIp(session.hello().getClientIp())
@@ -119,6 +138,7 @@ final class ConfigSubscription {
                 request,
                 event -> {
                     if (opened == number) {
+                        reports = next;
                         onEvent(session, event);
                     }
                 },
@@ -131,37 +151,37 @@ final class ConfigSubscription {
 
     private void onEvent(Session session, ConfigEvent event) {
         attempt = 0;
+        isDenied = false;
         Configuration config = event.getConfig();
-        if (!event.hasConfig()) {
-            if (!isKnown) {
-                publish(Optional.empty());
+        if (event.hasConfig()) {
+            versions++;
+            isFetching = !config.getRemoved() && !config.hasContent();
+            if (isFetching) {
+                get(session);
+            } else {
+                onReceived(config);
             }
-        } else if (config.getRemoved()) {
-            publish(Optional.empty());
-        } else if (config.hasContent()) {
-            publish(Optional.of(ConfigMessages.config(config)));
-        } else {
-            get(session);
-            return;
+        } else if (!isFetching) {
+            onReceived(latest == null || isFromCache ? ConfigMessages.ABSENT : latest);
         }
-        revision = Math.max(revision, event.getRevision());
+        if (!isFetching) {
+            revision = Math.max(revision, event.getRevision());
+        }
     }
 
     /** Requests a content that is too long for an event. */
     private void get(Session session) {
         int opened = number;
+        int version = versions;
         session.call(
                 ConfigGrpc.getGetMethod(),
-                GetConfigRequest.newBuilder()
-                        .setKey(ConfigMessages.key(name))
-                        .putAllLabels(labels)
-                        .setClientIp(session.hello().getClientIp())
-                        .build(),
+                ConfigMessages.get(name, labels, session),
                 GET_TIMEOUT_MS,
                 found -> {
-                    if (opened == number) {
+                    if (opened == number && version == versions) {
+                        isFetching = false;
                         revision = Math.max(revision, found.getRevision());
-                        publish(Optional.of(ConfigMessages.config(found)));
+                        onReceived(found);
                     }
                 },
                 status -> {
@@ -172,11 +192,71 @@ final class ConfigSubscription {
                 });
     }
 
-    private void publish(Optional<Config> config) {
-        isKnown = true;
-        latest = config;
+    private void onReceived(Configuration version) {
+        isFromCache = false;
+        cache.onReceived(name);
+        publish(version);
+        // Listeners are not called for a content that they have, so their last outcome holds for this version, too.
+        onOutcome();
+    }
+
+    /** Uses a version from the local cache until a server responds. */
+    void restore(Configuration saved) {
+        isFromCache = true;
+        publish(saved);
+    }
+
+    private void publish(Configuration version) {
+        latest = version;
+        Optional<Config> config = ConfigMessages.config(version);
         mailboxes.forEach(mailbox -> mailbox.put(config));
         endWaiting(null);
+    }
+
+    /** Reports the latest version once a listener has rejected it, or all have applied it; then it is also saved. */
+    void onOutcome() {
+        Configuration version = latest;
+        if (version == null || isFromCache || isDenied) {
+            return;
+        }
+        if (version.getRemoved()) {
+            cache.save(name, version);
+            return;
+        }
+        String error = error(ConfigMessages.config(version));
+        if (error == null) {
+            return;
+        }
+        if (error.isEmpty()) {
+            cache.save(name, version);
+        } else {
+            cache.onRejected(name, version);
+        }
+        if (reports != null) {
+            reports.report(version.getRevision(), error);
+        }
+    }
+
+    /** {@link ConfigMailbox#error} for all listeners together. */
+    private @Nullable String error(Optional<Config> config) {
+        boolean isApplied = hasListeners();
+        for (ConfigMailbox mailbox : mailboxes) {
+            String error = mailbox.error(config);
+            if (error == null) {
+                isApplied = false;
+            } else if (!error.isEmpty()) {
+                return error;
+            }
+        }
+        return isApplied ? "" : null;
+    }
+
+    /** A server has denied access: no further listener gets the version from the local cache. */
+    void onDenied() {
+        isDenied = true;
+        if (isFromCache) {
+            latest = null;
+        }
     }
 
     private void endWaiting(@Nullable RosterException refusal) {
@@ -187,6 +267,10 @@ final class ConfigSubscription {
 
     private void onEnd(Session session, Status status) {
         endStream();
+        if (ProtoMapper.isDenial(status.getCode().name())) {
+            cache.onDenied(name);
+            onDenied();
+        }
         if (!UnaryCall.isTemporary(status)) {
             RosterException refusal = UnaryCall.exception("subscribe to the configuration " + name, status);
             log.warn("{}; trying again", refusal.getMessage());
@@ -204,6 +288,11 @@ final class ConfigSubscription {
 
     private void endStream() {
         number++;
+        isFetching = false;
+        if (reports != null) {
+            reports.end();
+            reports = null;
+        }
         if (retry != null) {
             retry.cancel();
             retry = null;
@@ -214,10 +303,14 @@ final class ConfigSubscription {
         }
     }
 
-    /** Ends the subscription; its listeners receive no more events. */
-    void close() {
-        endStream();
+    /**
+     * Ends the subscription; its listeners receive no more events. The stream ends, and the future completes, when the
+     * server knows that this is no crash.
+     */
+    CompletableFuture<Void> close() {
+        number++;
         mailboxes.forEach(ConfigMailbox::close);
         mailboxes.clear();
+        return (reports == null ? CompletableFuture.allOf() : reports.leave()).thenRun(this::endStream);
     }
 }

@@ -13,6 +13,7 @@ import io.roster.client.internal.session.Session;
 import io.roster.proto.v1.Reply;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -24,20 +25,30 @@ public final class ConfigSubscriptions {
 
     private final EventLoop loop;
     private final Calls calls;
+    private final ConfigCache cache;
     private final Executor listeners;
     private final Map<String, String> labels;
     private final Backoff backoff;
     private final Map<ConfigName, ConfigSubscription> all = new LinkedHashMap<>();
     private @Nullable Session session;
 
+    /** Completes when the streams of all ended subscriptions have ended. */
+    private CompletableFuture<Void> left = CompletableFuture.allOf();
+
     /**
      * @param listeners runs the listeners
      * @param labels those of the client: some contents are for clients with one of them only
      */
     public ConfigSubscriptions(
-            EventLoop loop, Calls calls, Executor listeners, Map<String, String> labels, RandomGenerator random) {
+            EventLoop loop,
+            Calls calls,
+            ConfigCache cache,
+            Executor listeners,
+            Map<String, String> labels,
+            RandomGenerator random) {
         this.loop = loop;
         this.calls = calls;
+        this.cache = cache;
         this.listeners = listeners;
         this.labels = labels;
         this.backoff = new Backoff(FIRST_RETRY_MS, LAST_RETRY_MS, random);
@@ -56,6 +67,10 @@ public final class ConfigSubscriptions {
                 answer().complete(null);
             }
         });
+    }
+
+    public boolean isSubscribed(ConfigName name) {
+        return all.containsKey(name);
     }
 
     /** A call that needs no request of its own. */
@@ -88,14 +103,24 @@ public final class ConfigSubscriptions {
         protected void begin() {
             ConfigSubscription present = all.get(name);
             ConfigSubscription subscription =
-                    present == null ? new ConfigSubscription(loop, name, labels, backoff) : present;
-            isAdded = subscription.add(new ConfigMailbox(name, listener, listeners, loop));
+                    present == null ? new ConfigSubscription(loop, name, labels, backoff, cache) : present;
+            isAdded = subscription.add(new ConfigMailbox(name, listener, listeners, loop, subscription::onOutcome));
             subscription.whenKnown(this::onKnown);
             if (present == null) {
                 all.put(name, subscription);
                 if (session != null) {
                     subscription.open(session);
                 }
+            }
+        }
+
+        @Override
+        protected void answerFromCache(Runnable then) {
+            ConfigSubscription subscription = all.get(name);
+            if (subscription == null) {
+                then.run();
+            } else {
+                cache.load(name, this, subscription::restore, then);
             }
         }
 
@@ -121,7 +146,7 @@ public final class ConfigSubscriptions {
         if (subscription != null) {
             subscription.remove(listener);
             if (!subscription.hasListeners()) {
-                subscription.close();
+                end(subscription);
                 all.remove(name);
             }
         }
@@ -139,9 +164,19 @@ public final class ConfigSubscriptions {
         all.values().forEach(ConfigSubscription::onLost);
     }
 
-    /** Ends all subscriptions. */
-    public void close() {
-        all.values().forEach(ConfigSubscription::close);
+    /** A server has denied the client access. */
+    public void onDenied() {
+        all.values().forEach(ConfigSubscription::onDenied);
+    }
+
+    /** Ends all subscriptions. Completes when their streams have ended. */
+    public CompletableFuture<Void> close() {
+        all.values().forEach(this::end);
         all.clear();
+        return left;
+    }
+
+    private void end(ConfigSubscription subscription) {
+        left = CompletableFuture.allOf(left, subscription.close());
     }
 }

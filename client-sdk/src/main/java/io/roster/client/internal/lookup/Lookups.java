@@ -6,6 +6,9 @@ import io.roster.client.InstanceList;
 import io.roster.client.RosterException;
 import io.roster.client.ServiceName;
 import io.roster.client.ServicePage;
+import io.roster.client.View;
+import io.roster.client.internal.cache.CacheKey;
+import io.roster.client.internal.cache.LocalCache;
 import io.roster.client.internal.session.Call;
 import io.roster.client.internal.session.Calls;
 import io.roster.client.internal.session.ProtoMapper;
@@ -31,14 +34,16 @@ public final class Lookups {
     private static final int MAX_SERVICES = 1_000_000;
 
     private final Calls calls;
+    private final LocalCache cache;
     private final long timeoutMs;
     private final String namespace;
 
     /**
      * @param namespace the namespace whose services are listed
      */
-    public Lookups(Calls calls, long timeoutMs, String namespace) {
+    public Lookups(Calls calls, LocalCache cache, long timeoutMs, String namespace) {
         this.calls = calls;
+        this.cache = cache;
         this.timeoutMs = timeoutMs;
         this.namespace = namespace;
     }
@@ -60,12 +65,14 @@ public final class Lookups {
                 .thenApply(ServicePage::services);
     }
 
-    private static final class InstanceQuery extends Call<InstanceList> {
+    private final class InstanceQuery extends Call<InstanceList> {
         private final ServiceName service;
+        private final CacheKey<Snapshot> cacheKey;
 
         InstanceQuery(ServiceName service) {
             super("getAllInstances " + service);
             this.service = service;
+            this.cacheKey = CacheKey.instances(service, View.ALL);
         }
 
         @Override
@@ -75,7 +82,7 @@ public final class Lookups {
         }
 
         private void onPart(SnapshotParts parts, Reply reply) {
-            if (answer().isDone()) {
+            if (answer().isDone() && isSuccess(reply)) {
                 return;
             }
             try {
@@ -108,7 +115,25 @@ public final class Lookups {
 
         @Override
         protected InstanceList accepted(Reply reply) {
-            Snapshot snapshot = reply.getSnapshot();
+            cache.save(cacheKey, reply::getSnapshot);
+            return instances(reply.getSnapshot());
+        }
+
+        @Override
+        protected void answerFromCache(Runnable then) {
+            cache.load(
+                    cacheKey,
+                    this,
+                    saved -> answer().complete(instances(saved.value()).cachedAt(saved.at())),
+                    then);
+        }
+
+        @Override
+        protected void onDenied() {
+            cache.onDenied(cacheKey);
+        }
+
+        private static InstanceList instances(Snapshot snapshot) {
             return new InstanceList(
                     snapshot.getInstancesList().stream()
                             .map(ProtoMapper::instance)
@@ -137,6 +162,40 @@ public final class Lookups {
             request(session, firstToken, new ArrayList<>());
         }
 
+        @Override
+        protected void answerFromCache(Runnable then) {
+            if (wantsAll()) {
+                cache.load(
+                        CacheKey.services(prefix),
+                        this,
+                        saved -> answer().complete(new ServicePage(names(saved.value()), null)),
+                        then);
+            } else {
+                then.run();
+            }
+        }
+
+        @Override
+        protected void onDenied() {
+            cache.onDenied(CacheKey.services(prefix));
+        }
+
+        private boolean wantsAll() {
+            return enough > pageSize;
+        }
+
+        private List<ServiceName> names(ListServicesResponse page) {
+            return page.getServicesList().stream()
+                    .map(service -> ProtoMapper.service(service.getService(), namespace))
+                    .toList();
+        }
+
+        private static ListServicesResponse toCache(List<ServiceName> names) {
+            ListServicesResponse.Builder all = ListServicesResponse.newBuilder();
+            names.forEach(name -> all.addServicesBuilder().setService(ProtoMapper.ref(name)));
+            return all.build();
+        }
+
         private void request(Session session, String token, List<ServiceName> found) {
             ListServicesRequest request = ListServicesRequest.newBuilder()
                     .setNamespace(namespace)
@@ -148,9 +207,12 @@ public final class Lookups {
         }
 
         private void onPage(Session session, ListServicesResponse page, List<ServiceName> found) {
-            page.getServicesList().forEach(service -> found.add(ProtoMapper.service(service.getService(), namespace)));
+            found.addAll(names(page));
             String next = page.getNextPageToken();
             if (next.isEmpty() || found.size() >= enough) {
+                if (wantsAll()) {
+                    cache.save(CacheKey.services(prefix), () -> toCache(found));
+                }
                 answer().complete(new ServicePage(found, next.isEmpty() ? null : next));
             } else if (!answer().isDone()) {
                 request(session, next, found);

@@ -51,6 +51,18 @@ public abstract class Call<T> {
         return "";
     }
 
+    /**
+     * No server responds. Completes the call from the local cache, if that has its result.
+     *
+     * @param then must be called afterwards on the loop, also without a result
+     */
+    protected void answerFromCache(Runnable then) {
+        then.run();
+    }
+
+    /** The server has denied access. It is also called if the call has ended before. */
+    protected void onDenied() {}
+
     /** Whether the server's state is as the caller wants it after this reply. */
     protected boolean isSuccess(Reply reply) {
         return reply.getCode() == Reply.Code.CODE_OK;
@@ -95,6 +107,9 @@ public abstract class Call<T> {
     }
 
     protected final void fail(RosterException failure) {
+        if (ProtoMapper.isDenial(failure.code().name())) {
+            onDenied();
+        }
         if (!answer.isDone()) {
             undo();
             answer.completeExceptionally(failure);

@@ -19,6 +19,9 @@ public final class Calls {
     /** Limits the memory of calls while the server does not answer. */
     public static final int MAX_PENDING = 10_000;
 
+    /** How long a call that has timed out waits for the disk. */
+    private static final long CACHE_TIMEOUT_MS = 5_000;
+
     private final EventLoop loop;
     private final long timeoutMs;
     private final Supplier<String> connectionState;
@@ -28,6 +31,11 @@ public final class Calls {
     private final Set<Call<?>> pending = new LinkedHashSet<>();
     private @Nullable Session session;
     private boolean isClosed;
+
+    /** Whether there was no session for a whole timeout. Then calls do not wait before they use the local cache. */
+    private boolean isOffline;
+
+    private EventLoop.@Nullable Timer offlineTimer;
 
     /**
      * @param connectionState the state of the connection for timeout messages; any thread
@@ -64,17 +72,33 @@ public final class Calls {
     /** Fails all pending calls and those submitted from now on. */
     public void close() {
         isClosed = true;
+        cancelOfflineTimer();
         List.copyOf(pending).forEach(call -> call.fail(closed(call)));
     }
 
     /** Sends all pending calls on a new session. */
     public void resend(Session ready) {
         session = ready;
+        isOffline = false;
+        cancelOfflineTimer();
         List.copyOf(pending).forEach(call -> call.sendOn(ready));
     }
 
+    /** There is no session, or none yet. */
     public void onLost() {
         session = null;
+        if (!isClosed) {
+            offlineTimer = loop.schedule(timeoutMs, () -> {
+                isOffline = true;
+                List.copyOf(pending).forEach(call -> call.answerFromCache(() -> {}));
+            });
+        }
+    }
+
+    private void cancelOfflineTimer() {
+        if (offlineTimer != null) {
+            offlineTimer.cancel();
+        }
     }
 
     private void start(Call<?> call) {
@@ -94,6 +118,8 @@ public final class Calls {
             call.begin();
             if (session != null && !call.answer().isDone()) {
                 call.sendOn(session);
+            } else if (isOffline && !call.answer().isDone()) {
+                call.answerFromCache(() -> {});
             }
         } catch (RuntimeException e) {
             call.fail(new RosterException(RosterException.Code.INTERNAL, call.operation() + ": " + e, null, e));
@@ -101,6 +127,16 @@ public final class Calls {
     }
 
     private void timeOut(Call<?> call) {
+        if (!call.answer().isDone()) {
+            EventLoop.Timer slowDisk = loop.schedule(CACHE_TIMEOUT_MS, () -> failUnanswered(call));
+            call.answerFromCache(() -> {
+                slowDisk.cancel();
+                failUnanswered(call);
+            });
+        }
+    }
+
+    private void failUnanswered(Call<?> call) {
         if (!call.answer().isDone()) {
             call.fail(new RosterException(
                     RosterException.Code.TIMEOUT,

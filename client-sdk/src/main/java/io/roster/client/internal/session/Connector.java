@@ -216,6 +216,11 @@ public final class Connector implements Session.Owner {
         retry = loop.schedule(leaveDelayMs(goAway), this::connect);
     }
 
+    @Override
+    public void onDenied() {
+        listener.onDenied();
+    }
+
     /** The former session must not keep the instances registered. */
     @Override
     public void onDeregister(Deregister instances) {

@@ -28,11 +28,13 @@ final class Login {
     private final EventLoop loop;
     private final Channel channel;
     private final ClientIdentity identity;
+    private final Runnable onDenied;
     private final TokenCredentials credentials = new TokenCredentials();
     private EventLoop.@Nullable Timer renewal;
     private boolean isClosed;
 
-    Login(EventLoop loop, Channel channel, ClientIdentity identity) {
+    Login(EventLoop loop, Channel channel, ClientIdentity identity, Runnable onDenied) {
+        this.onDenied = onDenied;
         this.loop = loop;
         this.channel = channel;
         this.identity = identity;
@@ -82,6 +84,9 @@ final class Login {
 
                     @Override
                     public void onError(Throwable failure) {
+                        if (ProtoMapper.isDenial(failure)) {
+                            unlessClosed(onDenied);
+                        }
                         boolean isRefused = Status.fromThrowable(failure).getCode() != Status.Code.UNAVAILABLE;
                         unlessClosed(() -> onFailure.accept("login of " + password
                                 + (isRefused ? " refused: " : " failed: ") + ConnectionError.text(failure)));

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.client.internal.session;
 
+import io.grpc.Status;
 import io.roster.client.Instance;
 import io.roster.client.InstanceList;
 import io.roster.client.RosterException;
@@ -151,6 +152,19 @@ public final class ProtoMapper {
             }
         }
         return RosterException.Code.INTERNAL;
+    }
+
+    /** Whether the name of a status code says that the server has denied access. */
+    public static boolean isDenial(String code) {
+        return code.equals("UNAUTHENTICATED") || code.equals("PERMISSION_DENIED");
+    }
+
+    public static boolean isDenial(Reply reply) {
+        return isDenial(codeName(reply));
+    }
+
+    static boolean isDenial(Throwable failure) {
+        return isDenial(Status.fromThrowable(failure).getCode().name());
     }
 
     /** A reply's code and message, for logs. */

@@ -67,6 +67,9 @@ public final class Session {
 
         void onGoAway(Session session, GoAway goAway);
 
+        /** A server has rejected the credentials, or has ended a session for a missing permission. */
+        void onDenied();
+
         /** The session is about to deregister ephemeral instances. */
         void onDeregister(Deregister instances);
 
@@ -111,9 +114,9 @@ public final class Session {
         this.address = address;
         this.channel = channel;
         this.owner = owner;
-        login = new Login(loop, channel, identity);
+        login = new Login(loop, channel, identity, owner::onDenied);
         server = RegistryGrpc.newStub(channel).withCallCredentials(login.credentials());
-        stream = new SessionStream(loop, this::onMessage, this::end);
+        stream = new SessionStream(loop, this::onMessage, this::end, owner::onDenied);
     }
 
     /**
@@ -300,6 +303,9 @@ public final class Session {
     }
 
     private void onHelloReply(Reply reply) {
+        if (ProtoMapper.isDenial(reply)) {
+            owner.onDenied();
+        }
         if (reply.getCode() != Reply.Code.CODE_OK || welcome == null) {
             end("handshake refused: " + ProtoMapper.text(reply), reply.getRetryAfterMs());
             return;

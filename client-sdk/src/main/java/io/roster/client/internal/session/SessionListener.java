@@ -12,6 +12,9 @@ public interface SessionListener {
     /** There is no session until the next {@link #onReady}. */
     void onLost();
 
+    /** A server has rejected the credentials, or has ended a session for a missing permission. */
+    void onDenied();
+
     /** The server has sent a snapshot or a diff of a subscribed service. */
     void onPush(ServerMessage push);
 }

@@ -38,12 +38,14 @@ final class SessionStream implements ClientResponseObserver<ClientMessage, Serve
     private final EventLoop loop;
     private final Consumer<ServerMessage> onMessage;
     private final OnEnd onEnd;
+    private final Runnable onDenied;
     private @Nullable ClientCallStreamObserver<ClientMessage> requests;
 
-    SessionStream(EventLoop loop, Consumer<ServerMessage> onMessage, OnEnd onEnd) {
+    SessionStream(EventLoop loop, Consumer<ServerMessage> onMessage, OnEnd onEnd, Runnable onDenied) {
         this.loop = loop;
         this.onMessage = onMessage;
         this.onEnd = onEnd;
+        this.onDenied = onDenied;
     }
 
     void open(RegistryGrpc.RegistryStub server) {
@@ -82,6 +84,9 @@ final class SessionStream implements ClientResponseObserver<ClientMessage, Serve
 
     @Override
     public void onError(Throwable failure) {
+        if (ProtoMapper.isDenial(failure)) {
+            loop.execute(onDenied);
+        }
         long retryAfterMs = retryAfterMs(Status.trailersFromThrowable(failure));
         loop.execute(() -> onEnd.ended(ConnectionError.text(failure), retryAfterMs));
     }

@@ -19,7 +19,9 @@ final class ListComparison {
 
     /** Whether two lists have the same instances and conditions. */
     static boolean areEqual(InstanceList a, InstanceList b) {
-        return a.conditions().equals(b.conditions()) && a.equals(b);
+        return a.conditions().equals(b.conditions())
+                && a.cacheAge().isPresent() == b.cacheAge().isPresent()
+                && a.equals(b);
     }
 
     /**

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * instances of the list before that the new server does not have yet are kept beside its own. Loop only.
  */
 final class ServiceView {
+    /** No server has this epoch, so it treats a list from the local cache like one from before its restart. */
+    private static final long CACHE_EPOCH = 1;
+
     private final View view;
     /** The instances that the server of this epoch had at this revision; the digest is theirs. */
     private Map<InstanceKey, Instance> current = new TreeMap<>();
@@ -40,6 +43,21 @@ final class ServiceView {
 
     ServiceView(View view) {
         this.view = view;
+    }
+
+    /** A list in the form of the local cache. Any thread. */
+    static Snapshot toCache(InstanceList list) {
+        return Snapshot.newBuilder()
+                .addAllInstances(list.stream().map(ProtoMapper::message).toList())
+                .setDigest(list.stream().mapToLong(Digest::of).sum())
+                .setProtected(list.isProtected())
+                .setSelfPreservation(list.isSelfPreserving())
+                .build();
+    }
+
+    /** Starts with a list from the local cache; returns like {@link #apply(Snapshot)}. */
+    boolean restore(Snapshot saved) {
+        return apply(saved.toBuilder().setEpoch(CACHE_EPOCH).build());
     }
 
     /** Whether a snapshot has arrived. */

@@ -4,6 +4,9 @@ package io.roster.client.internal.subscription;
 
 import io.roster.client.InstanceList;
 import io.roster.client.ServiceListener;
+import io.roster.client.internal.cache.CacheKey;
+import io.roster.client.internal.cache.LocalCache;
+import io.roster.client.internal.cache.Saved;
 import io.roster.client.internal.loop.Backoff;
 import io.roster.client.internal.loop.EventLoop;
 import io.roster.client.internal.session.ProtoMapper;
@@ -14,6 +17,7 @@ import io.roster.proto.v1.Diff;
 import io.roster.proto.v1.Have;
 import io.roster.proto.v1.Reply;
 import io.roster.proto.v1.Snapshot;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,11 +31,16 @@ final class Subscription {
     private final EventLoop loop;
     private final SubscriptionKey key;
     private final Backoff backoff;
-    private final ServiceView view;
+    private final LocalCache cache;
+    private final CacheKey<Snapshot> cacheKey;
     private final SnapshotParts parts = new SnapshotParts();
     private final List<ListenerMailbox> mailboxes = new ArrayList<>();
+    private ServiceView view;
+    /** When the list was saved, as long as it is the one from the local cache. */
+    private @Nullable Instant savedAt;
+
     private @Nullable Session session;
-    /** Whether a server has ever acknowledged the subscription. Only then is it resumed on later sessions. */
+    /** Whether a server or the local cache has answered the subscription. Only then do later sessions resume it. */
     private boolean isConfirmed;
 
     private boolean isCurrent;
@@ -42,10 +51,12 @@ final class Subscription {
     private EventLoop.@Nullable Timer retry;
     private volatile @Nullable InstanceList list;
 
-    Subscription(EventLoop loop, SubscriptionKey key, Backoff backoff) {
+    Subscription(EventLoop loop, SubscriptionKey key, Backoff backoff, LocalCache cache) {
         this.loop = loop;
         this.key = key;
         this.backoff = backoff;
+        this.cache = cache;
+        this.cacheKey = CacheKey.instances(key.service(), key.view());
         this.view = new ServiceView(key.view());
     }
 
@@ -91,6 +102,28 @@ final class Subscription {
     void onSubscribed(Session ready) {
         isConfirmed = true;
         session = ready;
+    }
+
+    /** Uses a list from the local cache until a server sends one. Returns whether the subscription has a list now. */
+    boolean restore(Saved<Snapshot> saved) {
+        if (!view.hasList() && view.restore(saved.value())) {
+            savedAt = saved.at();
+            isConfirmed = true;
+            publish();
+        }
+        return view.hasList();
+    }
+
+    /** A server has denied access. If the list is from the local cache, listeners get an empty one. */
+    void onDenied() {
+        if (savedAt != null) {
+            savedAt = null;
+            view = new ServiceView(key.view());
+            awaitsSnapshot = true;
+            list = null;
+            InstanceList empty = view.list(false);
+            mailboxes.forEach(mailbox -> mailbox.put(empty));
+        }
     }
 
     /** Subscribes on a new session, starting from the revision of the list. */
@@ -171,6 +204,10 @@ final class Subscription {
         }
         if (reply.getCode() != Reply.Code.CODE_OK) {
             log.warn("cannot subscribe to {} again: {}", key, ProtoMapper.text(reply));
+            if (ProtoMapper.isDenial(reply)) {
+                cache.onDenied(cacheKey);
+                onDenied();
+            }
             subscribeLater();
         } else if (reply.hasHave()) {
             view.continueFrom(reply.getHave());
@@ -183,6 +220,7 @@ final class Subscription {
 
     private void becomeCurrent() {
         isCurrent = true;
+        savedAt = null;
         attempt = 0;
         publish();
     }
@@ -226,10 +264,14 @@ final class Subscription {
             return;
         }
         InstanceList before = list;
-        InstanceList now = view.list(isCurrent);
+        InstanceList now =
+                savedAt == null ? view.list(isCurrent) : view.list(false).cachedAt(savedAt);
         if (before == null || !ListComparison.areEqual(before, now)) {
             list = now;
             mailboxes.forEach(mailbox -> mailbox.put(now));
+            if (!now.isStale()) {
+                cache.save(cacheKey, () -> ServiceView.toCache(now));
+            }
         }
     }
 }

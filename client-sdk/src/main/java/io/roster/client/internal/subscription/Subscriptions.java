@@ -7,6 +7,9 @@ import io.roster.client.RosterException;
 import io.roster.client.ServiceListener;
 import io.roster.client.ServiceName;
 import io.roster.client.View;
+import io.roster.client.internal.cache.CacheKey;
+import io.roster.client.internal.cache.LocalCache;
+import io.roster.client.internal.cache.Saved;
 import io.roster.client.internal.loop.Backoff;
 import io.roster.client.internal.loop.EventLoop;
 import io.roster.client.internal.session.Call;
@@ -40,6 +43,7 @@ public final class Subscriptions {
 
     private final EventLoop loop;
     private final Calls calls;
+    private final LocalCache cache;
     private final Executor executor;
     private final Backoff backoff;
     private final String namespace;
@@ -51,9 +55,16 @@ public final class Subscriptions {
      * @param executor runs the listeners
      * @param namespace the namespace of services for which the server names none
      */
-    public Subscriptions(EventLoop loop, Calls calls, Executor executor, RandomGenerator random, String namespace) {
+    public Subscriptions(
+            EventLoop loop,
+            Calls calls,
+            LocalCache cache,
+            Executor executor,
+            RandomGenerator random,
+            String namespace) {
         this.loop = loop;
         this.calls = calls;
+        this.cache = cache;
         this.executor = executor;
         this.backoff = new Backoff(RETRY_FIRST_MS, RETRY_MAX_MS, random);
         this.namespace = namespace;
@@ -103,6 +114,11 @@ public final class Subscriptions {
         subscriptions.values().forEach(Subscription::onLost);
     }
 
+    /** A server has denied the client access. */
+    public void onDenied() {
+        subscriptions.values().forEach(Subscription::onDenied);
+    }
+
     /** The server has sent a snapshot or a diff. */
     public void onPush(ServerMessage push) {
         if (push.hasSnapshot()) {
@@ -143,6 +159,7 @@ public final class Subscriptions {
         private final SubscriptionKey key;
         private final ServiceListener listener;
         private boolean isAdded;
+        private boolean isRestored;
 
         Subscribing(SubscriptionKey key, ServiceListener listener) {
             super("subscribe " + key);
@@ -158,7 +175,8 @@ public final class Subscriptions {
                         operation() + ": " + (listeners + 1) + " listeners (expected: at most " + MAX_LISTENERS + ")"));
                 return;
             }
-            Subscription subscription = subscriptions.computeIfAbsent(key, any -> new Subscription(loop, key, backoff));
+            Subscription subscription =
+                    subscriptions.computeIfAbsent(key, any -> new Subscription(loop, key, backoff, cache));
             isAdded = subscription.add(new ListenerMailbox(key, listener, executor, loop));
             if (isAdded) {
                 listeners++;
@@ -170,7 +188,32 @@ public final class Subscriptions {
 
         @Override
         protected void sendOn(Session ready) {
-            ready.send(ProtoMapper.subscribe(key, null), this::onReply);
+            ready.send(ProtoMapper.subscribe(key, null), reply -> {
+                onReply(reply);
+                Subscription subscription = subscriptions.get(key);
+                if (!isSuccess(reply) && session == ready && subscription != null && isRestored) {
+                    // The caller has the cached list and will not try again, so the subscription does.
+                    subscription.resume(ready);
+                }
+            });
+        }
+
+        @Override
+        protected void answerFromCache(Runnable then) {
+            cache.load(CacheKey.instances(key.service(), key.view()), this, this::restore, then);
+        }
+
+        private void restore(Saved<Snapshot> saved) {
+            Subscription subscription = subscriptions.get(key);
+            if (subscription != null && subscription.restore(saved)) {
+                isRestored = true;
+                answer().complete(null);
+            }
+        }
+
+        @Override
+        protected void onDenied() {
+            cache.onDenied(CacheKey.instances(key.service(), key.view()));
         }
 
         @Override

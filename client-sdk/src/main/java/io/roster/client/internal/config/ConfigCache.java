@@ -1,0 +1,77 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.client.internal.config;
+
+import io.roster.client.ConfigName;
+import io.roster.client.internal.cache.CacheKey;
+import io.roster.client.internal.cache.LocalCache;
+import io.roster.client.internal.cache.Saved;
+import io.roster.client.internal.session.Call;
+import io.roster.proto.v1.Configuration;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/** The configurations in the local cache. Loop only, except for {@link #age}. */
+public final class ConfigCache {
+    private final LocalCache cache;
+
+    /** When those were saved that the application has from the cache. */
+    private final Map<ConfigName, Instant> stale = new ConcurrentHashMap<>();
+
+    public ConfigCache(LocalCache cache) {
+        this.cache = cache;
+    }
+
+    public Optional<Duration> age(ConfigName name) {
+        return Optional.ofNullable(stale.get(name)).map(Saved::age);
+    }
+
+    /** See {@link LocalCache#load}. */
+    public void load(ConfigName name, Call<?> call, Consumer<Configuration> onFound, Runnable then) {
+        cache.load(
+                CacheKey.config(name),
+                call,
+                saved -> {
+                    stale.put(name, saved.at());
+                    onFound.accept(saved.value());
+                },
+                then);
+    }
+
+    /** A server has sent the configuration, or has confirmed it. */
+    public void onReceived(ConfigName name) {
+        stale.remove(name);
+    }
+
+    /** Saves a version, unless it is a canary: that may have been rolled back when the application next starts. */
+    public void save(ConfigName name, Configuration version) {
+        if (cache.isEnabled() && (version.getRemoved() || version.getGray().isEmpty())) {
+            cache.saveRevertibly(CacheKey.config(name), essentials(version));
+        }
+    }
+
+    /** The version may have been saved already, by a read or for an earlier listener. */
+    void onRejected(ConfigName name, Configuration version) {
+        cache.revert(CacheKey.config(name), essentials(version));
+    }
+
+    public void onDenied(ConfigName name) {
+        cache.onDenied(CacheKey.config(name));
+    }
+
+    private static Configuration essentials(Configuration version) {
+        return version.getRemoved()
+                ? ConfigMessages.ABSENT
+                : Configuration.newBuilder()
+                        .setKey(version.getKey())
+                        .setRevision(version.getRevision())
+                        .setContent(version.getContent())
+                        .setMd5(version.getMd5())
+                        .setType(version.getType())
+                        .build();
+    }
+}
