@@ -30,13 +30,17 @@ record RosterProperties(
         @Nullable String token,
         @Nullable String tlsCa,
         @DefaultValue Map<String, String> labels,
-        @DefaultValue Own instance) {
+        @DefaultValue Own instance,
+        @DefaultValue Cache cache,
+        @DefaultValue Imports config) {
 
     /**
      * Those that begin with {@code roster.instance}. Kubernetes sets {@code ROSTER_PORT} to a URL, so no property may have that name.
      *
      * @param service the name under which it registers; by default {@code spring.application.name}
      * @param stopDelay how long it still answers after it has deregistered
+     * @param networkInterface the network interface whose address it registers
+     * @param followReadiness whether it gets calls only while Spring says that it is ready
      */
     record Own(
             @DefaultValue("true") boolean register,
@@ -46,7 +50,31 @@ record RosterProperties(
             @DefaultValue("DEFAULT") String cluster,
             @DefaultValue("1") double weight,
             @DefaultValue Map<String, String> metadata,
-            @DefaultValue("1s") Duration stopDelay) {}
+            @DefaultValue("1s") Duration stopDelay,
+            @Nullable String networkInterface,
+            @DefaultValue("true") boolean followReadiness) {}
+
+    /**
+     * Those that begin with {@code roster.cache}.
+     *
+     * @param enabled whether the application starts from saved configurations and lists while no server responds
+     * @param directory where they are saved
+     */
+    record Cache(
+            @DefaultValue("true") boolean enabled, @Nullable String directory) {
+        Path path() {
+            return directory == null || directory.isBlank()
+                    ? Path.of(System.getProperty("user.home"), ".cache", "roster-client")
+                    : Path.of(directory);
+        }
+    }
+
+    /**
+     * Those that begin with {@code roster.config}.
+     *
+     * @param importProfiles whether an import of {@code app.yaml} also imports {@code app-PROFILE.yaml}
+     */
+    record Imports(@DefaultValue("false") boolean importProfiles) {}
 
     static RosterProperties of(Binder binder) {
         return binder.bindOrCreate("roster", RosterProperties.class);
@@ -57,6 +85,15 @@ record RosterProperties(
     }
 
     RosterClient connect(String application) {
+        return connect(application, cache.path());
+    }
+
+    /** With its own cache: a read by the application must not save a content that the import has rejected. */
+    RosterClient connectForImports(String application) {
+        return connect(application, cache.path().resolve("imports"));
+    }
+
+    private RosterClient connect(String application, Path cacheDirectory) {
         if (server.isEmpty()) {
             throw new IllegalStateException("roster.server is not set (expected: an address, such as 127.0.0.1:8848)");
         }
@@ -75,6 +112,9 @@ record RosterProperties(
         }
         if (tlsCa != null) {
             client.tls(Path.of(tlsCa));
+        }
+        if (cache.enabled()) {
+            client.localCache(cacheDirectory);
         }
         return client.build();
     }
