@@ -227,6 +227,7 @@ class RoutePermissionsTest {
                 "roster.v1.Registry/ListInstances",
                 "roster.v1.Registry/Watch");
         List<String> writes = List.of(
+                "roster.v1.Config/Apply",
                 "roster.v1.Config/Delete",
                 "roster.v1.Config/Import",
                 "roster.v1.Config/Publish",

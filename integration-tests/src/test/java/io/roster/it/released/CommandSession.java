@@ -70,6 +70,7 @@ final class CommandSession implements AutoCloseable {
         ApiToken token = ApiToken.random();
         Files.writeString(folder.resolve("token"), token.secret());
         Files.writeString(folder.resolve("1.yaml"), "a: 1\n");
+        Files.writeString(Files.createDirectory(folder.resolve("applied")).resolve("applied.yaml"), "a: 1\n");
         Path users = Files.writeString(folder.resolve("users.json"), """
             {"tokens": [{"name": "admin", "sha256": "%s", "grants": [{"role": "operate", "namespace": "*"}]}]}
             """.formatted(token.sha256()));

@@ -277,11 +277,14 @@ public final class ConfigOperations {
      */
     CompletableFuture<Long> executeAll(Caller caller, String namespace, String action, List<ConfigCommand> commands) {
 
-        String subject = commands.size() + " configurations in " + namespace;
+        long count = commands.stream()
+                .filter(each -> !(each instanceof ConfigCommand.Own))
+                .count();
+        String subject = (count == 0 ? "the owner of" : Long.toString(count)) + " configurations in " + namespace;
         return Futures.<@Nullable Void>applied(
                         ack -> executeAudited(caller, action, subject, new ConfigCommand.Batch(commands), ack))
                 .thenApply(outcome -> {
-                    changes.add(commands.size());
+                    changes.add(count);
                     return outcome.revision();
                 });
     }

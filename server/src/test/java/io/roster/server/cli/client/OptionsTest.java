@@ -84,6 +84,7 @@ class OptionsTest {
         proxy = new ReplayingProxy(server.port());
         Files.writeString(folder.resolve("empty.pem"), "");
         Files.writeString(folder.resolve("unknown.token"), "unknown");
+        Files.writeString(Files.createDirectory(folder.resolve("applied")).resolve("applied.yaml"), "a: 1\n");
         Files.writeString(folder.resolve("content.yaml"), "from: file\n");
         Files.writeString(
                 folder.resolve("editor"), "case $1 in *unchanged*) ;; *) echo 'from: editor' > \"$1\" ;; esac");

@@ -17,6 +17,7 @@ import io.roster.proto.v1.PublishConfigResponse;
 import io.roster.proto.v1.RollbackConfigRequest;
 import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.UnaryMethods;
+import io.roster.server.admin.configs.ConfigApply;
 import io.roster.server.admin.configs.ConfigChecks;
 import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.admin.rollout.Rollouts;
@@ -77,6 +78,10 @@ public final class ConfigCalls {
                 ConfigGrpc.getImportMethod(),
                 configs.transfers().imports(),
                 new ImportCall(configs, checks, context.decoder())::run);
+        methods.slow(ConfigGrpc.getApplyMethod(), configs.transfers().imports(), (request, caller) -> {
+            String namespace = context.decoder().limits().namespace(request.getNamespace());
+            return new ConfigApply(configs, checks).apply(caller, namespace, request);
+        });
         new ConfigTransferCalls(configs, context.decoder()).addTo(methods);
         new RolloutCalls(context, rollouts, calls::publish).addTo(methods);
         return methods.service()

@@ -1,0 +1,232 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.configs;
+
+import io.roster.proto.v1.AppliedConfig;
+import io.roster.proto.v1.AppliedConfig.Conflict;
+import io.roster.proto.v1.AppliedConfig.Effect;
+import io.roster.proto.v1.ApplyConfigsRequest;
+import io.roster.server.config.ConfigAttributes;
+import io.roster.server.config.ConfigChange;
+import io.roster.server.config.ConfigCheck;
+import io.roster.server.config.ConfigCommand;
+import io.roster.server.config.ConfigCommand.Condition;
+import io.roster.server.config.ConfigEntry;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ConfigVersion;
+import io.roster.server.config.ContentDigest;
+import io.roster.server.config.Ownership;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one apply would do. It compares three contents: the file, the current one, and the one that was last applied.
+ * Each command expects the revision that was compared. Used by one thread, which may wait for the disk.
+ */
+final class ApplyPlan {
+
+    /** Half of what gRPC clients accept by default. */
+    private static final int MAX_PREVIOUS_BYTES = 2 << 20;
+
+    private final ConfigOperations configs;
+    private final ConfigChecks checks;
+    private final ApplyConfigsRequest request;
+    private final ConfigChange change;
+    private final List<AppliedConfig.Builder> effects = new ArrayList<>();
+    private final List<ConfigCommand> commands = new ArrayList<>();
+
+    /** Check that the unchanged files still are. Otherwise two applies at once could leave a mix of two commits. */
+    private final List<ConfigCommand> guards = new ArrayList<>();
+
+    private int previousBytes;
+
+    ApplyPlan(ConfigOperations configs, ConfigChecks checks, ApplyConfigsRequest request, ConfigChange change) {
+        this.configs = configs;
+        this.checks = checks;
+        this.request = request;
+        this.change = change;
+    }
+
+    boolean owns(ConfigEntry entry) {
+        Ownership ownership = entry.ownership();
+        return ownership != null && ownership.owner().equals(request.getOwner());
+    }
+
+    void addFile(ConfigKey key, byte[] content) {
+        ConfigEntry entry = configs.all().find(key);
+        ConfigVersion current = entry == null ? null : entry.current();
+        ContentDigest digest = ContentDigest.of(content);
+        Ownership next = new Ownership(request.getOwner(), digest.sha256Text());
+        AppliedConfig.Builder effect = newEffect(key, current);
+        Ownership last = entry == null ? null : entry.ownership();
+        if (current != null && last != null && !last.owner().equals(next.owner()) && !request.getTakeOver()) {
+            conflict(effect, Conflict.CONFLICT_OTHER_OWNER, "its owner is " + last.owner());
+        }
+        if (entry != null && current != null && current.digest().equals(digest)) {
+            keep(entry, next, effect);
+        } else {
+            publish(key, entry, content, next, effect);
+        }
+    }
+
+    /** Adds a configuration of the owner that has no file. */
+    void addOrphan(ConfigEntry entry) {
+        ConfigKey key = entry.key();
+        ConfigVersion current = entry.current();
+        if (request.getPrune()) {
+            commands.add(new ConfigCommand.Own(key, null, expecting(current)));
+        }
+        if (current == null) {
+            return;
+        }
+        AppliedConfig.Builder effect = newEffect(key, current).setEffect(Effect.EFFECT_ORPHANED);
+        if (!request.getPrune()) {
+            return;
+        }
+        addPrevious(effect.setEffect(Effect.EFFECT_DELETE), current);
+        checkRollout(entry, effect);
+        checkManualChange(entry, effect);
+        if (!entry.grays().isEmpty() && !request.getOverwrite()) {
+            conflict(effect, Conflict.CONFLICT_MANUAL_CHANGE, "its canary versions would be deleted too");
+        }
+        if (isInAncestor(key)) {
+            effect.addWarnings("the inherited configuration takes its place");
+        }
+        if (configs.all().heirs(key).findAny().isPresent()) {
+            effect.addWarnings("other namespaces inherit it");
+        }
+        commands.add(new ConfigCommand.Remove(key, "", expecting(current), change));
+    }
+
+    List<AppliedConfig> effects() {
+        return effects.stream().map(AppliedConfig.Builder::build).toList();
+    }
+
+    boolean hasConflict() {
+        return effects.stream().anyMatch(each -> each.getConflict() != Conflict.CONFLICT_UNSPECIFIED);
+    }
+
+    /** The batch; empty if there is nothing to do. */
+    List<ConfigCommand> commands() {
+        return commands.isEmpty()
+                ? List.of()
+                : Stream.concat(guards.stream(), commands.stream()).toList();
+    }
+
+    private AppliedConfig.Builder newEffect(ConfigKey key, @Nullable ConfigVersion current) {
+        AppliedConfig.Builder effect =
+                AppliedConfig.newBuilder().setPreviousRevision(current == null ? 0 : current.revision());
+        effect.getKeyBuilder()
+                .setNamespace(key.namespace())
+                .setGroup(key.group())
+                .setDataId(key.dataId());
+        effects.add(effect);
+        return effect;
+    }
+
+    private void keep(ConfigEntry entry, Ownership next, AppliedConfig.Builder effect) {
+        effect.setEffect(owns(entry) ? Effect.EFFECT_UNCHANGED : Effect.EFFECT_ADOPT);
+        ConfigCommand own = new ConfigCommand.Own(entry.key(), next, expecting(entry.current()));
+        if (!next.equals(entry.ownership())) {
+            checkRollout(entry, effect);
+            commands.add(own);
+        } else if (entry.isRollingOut()) {
+            effect.addWarnings("a rollout of another content is running");
+        } else {
+            guards.add(own);
+        }
+    }
+
+    private void publish(
+            ConfigKey key, @Nullable ConfigEntry entry, byte[] content, Ownership next, AppliedConfig.Builder effect) {
+        ConfigVersion current = entry == null ? null : entry.current();
+        effect.setEffect(current == null ? Effect.EFFECT_ADD : Effect.EFFECT_REPLACE);
+        ConfigAttributes.Patch attributes = checkSyntax(key, content, effect);
+        if (current != null && !current.attributes().encryptedDataKey().isEmpty()) {
+            effect.setConflict(Conflict.CONFLICT_ENCRYPTED)
+                    .setProblem("a client has encrypted it; publish it with that client");
+        } else if (current != null) {
+            addPrevious(effect, current);
+        } else if (isInAncestor(key)) {
+            effect.addWarnings("it takes the place of the inherited configuration");
+        }
+        ConfigCommand publish =
+                new ConfigCommand.Publish(key, "", null, content, attributes, expecting(current), change);
+        if (entry != null) {
+            checkRollout(entry, effect);
+            checkManualChange(entry, effect);
+            if (!entry.grays().isEmpty()) {
+                effect.addWarnings("the clients of its canary versions keep those");
+            }
+        }
+        ConfigCommand own = new ConfigCommand.Own(key, next, Condition.NONE);
+        // Own needs an entry. It also fails if a rollout has started meanwhile, which Publish would end.
+        commands.addAll(current == null ? List.of(own, publish, own) : List.of(own, publish));
+    }
+
+    private ConfigAttributes.Patch checkSyntax(ConfigKey key, byte[] content, AppliedConfig.Builder effect) {
+        ConfigCheck check = checks.ofFile(key, content, ConfigAttributes.Patch.NONE, true);
+        ConfigCheck.Result result = request.getForce() ? check.skip() : check.run();
+        effect.setCheckedAs(result.checkedAs()).addAllWarnings(result.warnings());
+        if (!result.problem().isEmpty()) {
+            effect.setConflict(Conflict.CONFLICT_SYNTAX).setProblem(result.problem());
+        }
+        return result.attributes();
+    }
+
+    private static void checkRollout(ConfigEntry entry, AppliedConfig.Builder effect) {
+        if (entry.isRollingOut()) {
+            conflict(effect, Conflict.CONFLICT_ROLLOUT, "a rollout is running; wait for it, or abort it");
+        }
+    }
+
+    private void checkManualChange(ConfigEntry entry, AppliedConfig.Builder effect) {
+        String problem = manualChange(entry);
+        if (problem != null && !request.getOverwrite()) {
+            conflict(effect, Conflict.CONFLICT_MANUAL_CHANGE, problem);
+        }
+    }
+
+    private @Nullable String manualChange(ConfigEntry entry) {
+        ConfigVersion current = entry.current();
+        Ownership last = entry.ownership();
+        if (current == null) {
+            return owns(entry) ? "deleted since the last apply" : null;
+        }
+        if (last != null && last.sha256().equals(current.digest().sha256Text())) {
+            return null;
+        }
+        ConfigChange manual = current.change();
+        String author = manual.author().isEmpty() ? manual.address() : manual.author();
+        return (last == null ? "published without apply" : "changed since the last apply") + " (revision "
+                + current.revision() + (author.isEmpty() ? "" : " by " + author) + ')';
+    }
+
+    private static void conflict(AppliedConfig.Builder effect, Conflict conflict, String problem) {
+        if (effect.getConflict() == Conflict.CONFLICT_UNSPECIFIED) {
+            effect.setConflict(conflict).setProblem(problem);
+        }
+    }
+
+    /** The caller could not read it afterwards: an old version leaves the history when it is replaced. */
+    private void addPrevious(AppliedConfig.Builder effect, ConfigVersion current) {
+        int length = current.digest().length();
+        if (request.getWithPreviousContents() && previousBytes + length <= MAX_PREVIOUS_BYTES) {
+            previousBytes += length;
+            effect.setPreviousContent(new String(configs.read(current), StandardCharsets.UTF_8));
+        }
+    }
+
+    private boolean isInAncestor(ConfigKey key) {
+        String parent = configs.all().lineage().parentOf(key.namespace());
+        ConfigEntry inherited = parent == null ? null : configs.all().findOrInherit(key.in(parent));
+        return inherited != null && inherited.current() != null;
+    }
+
+    private static Condition expecting(@Nullable ConfigVersion current) {
+        return new Condition(current == null ? 0 : current.revision(), null);
+    }
+}

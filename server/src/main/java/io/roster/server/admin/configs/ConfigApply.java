@@ -1,0 +1,118 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.configs;
+
+import io.roster.proto.v1.ApplyConfigsRequest;
+import io.roster.proto.v1.ApplyConfigsResponse;
+import io.roster.proto.v1.ConfigFile;
+import io.roster.server.admin.api.NativeDecoder;
+import io.roster.server.config.ConfigCommand;
+import io.roster.server.config.ConfigEntry;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ConfigRules;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.Caller;
+import io.roster.server.security.Role;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/**
+ * Makes the configurations of an owner equal to its files, in one command. It is a call of its own, since an older
+ * server would ignore new fields of an import. Thread: any that may work for long.
+ */
+public record ConfigApply(ConfigOperations configs, ConfigChecks checks) {
+
+    /** In characters. */
+    public static final int MAX_OWNER = 256;
+
+    private static final String ACTION = "Config.Apply";
+
+    /** Of the files, and of the configurations without one. They make one entry of the Raft log. */
+    private static final int MAX_CONFIGS = 10_000;
+
+    /** Answers a request whose namespace is checked already. */
+    public CompletableFuture<ApplyConfigsResponse> apply(Caller caller, String namespace, ApplyConfigsRequest request) {
+        Role role = request.getCheckOnly() ? Role.READ : Role.WRITE;
+        configs.authorizeSome(caller, role, namespace, ACTION);
+        Predicate<ConfigKey> readable = configs.readable(caller);
+        checkOwner(request.getOwner());
+        ApplyPlan plan = new ApplyPlan(
+                configs, checks, request, configs.change(caller, ConfigRules.message(request.getMessage())));
+        Map<ConfigKey, byte[]> files = files(caller, role, namespace, request.getFilesList());
+        ApplyConfigsResponse.Builder response = ApplyConfigsResponse.newBuilder()
+                .setOwner(request.getOwner())
+                .addAllWarnings(checks.namespaceWarnings(caller, namespace));
+        List<ConfigEntry> owned =
+                configs.all().ofNamespace(namespace).stream().filter(plan::owns).toList();
+        List<ConfigEntry> visible =
+                owned.stream().filter(entry -> readable.test(entry.key())).toList();
+        if (visible.size() < owned.size()) {
+            response.addWarnings("the owner also has configurations that you may not read; they are never pruned");
+        }
+        List<ConfigEntry> orphans = orphans(visible, files.keySet(), request.getPrune());
+        if (request.getPrune()) {
+            orphans.forEach(entry -> configs.authorize(caller, role, entry.key(), ACTION));
+        }
+        files.forEach(plan::addFile);
+        orphans.forEach(plan::addOrphan);
+        response.addAllConfigs(plan.effects()).setRejected(plan.hasConflict());
+        List<ConfigCommand> commands = plan.commands();
+        if (request.getCheckOnly() || plan.hasConflict() || commands.isEmpty()) {
+            return CompletableFuture.completedFuture(response.build());
+        }
+        boolean makesRevision = !commands.stream().allMatch(ConfigCommand.Own.class::isInstance);
+        return configs.executeAll(caller, namespace, ACTION, commands)
+                .thenApply(revision ->
+                        response.setRevision(makesRevision ? revision : 0).build());
+    }
+
+    private static void checkOwner(String owner) {
+        if (owner.length() > MAX_OWNER || owner.isBlank()) {
+            throw RegistryException.invalid(
+                    "owner", owner.length() + " characters", "1 to " + MAX_OWNER + ", not blank");
+        }
+    }
+
+    private Map<ConfigKey, byte[]> files(Caller caller, Role role, String namespace, List<ConfigFile> given) {
+        if (given.isEmpty() || given.size() > MAX_CONFIGS) {
+            throw RegistryException.invalid("files", given.size(), "1 to " + MAX_CONFIGS);
+        }
+        Map<ConfigKey, byte[]> files = new TreeMap<>();
+        long bytes = 0;
+        for (ConfigFile file : given) {
+            String field = "files[" + files.size() + ']';
+            String group = file.getGroup().isEmpty() ? ServiceName.DEFAULT_GROUP : file.getGroup();
+            ConfigKey key = NativeDecoder.within(field, () -> ConfigRules.key(namespace, group, file.getDataId()));
+            configs.authorize(caller, role, key, ACTION);
+            byte[] content = NativeDecoder.within(field, () -> ConfigRules.content(file.getContent()));
+            bytes += content.length;
+            if (bytes > ConfigRules.MAX_CONTENT_BYTES) {
+                throw RegistryException.invalid(
+                        "files", "too large", "at most " + ConfigRules.MAX_CONTENT_BYTES + " bytes together");
+            }
+            if (files.put(key, content) != null) {
+                throw RegistryException.invalid("files", key + " twice", "each of them once");
+            }
+        }
+        return files;
+    }
+
+    /** The owner's configurations that have no file. */
+    private static List<ConfigEntry> orphans(List<ConfigEntry> owned, Set<ConfigKey> files, boolean prunes) {
+        List<ConfigEntry> orphans =
+                owned.stream().filter(entry -> !files.contains(entry.key())).toList();
+        if (orphans.size() > MAX_CONFIGS) {
+            throw RegistryException.exhausted("configurations without a file", MAX_CONFIGS, "use another owner");
+        }
+        if (prunes && orphans.size() == owned.size() && owned.stream().anyMatch(entry -> entry.current() != null)) {
+            throw RegistryException.precondition("pruning would delete all configurations of the owner; if this is the"
+                    + " right directory, apply it without pruning first");
+        }
+        return orphans;
+    }
+}

@@ -1,0 +1,188 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.client;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.roster.proto.v1.AppliedConfig;
+import io.roster.proto.v1.AppliedConfig.Effect;
+import io.roster.proto.v1.ApplyConfigsRequest;
+import io.roster.proto.v1.ApplyConfigsResponse;
+import io.roster.server.config.ConfigArchive;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The command {@code config apply}. */
+@Command(description = "Publishes the changed files of a directory atomically. Stops at a manual change.")
+final class ConfigApplyCommand extends ServerCommand {
+
+    @Parameters(paramLabel = "DIR", description = "A directory with files named NAME or GROUP/NAME.")
+    private Path directory = Path.of("");
+
+    @Mixin
+    private final NamespaceOption namespace = new NamespaceOption();
+
+    @Option(
+            names = {"-g", "--group"},
+            paramLabel = "NAME",
+            description = "Put all files in this group. Default: the file's subdirectory, else DEFAULT_GROUP.")
+    private String group = "";
+
+    @Option(
+            names = "--dry-run",
+            description = "Show the differences, and change nothing. Exits with 3 if the directory differs.")
+    private boolean isDryRun;
+
+    @Option(names = "--prune", description = "Delete this owner's configurations that no longer have a file.")
+    private boolean prunes;
+
+    @Option(
+            names = "--owner",
+            paramLabel = "NAME",
+            description = "A name for this directory, unique in the namespace. Default: its Git origin and its path in"
+                    + " the repository, else the host and its absolute path.")
+    private @Nullable String owner;
+
+    @Option(names = "--overwrite", description = "Replace or delete manual changes.")
+    private boolean overwrites;
+
+    @Option(names = "--take-over", description = "Take over the files' configurations from another owner.")
+    private boolean takesOver;
+
+    @Option(names = "--no-diff", description = "Print no contents, which may include secrets.")
+    private boolean hidesContents;
+
+    @Option(
+            names = {"-m", "--message"},
+            paramLabel = "TEXT",
+            description = "A change message for the history, such as the commit.")
+    private String message = "";
+
+    @Option(names = "--force", description = "Publish even if the syntax is invalid.")
+    private boolean isForced;
+
+    @Override
+    void run(Connection server, PrintWriter out) throws IOException {
+        ConfigDirectory files = ConfigDirectory.read(directory, group);
+        files.leftOut().forEach(each -> invocation.warn("skipped " + each));
+        if (files.metadata() != null) {
+            invocation.warn("skipped " + ConfigArchive.METADATA + " (only roster config import reads attributes)");
+        }
+        ApplyConfigsResponse result = send(server, request(files));
+        result.getWarningsList().forEach(invocation::warn);
+        Table table = new Table("GROUP", "CONFIG", "EFFECT", "PROBLEM");
+        for (AppliedConfig each : result.getConfigsList()) {
+            each.getWarningsList().forEach(warning -> invocation.warn(name(each) + ": " + warning));
+            table.row(
+                    each.getKey().getGroup(), each.getKey().getDataId(), Table.words(each.getEffect()), problem(each));
+        }
+        if (!isJson() && !hidesContents) {
+            printDiffs(result, files, out);
+        }
+        print(result, table, out);
+        conclude(result, out);
+    }
+
+    private ApplyConfigsRequest request(ConfigDirectory files) throws IOException {
+        ApplyConfigsRequest.Builder request = ApplyConfigsRequest.newBuilder()
+                .setNamespace(namespace.name)
+                .setOwner(owner == null ? DirectoryOwner.of(directory, group) : owner)
+                .setCheckOnly(isDryRun)
+                .setPrune(prunes)
+                .setOverwrite(overwrites)
+                .setTakeOver(takesOver)
+                .setForce(isForced)
+                .setWithPreviousContents(!hidesContents)
+                .setMessage(message);
+        files.entries()
+                .forEach(each -> request.addFilesBuilder()
+                        .setGroup(each.group())
+                        .setDataId(each.dataId())
+                        .setContent(each.content()));
+        return request.build();
+    }
+
+    private static ApplyConfigsResponse send(Connection server, ApplyConfigsRequest request) {
+        try {
+            return server.configs().apply(request);
+        } catch (StatusRuntimeException failure) {
+            Status.Code code = failure.getStatus().getCode();
+            if (code == Status.Code.UNIMPLEMENTED || code == Status.Code.NOT_FOUND) {
+                throw new CommandException("the server is too old for config apply; upgrade it, or use config import");
+            }
+            throw failure;
+        }
+    }
+
+    private static String name(AppliedConfig config) {
+        return config.getKey().getGroup() + '/' + config.getKey().getDataId();
+    }
+
+    private static String problem(AppliedConfig config) {
+        return config.getProblem()
+                + switch (config.getConflict()) {
+                    case CONFLICT_MANUAL_CHANGE -> "; update the directory, or use --overwrite";
+                    case CONFLICT_OTHER_OWNER -> "; use that --owner if this is the same directory, or --take-over";
+                    case CONFLICT_SYNTAX -> "; fix it, or use --force";
+                    default -> "";
+                };
+    }
+
+    private static boolean isChange(AppliedConfig config) {
+        return List.of(Effect.EFFECT_ADD, Effect.EFFECT_REPLACE, Effect.EFFECT_DELETE)
+                .contains(config.getEffect());
+    }
+
+    private static void printDiffs(ApplyConfigsResponse result, ConfigDirectory files, PrintWriter out) {
+        Map<String, ConfigDirectory.Entry> byName = files.entries().stream()
+                .collect(Collectors.toMap(each -> each.group() + '/' + each.dataId(), each -> each));
+        for (AppliedConfig each : result.getConfigsList()) {
+            // The file of an encrypted configuration may be the secret in plain text.
+            if (!isChange(each) || each.getConflict() == AppliedConfig.Conflict.CONFLICT_ENCRYPTED) {
+                continue;
+            }
+            long revision = each.getPreviousRevision();
+            if (revision != 0 && !each.hasPreviousContent()) {
+                out.println("\\ Too large to show: " + Table.printable(name(each)) + "; use roster config diff");
+                continue;
+            }
+            ConfigDirectory.Entry file = byName.get(name(each));
+            new ContentDiff(
+                            revision == 0 ? "/dev/null" : name(each) + " revision " + revision,
+                            each.getPreviousContent(),
+                            file == null ? "/dev/null" : file.file().toString(),
+                            file == null ? "" : file.content())
+                    .print(out);
+        }
+    }
+
+    private void conclude(ApplyConfigsResponse result, PrintWriter out) {
+        List<AppliedConfig> all = result.getConfigsList();
+        if (result.getRejected()) {
+            // A pipeline may accept "differs" for a pull request, but never a broken file.
+            boolean isBroken =
+                    all.stream().anyMatch(each -> each.getConflict() == AppliedConfig.Conflict.CONFLICT_SYNTAX);
+            throw isDryRun && !isBroken
+                    ? CommandException.found("dry run: an apply would stop at these problems")
+                    : new CommandException("nothing was changed because of these problems");
+        }
+        long changes = all.stream().filter(ConfigApplyCommand::isChange).count();
+        String count = changes + (changes == 1 ? " change" : " changes");
+        if (isDryRun && changes > 0) {
+            throw CommandException.found("dry run: " + count + " to apply");
+        }
+        if (!isJson()) {
+            out.println(
+                    changes == 0 ? "No changes." : "Applied " + count + " as revision " + result.getRevision() + '.');
+        }
+    }
+}
