@@ -1,0 +1,140 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.config;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.roster.server.outcome.RegistryException;
+import java.nio.charset.Charset;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class DumpReaderTest {
+    private static final String INSERT = "insert into config_info(data_id, group_id, tenant_id, content) values\n";
+
+    private static final String DUMP = """
+        -- The shop's database
+        /*!40101 SET NAMES utf8mb4 */;
+        DROP TABLE IF EXISTS `config_info`;
+        CREATE TABLE IF NOT EXISTS `shop`.`config_info` (
+          `id` decimal(20, 0) COMMENT 'a, b); c', `content` longtext, `DATA_ID` text, `group_id` text,
+          `changed` datetime ON UPDATE now(), `type` text, `c_desc` text, `encrypted_data_key` text,
+          PRIMARY KEY (`id`), UNIQUE KEY `name` (`data_id`, `group_id`)
+        ) COMMENT='config_info';
+        # INSERT INTO config_info VALUES (0);
+        INSERT INTO `config_info` VALUES (1, '名: 1', 'a.yml', 'G', now(), NULL, '订单', ''),
+          (2, 'c2VjcmV0', 'cipher-b', NULL, '2026-01-01', 'JSON', NULL, 'KEY'), (3, ' ', 'c', 'G', 0, '', '', '');
+        INSERT INTO `his_config_info` VALUES (1, 'INSERT INTO config_info VALUES (0);');
+        INSERT INTO `config_info_beta` VALUES (1);
+        """;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r\n", "\r"})
+    void readsRowsByTheColumnsOfTheirTable(String lineEnd) {
+        ConfigArchive.Content content = read('\uFEFF' + DUMP.replace("\n", lineEnd), "public", "");
+
+        assertThat(texts(content)).containsExactly("G/a.yml=名: 1", "DEFAULT_GROUP/cipher-b=c2VjcmV0");
+        assertThat(content.items())
+                .extracting(ConfigArchive.Item::attributes)
+                .containsExactly(
+                        new ConfigAttributes.Patch("yaml", null, null, "订单", null, null, null, ""),
+                        new ConfigAttributes.Patch("json", null, null, null, null, null, null, "KEY"));
+        assertThat(content.leftOut())
+                .extracting(ConfigArchive.LeftOut::name)
+                .containsExactly("G/c", "table config_info_beta");
+    }
+
+    @Test
+    void readsLiteralsAsMySqlDoes() {
+        Map.of(
+                        "'a\\r\\n\\t\\\\n'", "a\r\n\t\\n",
+                        "'it''s \\'so\\' \\\"'", "it's 'so' \"",
+                        "\"a\"\"'\"", "a\"'",
+                        "'\\%\\_\\q'", "\\%\\_q",
+                        "'-- a\n# b /* );'", "-- a\n# b /* );",
+                        "_utf8mb4'é'", "é",
+                        "0xC3A9", "é",
+                        "x'61'", "a")
+                .forEach((literal, value) -> assertThat(
+                                texts(read(INSERT + "('a','G',''," + literal + ")", "public", "")))
+                        .containsExactly("G/a=" + value));
+    }
+
+    @Test
+    void takesOneNamespaceAndNamesTheOthers() {
+        String dump = INSERT + "('a','G','dev','1'), ('a','G','prod','2');";
+
+        assertThat(texts(read(dump, "prod", ""))).containsExactly("G/a=2");
+        assertThat(texts(read(dump, "prod", "dev"))).containsExactly("G/a=1");
+        assertThat(read(dump, "prod", "").leftOut()).singleElement().asString().contains("namespace dev");
+        assertThatThrownBy(() -> read(dump, "public", "")).hasMessageContaining("dev, prod");
+        assertThat(read(INSERT + "('a','G','dev','1')", "public", "").warnings())
+                .containsExactly("the dump's namespace dev is imported into public");
+    }
+
+    @Test
+    void theDefaultNamespaceOfNacos3CountsOnce() {
+        ConfigArchive.Content content = read(
+                INSERT + "('a','G','','1'), ('a','G','public','1'), ('b','G','public','new'), ('b','G','','old')",
+                "public",
+                "");
+
+        assertThat(texts(content)).containsExactly("G/a=1", "G/b=new");
+        assertThat(content.leftOut()).singleElement().asString().startsWith("G/b");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "('a','G','','1 | line 2: a string does not end",
+                "('a','G','','1'), | line 2: the file is truncated",
+                "('a','G','') | line 2: a row has 3 values",
+                "('a','G','',concat('1','2')) | content is not a literal",
+                "('a','G','','1' '2') | content is not a literal",
+                "('a','G','','1') on duplicate key update content='2' | unsupported SQL",
+                "('a','G','','1'); update config_info set content='2' | changes rows",
+                "('a','G','','1'); delete from nacos.config_info | changes rows",
+                "('a','G','','1'); insert into config_info values (1) | --complete-insert",
+                "('a','G','','1'), ('a','G','','2') | two rows for G/a"
+            })
+    void rejectsWhatItCouldMisread(String rows, String problem) {
+        assertThatThrownBy(() -> read(INSERT + rows, "public", "")).hasMessageContaining(problem);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"GBK", "UTF-16", "UTF-16LE"})
+    void namesTheEncodingThatItNeeds(String charset) {
+        assertThatThrownBy(() -> ConfigArchive.read(
+                        DUMP.getBytes(Charset.forName(charset)), new ConfigArchive.Target("public", "", "")))
+                .hasMessageContaining("UTF-8");
+    }
+
+    @Test
+    void aDumpThatEndsAnywhereIsRejectedOrHasWholeContents() {
+        List<String> all = texts(read(DUMP, "public", ""));
+        for (int length = 0; length < DUMP.length(); length++) {
+            try {
+                assertThat(texts(read(DUMP.substring(0, length), "public", ""))).isSubsetOf(all);
+            } catch (RegistryException rejected) {
+                assertThat(rejected.code()).isEqualTo(RegistryException.Code.INVALID_ARGUMENT);
+            }
+        }
+    }
+
+    private static ConfigArchive.Content read(String dump, String namespace, String source) {
+        return ConfigArchive.read(dump.getBytes(UTF_8), new ConfigArchive.Target(namespace, "", source));
+    }
+
+    private static List<String> texts(ConfigArchive.Content content) {
+        return content.items().stream()
+                .map(item -> item.group() + '/' + item.dataId() + '=' + new String(item.content(), UTF_8))
+                .toList();
+    }
+}
