@@ -323,7 +323,7 @@ const scenarios = {
     await see(/line 2, column 8/);
     await content().fill('limit: 1\nprice: 2\n');
     await click('Check');
-    await see('The syntax is valid.');
+    await see('The syntax is valid yaml.');
     await page.getByLabel('Reason').fill('first limits');
     await click('Publish');
     await see('Published as revision 1.');
@@ -377,6 +377,19 @@ const scenarios = {
     await dialog.getByRole('button', { name: 'Import' }).click();
     await dialog.waitFor({ state: 'detached' });
     assert.equal(await read('shop.yaml'), 'limit: 9');
+
+    await click('Import');
+    const dump = "insert into config_info(data_id, group_id, type, content) values ('dumped.yaml', '', 'text', 'a: [1');";
+    await dialog.getByLabel('File').setInputFiles({ name: 'nacos.sql', mimeType: 'text/plain', buffer: Buffer.from(dump) });
+    await click('Preview');
+    await click('Publish anyway');
+    await dialog.waitFor({ state: 'detached' });
+    await open('config/public/DEFAULT_GROUP/dumped.yaml');
+    await click('Check');
+    await see(/expected: valid yaml/);
+    await page.getByLabel('Type').selectOption('text');
+    await click('Check');
+    await see('The syntax was not checked.');
   },
 
   /** Changes appear by themselves; an operator disables, drains and enables an instance. */

@@ -6,7 +6,7 @@ import { html, useEffect, useState } from './preact.js';
 import { call, incomplete, useCall } from './api.js';
 import { Action, address, Dialog, Failure, Form, NamespaceField, Pages, Table, useFilter } from './parts.js';
 import { isRollout, Rollout, StartRollout } from './rollout.js';
-import { clock, count, number, t } from './text.js';
+import { clock, count, fromServer, number, t } from './text.js';
 
 const PAGE = 100;
 
@@ -14,8 +14,6 @@ const PAGE = 100;
 const MAX_DRAFT = 200_000;
 const TYPES = ['text', 'yaml', 'json', 'properties', 'toml', 'xml', 'html'];
 
-/** The type that the end of a name stands for. */
-const typeOf = (name) => TYPES.find((type) => name.toLowerCase().replace(/\.yml$/, '.yaml').endsWith(`.${type}`)) ?? 'text';
 const pathOf = ({ namespace, group, dataId }) => `#/config/${[namespace, group, dataId].map(encodeURIComponent).join('/')}`;
 
 /** Asks for the name of a configuration and opens its page, where it can be published. */
@@ -46,38 +44,47 @@ const read = (file) => new Promise((resolve, reject) => {
   reader.readAsDataURL(file);
 });
 
+const Warnings = ({ warnings = [] }) => warnings.map((each) => html`<div class="notice" role="status">${fromServer(each)}</div>`);
+
+/** The warnings of the server's check. It also says if there was no check. */
+const Checked = ({ check = {} }) => html`${!check.checkedAs && html`<p class="soft" role="status">${t('The syntax was not checked.')}</p>`}
+  <${Warnings} warnings=${check.warnings} />`;
+
 function Import({ onClose }) {
   const [preview, setPreview] = useState(null);
-  const submit = async ({ file, namespace, existing }) => {
-    const request = { archive: await read(file), namespace, existing };
+  const submit = async ({ file, ...fields }) => {
+    const request = { archive: await read(file), ...fields, strict: true };
     setPreview({ request, result: await call('Config/Import', { ...request, checkOnly: true }) });
   };
+  const force = preview?.result.configs.some((each) => each.problem);
   const publish = async () => {
-    // The preview has shown the mistakes.
-    await call('Config/Import', { ...preview.request, force: true });
+    await call('Config/Import', { ...preview.request, force });
     onClose();
   };
   const rows = (preview?.result.configs ?? []).map((each) => ({ ...each, key: each.key.dataId, group: each.key.group }));
   return html`<${Dialog} title=${t('Import configurations')} onClose=${onClose}>
-    <p class="soft">${t('The file is an export of this console or of Nacos. All its configurations are published together, or none.')}</p>
-    <${Form} submit=${submit} button=${t('Preview')}>
-      <label>${t('File')}<input name="file" type="file" accept=".zip" required /></label>
+    <p class="soft">${t('The file is an export of this console or of Nacos, or a MySQL dump of Nacos. All its configurations are published together, or none.')}</p>
+    <div onInput=${() => setPreview(null)}><${Form} submit=${submit} button=${t('Preview')}>
+      <label>${t('File')}<input name="file" type="file" accept=".zip,.sql" required /></label>
       <${NamespaceField} />
+      <label>${t('Group')}<input name="group" placeholder=${t('automatic')} /></label>
+      <label>${t('Source namespace of a dump')}<input name="sourceNamespace" placeholder=${t('automatic')} /></label>
       <label>${t('Existing configurations')}<select name="existing">
         <option value="EXISTING_CONFIGS_REFUSE">${t('reject the import')}</option>
         <option value="EXISTING_CONFIGS_SKIP">${t('skip them')}</option>
         <option value="EXISTING_CONFIGS_REPLACE">${t('replace them')}</option></select></label>
-    <//>
+    <//></div>
     ${preview && html`<${Table} caption=${t('Preview')} rows=${rows} empty="" columns=${[
       [t('Configuration'), (row) => row.key],
       [t('Group'), (row) => row.group],
       [t('Effect'), (row) => effects[row.effect]],
-      [t('Problem'), (row) => html`<span class="bad">${row.problem}</span>`],
+      [t('Problem'), (row) => html`<span class="bad">${row.problem && fromServer(row.problem)}</span><${Checked} check=${row.check} />`],
     ]} />
+      <${Warnings} warnings=${preview.result.warnings} />
       ${(preview.result.leftOut ?? []).map((entry) => html`<p class="soft">${t('Left out: {0}', entry)}</p>`)}
       ${preview.result.refused
         ? html`<p class="bad" role="status">${t('Some exist already, so nothing would be published.')}</p>`
-        : html`<${Action} main run=${publish}>${t('Import')}<//>`}`}
+        : html`<${Action} main=${!force} run=${publish}>${force ? t('Publish anyway') : t('Import')}<//>`}`}
   <//>`;
 }
 
@@ -153,7 +160,7 @@ export function keepDraftsOf(user) {
 function Editor({ id, current }) {
   const [base, setBase] = useState(null);
   const [text, setText] = useState('');
-  const [type, setType] = useState('text');
+  const [type, setType] = useState('');
   const [note, setNote] = useState(null);
   const [message, setMessage] = useState('');
   const [error, setError] = useState(null);
@@ -164,10 +171,11 @@ function Editor({ id, current }) {
     if (next.length < MAX_DRAFT) localStorage.setItem(draft, next);
   };
   const load = async () => {
-    const found = current ? await call('Config/Get', { key: id, revision }) : { content: '', type: typeOf(id.dataId) };
+    const found = current ? await call('Config/Get', { key: id, revision }) : { content: '' };
     setBase({ revision, content: found.content ?? '', encryptedDataKey: found.encryptedDataKey });
     setText(found.content ?? '');
-    setType(found.type ?? 'text');
+    // Text is the default, and choosing it would turn the check by name off.
+    setType(found.type === 'text' ? '' : found.type ?? '');
     setNote(null);
     setError(null);
     return found.content ?? '';
@@ -188,12 +196,12 @@ function Editor({ id, current }) {
   }, []);
   if (!base) return html`<section class="card"><${Failure} error=${error} /></section>`;
   // Without its key, nobody could read an encrypted content.
-  const request = { key: id, content: text, type, encryptedDataKey: base.encryptedDataKey };
+  const request = { key: id, content: text, type: type || undefined, strict: true, encryptedDataKey: base.encryptedDataKey };
   const check = async () => {
     setNote(null);
     setError(null);
-    await call('Config/Publish', { ...request, checkOnly: true });
-    setNote(html`<p class="good" role="status">${t('The syntax is valid.')}</p>`);
+    const { check: result } = await call('Config/Publish', { ...request, checkOnly: true });
+    setNote(html`${result.checkedAs && html`<p class="good" role="status">${t('The syntax is valid {0}.', result.checkedAs)}</p>`}<${Checked} check=${result} />`);
   };
   const publish = (force) => async () => {
     setNote(null);
@@ -203,7 +211,7 @@ function Editor({ id, current }) {
       setBase({ ...base, revision: published.revision, content: text });
       localStorage.removeItem(draft);
       setMessage('');
-      setNote(html`<p class="good" role="status">${t('Published as revision {0}.', count(published.revision))}</p>`);
+      setNote(html`<p class="good" role="status">${t('Published as revision {0}.', count(published.revision))}</p><${Checked} check=${published.check} />`);
     } catch (failure) {
       setError(failure);
     }
@@ -214,7 +222,7 @@ function Editor({ id, current }) {
     <textarea class="mono" rows="16" spellcheck="false" aria-label=${t('Content')} value=${text} onInput=${(event) => edit(event.target.value)}></textarea>
     <div class="row">
       <label>${t('Type')}<select value=${type} onChange=${(event) => setType(event.target.value)}>
-        ${[...new Set([...TYPES, type])].map((each) => html`<option value=${each}>${each}</option>`)}</select></label>
+        ${[...new Set(['', ...TYPES, type])].map((each) => html`<option value=${each}>${each || t('automatic')}</option>`)}</select></label>
       <label>${t('Reason')}<input value=${message} maxlength="1024" onInput=${(event) => setMessage(event.target.value)} /></label>
       <${Action} run=${check}>${t('Check')}<//>
       <button type="button" onClick=${() => setNote(html`<${Difference} before=${base.content} after=${text} />`)}>${t('Compare')}</button>
@@ -241,7 +249,11 @@ function Gray({ published }) {
   const listeners = data?.listeners ?? [];
   const reached = listeners.filter((each) => each.reached);
   const offered = { label: listeners.filter((each) => each.app).map((each) => `app=${each.app}`), addresses: listeners.map((each) => each.reportedIp ?? each.address) };
-  const submit = ({ gray }) => call('Config/Publish', { ...published, gray, rule });
+  const [result, setResult] = useState(null);
+  const submit = async ({ gray, force }) => {
+    setResult(null);
+    setResult(await call('Config/Publish', { ...published, gray, rule, force: Boolean(force) }));
+  };
   const limits = { percent: { type: 'number', min: 0, max: 100 }, label: { pattern: '.+=.+' } };
   return html`<details><summary>${t('Gray release to selected clients')}</summary>
     <${Form} submit=${submit} button=${t('Publish for them')}>
@@ -251,7 +263,9 @@ function Gray({ published }) {
         <option value="label">${t('a label=value')}</option></select></label>
       <label>${t('Value')}<input key=${kind} list="offered" required value=${value} ...${limits[kind]} onInput=${(event) => setValue(event.target.value)} /></label>
       <datalist id="offered">${[...new Set(offered[kind])].map((each) => html`<option value=${each}></option>`)}</datalist>
+      <label><input name="force" type="checkbox" />${t('Skip the check')}</label>
     <//>
+    ${result && html`<${Checked} check=${result.check} />`}
     <${Failure} error=${incomplete(data)} />
     ${rule && (error ? html`<${Failure} error=${error} />` : data && html`<p class=${reached.length ? '' : 'bad'} role="status">${t('It reaches {0} of {1} applications that listen now.', count(reached.length), count(listeners.length))}
       ${' '}<span class="mono">${reached.slice(0, 20).map((each) => `${listenerAddress(each)} ${each.app ?? ''}`).join(', ')}</span></p>`)}</details>`;
