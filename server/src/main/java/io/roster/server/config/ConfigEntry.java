@@ -8,6 +8,7 @@ import io.roster.server.core.model.Digest;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,34 @@ public record ConfigEntry(
     /** Whether a rollout is running in either form. */
     public boolean isRollingOut() {
         return runningRollout() != null || ReleasedRollouts.running(this) != null;
+    }
+
+    /** Whether each client gets the same version as from an earlier entry. */
+    boolean servesSameAs(ConfigEntry before) {
+        if (history.get(0).revision() != before.history.get(0).revision()) {
+            return false;
+        }
+        Rollout running = runningRollout();
+        Rollout former = before.runningRollout();
+        return running == null
+                || (former != null
+                        && running.progress()
+                                .chosen()
+                                .includesSameAs(former.progress().chosen()));
+    }
+
+    /** The gray versions and the running rollout, which the APIs list as one of them. Decides nothing. */
+    public List<GrayVersion> shownGrays() {
+        Rollout running = runningRollout();
+        return running == null
+                ? grays
+                : Stream.concat(grays.stream(), Stream.of(ReleasedRollouts.shown(running)))
+                        .toList();
+    }
+
+    /** The one of {@link #shownGrays} with this name, or null. */
+    public @Nullable GrayVersion shownGray(String name) {
+        return Iterables.find(shownGrays(), gray -> gray.name().equals(name), null);
     }
 
     /** Whether a client may get the version with this revision. */

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import com.google.common.collect.Iterables;
 import io.roster.server.core.model.Budget;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,14 @@ final class ConfigMemory {
 
     private static final long ENTRY = 150;
     private static final long VERSION = 200;
+
+    /** With room for a pause, which must be possible when the memory is full. */
+    private static final long ROLLOUT = 2_000;
+
+    /** A place or a failure, with its identity. */
+    private static final long CLIENT = 400;
+
+    private static final long STRING = 50;
 
     /** An address or another part of a rule. */
     private static final long PART = 8;
@@ -29,7 +38,7 @@ final class ConfigMemory {
         }
         List<ConfigVersion> history = entry.history();
         String author = history.get(0).change().author();
-        long bytes = ENTRY + CHARACTER * entry.key().dataId().length();
+        long bytes = ENTRY + CHARACTER * entry.key().dataId().length() + of(entry.ownership());
         for (int i = 0; i < history.size(); i++) {
             String next = history.get(i).change().author();
             if (!next.equals(author)) {
@@ -42,6 +51,10 @@ final class ConfigMemory {
         budget.count(author, sign * bytes);
         for (GrayVersion gray : entry.grays()) {
             budget.count(gray.version().change().author(), sign * of(gray.rule()));
+        }
+        Rollout rollout = entry.rollout();
+        if (rollout != null) {
+            budget.count(rollout.version().change().author(), sign * of(rollout));
         }
     }
 
@@ -61,6 +74,45 @@ final class ConfigMemory {
                 + CHARACTER
                         * (version.change().message().length()
                                 + (isShared ? 0 : version.attributes().length()));
+    }
+
+    static long of(@Nullable Ownership ownership) {
+        return ownership == null ? 0 : of(ownership.owner()) + of(ownership.sha256());
+    }
+
+    private static long of(Rollout rollout) {
+        Rollout.Outcome outcome = rollout.outcome();
+        return of(rollout.progress())
+                + (outcome == null
+                        ? 0
+                        : of(outcome.text())
+                                + CHARACTER * rollout.version().attributes().length());
+    }
+
+    /** The memory of a running rollout without its version. */
+    static long of(Rollout.Progress progress) {
+        long bytes = ROLLOUT;
+        for (Rollout.Place place : progress.places()) {
+            bytes += of(place.client()) + of(place.application());
+            for (String each : Iterables.concat(place.services(), place.sessions())) {
+                bytes += of(each);
+            }
+        }
+        for (Rollout.Failure failure : progress.failures()) {
+            bytes += of(failure.client()) + of(failure.application()) + of(failure.detail());
+        }
+        for (Rollout.Exclusion exclusion : progress.exclusions()) {
+            bytes += of(exclusion.value());
+        }
+        return bytes;
+    }
+
+    private static long of(ClientIdentity client) {
+        return CLIENT + CHARACTER * client.length();
+    }
+
+    private static long of(String string) {
+        return STRING + CHARACTER * string.length();
     }
 
     private static long of(GrayRule rule) {

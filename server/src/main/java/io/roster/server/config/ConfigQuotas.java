@@ -79,7 +79,8 @@ final class ConfigQuotas {
         Map<ConfigKey, Integer> growth = new HashMap<>();
         changed.forEach((key, entry) -> {
             ConfigEntry former = before.get(key);
-            int number = present(entry) - present(former);
+            // A rollout does not start if the quota would reject its promotion.
+            int number = (startsRollout(entry, former) ? 1 : present(entry)) - present(former);
             for (ConfigKey scope : scopes(key)) {
                 growth.merge(scope, number, Integer::sum);
                 ConfigQuota quota = quotas.get(scope);
@@ -100,6 +101,10 @@ final class ConfigQuotas {
                         .within(quota.group().isEmpty() ? "namespace" : "group");
             }
         });
+    }
+
+    private static boolean startsRollout(ConfigEntry entry, @Nullable ConfigEntry former) {
+        return entry.runningRollout() != null && (former == null || !former.isRollingOut());
     }
 
     private static int present(@Nullable ConfigEntry entry) {

@@ -11,6 +11,7 @@ import io.roster.server.outcome.RegistryException;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -217,10 +218,10 @@ public final class ConfigState {
      * @throws RegistryException RESOURCE_EXHAUSTED if there is not enough
      */
     public Budget.Reservation reserve(ConfigCommand command, HistoryLimits ofCommand) {
-        long growth = growth(command, ofCommand);
-        Budget.Reservation reserved = memory.reservation(author(command));
+        ConfigGrowth growth = ConfigGrowth.of(this, command, ofCommand);
+        Budget.Reservation reserved = memory.reservation(growth.author());
         try {
-            reserved.add(Math.max(0, growth));
+            reserved.add(Math.max(0, growth.bytes()));
         } catch (RegistryException full) {
             // Trying again does not help.
             throw full.retryAfter(0);
@@ -228,57 +229,10 @@ public final class ConfigState {
         return reserved;
     }
 
-    private static String author(ConfigCommand command) {
-        if (command instanceof ConfigCommand.Batch batch) {
-            return batch.commands().isEmpty() ? "" : author(batch.commands().get(0));
-        } else if (command instanceof ConfigCommand.Rollback rollback) {
-            return rollback.change().author();
-        }
-        return command instanceof ConfigCommand.Publish publish
-                ? publish.change().author()
-                : "";
-    }
-
-    private long growth(ConfigCommand command, HistoryLimits ofCommand) {
-        if (command instanceof ConfigCommand.Batch batch) {
-            return batch.commands().stream()
-                    .mapToLong(each -> growth(each, ofCommand))
-                    .sum();
-        }
-        ConfigKey key;
-        GrayRule rule = null;
-        ConfigVersion version;
-        if (command instanceof ConfigCommand.Publish publish) {
-            key = publish.key();
-            rule = publish.rule();
-            ConfigVersion present = ConfigEdit.present(entries.get(key), publish.gray());
-            version = new ConfigVersion(
-                    Long.MAX_VALUE,
-                    publish.gray(),
-                    ContentDigest.NONE,
-                    (present == null ? ConfigAttributes.NONE : present.attributes()).with(publish.attributes()),
-                    publish.change());
-        } else if (command instanceof ConfigCommand.Rollback rollback) {
-            key = rollback.key();
-            ConfigEntry entry = entries.get(key);
-            ConfigVersion former = entry == null ? null : entry.version(rollback.toRevision());
-            if (former == null) {
-                return 0;
-            }
-            version = new ConfigVersion(Long.MAX_VALUE, "", ContentDigest.NONE, former.attributes(), rollback.change());
-        } else {
-            return 0;
-        }
-        ConfigEntry entry = entries.get(key);
-        return ConfigMemory.of(ConfigEdit.next(
-                        entry == null ? ConfigEntry.empty(key, 0, false) : entry, rule, version, ofCommand))
-                - ConfigMemory.of(entry);
-    }
-
     /**
      * Applies a command.
      *
-     * @return the keys that have changed
+     * @return the keys whose clients may get another version
      * @throws RegistryException if it is refused; nothing was changed
      */
     public synchronized Set<ConfigKey> apply(ConfigCommand command, HistoryLimits ofCommand) {
@@ -292,11 +246,17 @@ public final class ConfigState {
         quotas.check(entries, changed);
         revision = edit.revision();
         long formerMs = changedMs;
-        changed.values().forEach(this::put);
+        Set<ConfigKey> visible = new LinkedHashSet<>();
+        for (ConfigEntry entry : changed.values()) {
+            ConfigEntry before = put(entry);
+            if (before == null || !entry.servesSameAs(before)) {
+                visible.add(entry.key());
+            }
+        }
         if (changedMs / EXPIRY_INTERVAL_MS != formerMs / EXPIRY_INTERVAL_MS) {
             expire(changedMs, ofCommand);
         }
-        return changed.keySet();
+        return visible;
     }
 
     /**
@@ -347,7 +307,8 @@ public final class ConfigState {
                         .map(ConfigVersion::digest));
     }
 
-    private void put(ConfigEntry entry) {
+    /** Returns the entry that it replaces. */
+    private @Nullable ConfigEntry put(ConfigEntry entry) {
         ConfigEntry before = entries.put(entry.key(), entry);
         count(before, -1);
         count(entry, 1);
@@ -361,6 +322,7 @@ public final class ConfigState {
             changedRevision = latest.revision();
             changedMs = latest.change().atMs();
         }
+        return before;
     }
 
     private void count(@Nullable ConfigEntry entry, int sign) {

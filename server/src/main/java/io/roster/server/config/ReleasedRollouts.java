@@ -35,6 +35,20 @@ public final class ReleasedRollouts {
                 : null;
     }
 
+    /** Whether an older server may take a gray version with this name for a rollout. */
+    public static boolean isRolloutName(String gray) {
+        return stepsIn(gray) != null;
+    }
+
+    /** A running rollout as the APIs show it. */
+    static GrayVersion shown(Rollout running) {
+        return new GrayVersion(running.version().gray(), rule(running.step()), running.version());
+    }
+
+    private static GrayRule rule(Steps.Step step) {
+        return new GrayRule(GrayRule.Kind.PERCENT, Integer.toString(step.percent()), PRIORITY);
+    }
+
     /** The gray version of a rollout that runs in the released form, or null. */
     public static @Nullable GrayVersion running(@Nullable ConfigEntry entry) {
         if (entry != null && !entry.isMigrated()) {
@@ -87,9 +101,7 @@ public final class ReleasedRollouts {
         // Any writer could choose the message, but only a promotion published the content just before.
         ConfigVersion before = entry.version(end.revision() - 1);
         boolean isPublished = version.isRemoval()
-                || (before != null
-                        && before.gray().isEmpty()
-                        && version.digest().equals(before.content()));
+                || (before != null && before.gray().isEmpty() && Objects.equals(version.content(), before.content()));
         Rollout.Outcome.Kind kind;
         if (message.startsWith(FINISHED) && isPublished) {
             kind = Rollout.Outcome.Kind.PROMOTED;
@@ -107,13 +119,11 @@ public final class ReleasedRollouts {
     public static ConfigCommand start(ConfigState state, ConfigCommand.StartRollout start) {
         ConfigEntry entry = state.find(start.key());
         ConfigEdit.checkStart(entry, start);
+        state.rollouts().checkRoom(start.key().namespace());
         return new ConfigCommand.Publish(
                 start.key(),
                 grayName(start.steps()),
-                new GrayRule(
-                        GrayRule.Kind.PERCENT,
-                        Integer.toString(start.steps().all().get(0).percent()),
-                        PRIORITY),
+                rule(start.steps().all().get(0)),
                 start.content(),
                 state.stableAttributes(start.key()).with(start.attributes()).asPatch(),
                 new ConfigCommand.Condition(0L, null),
@@ -157,7 +167,7 @@ public final class ReleasedRollouts {
         String gray = command instanceof ConfigCommand.Publish publish
                 ? publish.gray()
                 : command instanceof ConfigCommand.Remove remove ? remove.gray() : "";
-        return stepsIn(gray) == null
+        return !isRolloutName(gray)
                 ? command
                 : new ConfigCommand.Batch(
                         List.of(new ConfigCommand.MigrateRollout(key, 0, Rollout.Progress.NONE), command));

@@ -71,7 +71,8 @@ public final class Subjects {
             case REMOVE -> Stream.of(command.getRemove().getKey());
             case ROLLBACK -> Stream.of(command.getRollback().getKey());
             case BATCH -> command.getBatch().getCommandsList().stream().flatMap(Subjects::keys);
-            case QUOTA, BODY_NOT_SET -> Stream.of();
+            case UPDATE_ROLLOUT -> Stream.of(command.getUpdateRollout().getKey());
+            case QUOTA, START_ROLLOUT, MIGRATE_ROLLOUT, OWN, BODY_NOT_SET -> Stream.of();
         };
     }
 

@@ -17,6 +17,8 @@ import io.roster.proto.storage.v1.StoredConfigRollback;
 import io.roster.proto.storage.v1.StoredConfigVersion;
 import io.roster.proto.storage.v1.StoredGray;
 import io.roster.proto.storage.v1.StoredGrayRule;
+import io.roster.proto.storage.v1.StoredOwnership;
+import io.roster.proto.storage.v1.StoredOwnershipChange;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigCommand;
@@ -28,6 +30,7 @@ import io.roster.server.config.ContentDigest;
 import io.roster.server.config.GrayRule;
 import io.roster.server.config.GrayVersion;
 import io.roster.server.config.HistoryLimits;
+import io.roster.server.config.Ownership;
 import java.util.List;
 import java.util.Optional;
 
@@ -48,7 +51,7 @@ public final class ConfigMapper {
         return new ConfigKey(stored.getNamespace(), stored.getGroup(), stored.getDataId());
     }
 
-    private static StoredConfigChange stored(ConfigChange change) {
+    static StoredConfigChange stored(ConfigChange change) {
         return StoredConfigChange.newBuilder()
                 .setAuthor(change.author())
                 .setAddress(change.address())
@@ -57,7 +60,7 @@ public final class ConfigMapper {
                 .build();
     }
 
-    private static ConfigChange change(StoredConfigChange stored) {
+    static ConfigChange change(StoredConfigChange stored) {
         return new ConfigChange(stored.getAuthor(), stored.getAddress(), stored.getMessage(), stored.getAtMs());
     }
 
@@ -123,6 +126,14 @@ public final class ConfigMapper {
                             .setCondition(stored(rollback.condition()))
                             .setChange(stored(rollback.change())))
                     .build();
+        } else if (command instanceof ConfigCommand.StartRollout start) {
+            return stored.setStartRollout(RolloutMapper.stored(start)).build();
+        } else if (command instanceof ConfigCommand.UpdateRollout update) {
+            return stored.setUpdateRollout(RolloutMapper.stored(update)).build();
+        } else if (command instanceof ConfigCommand.MigrateRollout migrate) {
+            return stored.setMigrateRollout(RolloutMapper.stored(migrate)).build();
+        } else if (command instanceof ConfigCommand.Own own) {
+            return stored.setOwn(stored(own)).build();
         } else if (command instanceof ConfigCommand.SetQuota set) {
             return stored.setQuota(stored(set.quota())).build();
         }
@@ -131,7 +142,7 @@ public final class ConfigMapper {
         return stored.setBatch(batch).build();
     }
 
-    private static StoredConfigPublish stored(ConfigCommand.Publish publish) {
+    static StoredConfigPublish stored(ConfigCommand.Publish publish) {
         ConfigAttributes.Patch patch = publish.attributes();
         StoredConfigPublish.Builder stored = StoredConfigPublish.newBuilder()
                 .setKey(stored(publish.key()))
@@ -169,6 +180,10 @@ public final class ConfigMapper {
                         stored.getRollback().getToRevision(),
                         condition(stored.getRollback().getCondition()),
                         change(stored.getRollback().getChange()));
+            case START_ROLLOUT -> RolloutMapper.command(stored.getStartRollout());
+            case UPDATE_ROLLOUT -> RolloutMapper.command(stored.getUpdateRollout());
+            case MIGRATE_ROLLOUT -> RolloutMapper.command(stored.getMigrateRollout());
+            case OWN -> own(stored.getOwn());
             case QUOTA -> new ConfigCommand.SetQuota(quota(stored.getQuota()));
             case BATCH ->
                 new ConfigCommand.Batch(stored.getBatch().getCommandsList().stream()
@@ -185,7 +200,7 @@ public final class ConfigMapper {
         return command(stored);
     }
 
-    private static ConfigCommand publish(StoredConfigPublish stored) {
+    static ConfigCommand.Publish publish(StoredConfigPublish stored) {
         return new ConfigCommand.Publish(
                 key(stored.getKey()),
                 stored.getGray(),
@@ -202,6 +217,33 @@ public final class ConfigMapper {
                         stored.getEncryptedDataKey()),
                 condition(stored.getCondition()),
                 change(stored.getChange()));
+    }
+
+    private static StoredOwnershipChange stored(ConfigCommand.Own own) {
+        StoredOwnershipChange.Builder stored =
+                StoredOwnershipChange.newBuilder().setKey(stored(own.key())).setCondition(stored(own.condition()));
+        if (own.ownership() != null) {
+            stored.setOwnership(stored(own.ownership()));
+        }
+        return stored.build();
+    }
+
+    private static ConfigCommand own(StoredOwnershipChange stored) {
+        return new ConfigCommand.Own(
+                key(stored.getKey()),
+                stored.hasOwnership() ? ownership(stored.getOwnership()) : null,
+                condition(stored.getCondition()));
+    }
+
+    private static StoredOwnership stored(Ownership ownership) {
+        return StoredOwnership.newBuilder()
+                .setOwner(ownership.owner())
+                .setSha256(ownership.sha256())
+                .build();
+    }
+
+    private static Ownership ownership(StoredOwnership stored) {
+        return new Ownership(stored.getOwner(), stored.getSha256());
     }
 
     public static StoredConfigQuota stored(ConfigQuota quota) {
@@ -221,7 +263,14 @@ public final class ConfigMapper {
         StoredConfig.Builder stored = StoredConfig.newBuilder()
                 .setKey(stored(entry.key()))
                 .setCreated(entry.created())
-                .setCurrent(entry.current() == null ? 0 : entry.current().revision());
+                .setCurrent(entry.currentRevision())
+                .setMigrated(entry.isMigrated());
+        if (entry.rollout() != null) {
+            stored.setRollout(RolloutMapper.stored(entry.rollout()));
+        }
+        if (entry.ownership() != null) {
+            stored.setOwnership(stored(entry.ownership()));
+        }
         for (GrayVersion gray : entry.grays()) {
             stored.addGrays(StoredGray.newBuilder()
                     .setName(gray.name())
@@ -232,7 +281,7 @@ public final class ConfigMapper {
         return stored.build();
     }
 
-    private static StoredConfigVersion stored(ConfigVersion version) {
+    static StoredConfigVersion stored(ConfigVersion version) {
         ConfigAttributes attributes = version.attributes();
         StoredConfigVersion.Builder stored = StoredConfigVersion.newBuilder()
                 .setRevision(version.revision())
@@ -276,12 +325,12 @@ public final class ConfigMapper {
                 stored.getCurrent() == 0 ? null : inForce(history, stored.getCurrent()),
                 grays,
                 history,
-                null,
-                false,
-                null);
+                stored.hasRollout() ? RolloutMapper.rollout(stored.getRollout(), history) : null,
+                stored.getMigrated(),
+                stored.hasOwnership() ? ownership(stored.getOwnership()) : null);
     }
 
-    private static ConfigVersion inForce(List<ConfigVersion> history, long revision) {
+    static ConfigVersion inForce(List<ConfigVersion> history, long revision) {
         return history.stream()
                 .filter(version -> version.revision() == revision && !version.isRemoval())
                 .findAny()
@@ -300,7 +349,7 @@ public final class ConfigMapper {
                 stored.getMd5().toByteArray());
     }
 
-    private static ConfigVersion version(StoredConfigVersion stored) {
+    static ConfigVersion version(StoredConfigVersion stored) {
         ConfigAttributes attributes = new ConfigAttributes(
                 stored.getType(),
                 stored.getApp(),

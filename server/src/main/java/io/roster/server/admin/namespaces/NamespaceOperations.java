@@ -103,7 +103,7 @@ public final class NamespaceOperations {
             if (!entry.key().namespace().equals(namespace)) {
                 return;
             }
-            if (entry.current() != null || !entry.grays().isEmpty()) {
+            if (entry.current() != null || !entry.grays().isEmpty() || entry.isRollingOut()) {
                 throw RegistryException.precondition("namespace " + namespace
                         + " still has configurations, for example " + entry.key() + " (expected: an empty namespace)");
             }

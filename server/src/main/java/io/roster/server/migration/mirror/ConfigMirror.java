@@ -16,6 +16,7 @@ import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
 import io.roster.server.config.GrayVersion;
+import io.roster.server.config.ReleasedRollouts;
 import io.roster.server.durable.ChangeJournal;
 import io.roster.server.durable.Subjects;
 import io.roster.server.migration.mirror.ConfigSource.Version;
@@ -83,12 +84,20 @@ final class ConfigMirror extends Item {
         all.addAll(view.changes().keySet());
         known = Set.copyOf(present);
         // Deleting a configuration there would also delete the gray versions that this side has lost or never had.
-        boolean hasUnknownVersion =
-                !Sets.union(ours.keySet(), view.changes().keySet()).containsAll(theirs.keySet());
+        boolean hasUnknownVersion = !Sets.union(ours.keySet(), view.changes().keySet())
+                .containsAll(Sets.filter(theirs.keySet(), gray -> !ReleasedRollouts.isRolloutName(gray)));
         List<String> differences = new ArrayList<>();
         for (String gray : all) {
             Version here = ours.get(gray);
             Version there = theirs.get(gray);
+            if (ReleasedRollouts.isRolloutName(gray)) {
+                // A copy would reach clients that no rollout has chosen or watches.
+                if (here != null || there != null) {
+                    differences.add(gray + " is not copied: the content of a rollout follows when it is promoted");
+                }
+                settle(view.changes().get(gray));
+                continue;
+            }
             if (here != null && here.rule() != null && !configs.knows(gray, here.rule())) {
                 differences.add("the source cannot have gray version " + gray);
                 settle(view.changes().get(gray));

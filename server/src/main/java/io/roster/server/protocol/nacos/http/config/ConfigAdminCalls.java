@@ -55,7 +55,7 @@ final class ConfigAdminCalls extends NacosCalls {
     /** A configuration, with the names of the fields in all versions of the API. The content is null in lists. */
     private static NacosJson.Fields item(ConfigEntry entry, ConfigVersion version, @Nullable JsonText content) {
         ConfigAttributes attributes = version.attributes();
-        GrayVersion gray = entry.gray(version.gray());
+        GrayVersion gray = entry.shownGray(version.gray());
         return json -> {
             json.writeStringField("id", Long.toString(entry.created()));
             name(json, entry.key());

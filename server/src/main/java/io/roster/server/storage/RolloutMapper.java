@@ -1,0 +1,225 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.storage;
+
+import io.roster.proto.storage.v1.StoredExclusion;
+import io.roster.proto.storage.v1.StoredFailure;
+import io.roster.proto.storage.v1.StoredIdentity;
+import io.roster.proto.storage.v1.StoredOutcome;
+import io.roster.proto.storage.v1.StoredPlace;
+import io.roster.proto.storage.v1.StoredProgress;
+import io.roster.proto.storage.v1.StoredRollout;
+import io.roster.proto.storage.v1.StoredRolloutMigration;
+import io.roster.proto.storage.v1.StoredRolloutStart;
+import io.roster.proto.storage.v1.StoredRolloutUpdate;
+import io.roster.server.config.ClientIdentity;
+import io.roster.server.config.ConfigCommand;
+import io.roster.server.config.ConfigVersion;
+import io.roster.server.config.Rollout;
+import io.roster.server.config.Steps;
+import java.util.List;
+
+/** Converts between rollouts and their stored messages. Stateless; thread: any. */
+final class RolloutMapper {
+
+    private RolloutMapper() {}
+
+    static StoredRolloutStart stored(ConfigCommand.StartRollout start) {
+        return StoredRolloutStart.newBuilder()
+                .setPublish(ConfigMapper.stored(new ConfigCommand.Publish(
+                        start.key(), "", null, start.content(), start.attributes(), start.condition(), start.change())))
+                .setSteps(start.steps().text())
+                .setProgress(stored(start.progress()))
+                .build();
+    }
+
+    static ConfigCommand command(StoredRolloutStart stored) {
+        ConfigCommand.Publish publish = ConfigMapper.publish(stored.getPublish());
+        return new ConfigCommand.StartRollout(
+                publish.key(),
+                publish.content(),
+                publish.attributes(),
+                steps(stored.getSteps()),
+                progress(stored.getProgress()),
+                publish.condition(),
+                publish.change());
+    }
+
+    static StoredRolloutUpdate stored(ConfigCommand.UpdateRollout update) {
+        StoredRolloutUpdate.Builder stored = StoredRolloutUpdate.newBuilder()
+                .setKey(ConfigMapper.stored(update.key()))
+                .setRevision(update.revision())
+                .setSerial(update.serial())
+                .setProgress(stored(update.progress()));
+        if (update.outcome() != null) {
+            stored.setOutcome(stored(update.outcome()));
+        }
+        return stored.build();
+    }
+
+    static ConfigCommand command(StoredRolloutUpdate stored) {
+        return new ConfigCommand.UpdateRollout(
+                ConfigMapper.key(stored.getKey()),
+                stored.getRevision(),
+                stored.getSerial(),
+                progress(stored.getProgress()),
+                stored.hasOutcome() ? outcome(stored.getOutcome()) : null);
+    }
+
+    static StoredRolloutMigration stored(ConfigCommand.MigrateRollout migrate) {
+        return StoredRolloutMigration.newBuilder()
+                .setKey(ConfigMapper.stored(migrate.key()))
+                .setRevision(migrate.revision())
+                .setProgress(stored(migrate.progress()))
+                .build();
+    }
+
+    static ConfigCommand command(StoredRolloutMigration stored) {
+        return new ConfigCommand.MigrateRollout(
+                ConfigMapper.key(stored.getKey()), stored.getRevision(), progress(stored.getProgress()));
+    }
+
+    static StoredRollout stored(Rollout rollout) {
+        StoredRollout.Builder stored = StoredRollout.newBuilder()
+                .setVersion(ConfigMapper.stored(rollout.version()))
+                .setBaseRevision(rollout.baseRevision())
+                .setSteps(rollout.steps().text())
+                .setSerial(rollout.serial())
+                .setProgress(stored(rollout.progress()));
+        if (rollout.outcome() != null) {
+            stored.setOutcome(stored(rollout.outcome()));
+        }
+        return stored.build();
+    }
+
+    /** A rollout; throws IllegalArgumentException if it is malformed, or runs with a version that the history lacks. */
+    static Rollout rollout(StoredRollout stored, List<ConfigVersion> history) {
+        Steps steps = steps(stored.getSteps());
+        Rollout.Progress progress = progress(stored.getProgress());
+        if (progress.step() < 0 || progress.step() >= steps.all().size()) {
+            throw new IllegalArgumentException(
+                    "step of a rollout: " + progress.step() + " (expected: one of " + steps.text() + ")");
+        }
+        return new Rollout(
+                stored.hasOutcome()
+                        ? ConfigMapper.version(stored.getVersion())
+                        : ConfigMapper.inForce(history, stored.getVersion().getRevision()),
+                stored.getBaseRevision(),
+                steps,
+                stored.getSerial(),
+                progress,
+                stored.hasOutcome() ? outcome(stored.getOutcome()) : null);
+    }
+
+    private static Steps steps(String text) {
+        Steps steps = Steps.ofCanonical(text);
+        if (steps == null) {
+            throw new IllegalArgumentException("steps of a rollout: " + text + " (expected: shares with their times)");
+        }
+        return steps;
+    }
+
+    private static StoredProgress stored(Rollout.Progress progress) {
+        StoredProgress.Builder stored =
+                StoredProgress.newBuilder().setStep(progress.step()).setQuota(progress.quota());
+        progress.places().forEach(place -> stored.addPlaces(stored(place)));
+        for (Rollout.Failure failure : progress.failures()) {
+            stored.addFailuresBuilder()
+                    .setClient(stored(failure.client()))
+                    .setApplication(failure.application())
+                    .setKind(failure.kind().name())
+                    .setDetail(failure.detail());
+        }
+        for (Rollout.Exclusion exclusion : progress.exclusions()) {
+            stored.addExclusionsBuilder().setKind(exclusion.kind().name()).setValue(exclusion.value());
+        }
+        if (progress.pause() != null) {
+            stored.setPause(ConfigMapper.stored(progress.pause()));
+        }
+        return stored.build();
+    }
+
+    private static Rollout.Progress progress(StoredProgress stored) {
+        return new Rollout.Progress(
+                stored.getStep(),
+                stored.getQuota(),
+                stored.getPlacesList().stream().map(RolloutMapper::place).toList(),
+                stored.getFailuresList().stream().map(RolloutMapper::failure).toList(),
+                stored.getExclusionsList().stream()
+                        .map(RolloutMapper::exclusion)
+                        .toList(),
+                stored.hasPause() ? ConfigMapper.change(stored.getPause()) : null);
+    }
+
+    private static StoredPlace stored(Rollout.Place place) {
+        return StoredPlace.newBuilder()
+                .setClient(stored(place.client()))
+                .setSize(place.size())
+                .setApplication(place.application())
+                .addAllServices(place.services())
+                .addAllSessions(place.sessions())
+                .setChosenMs(place.chosenMs())
+                .setPresence(place.presence().name())
+                .setAlone(place.isAlone())
+                .setCrashes(place.crashes())
+                .setRestarts(place.restarts())
+                .build();
+    }
+
+    private static Rollout.Place place(StoredPlace stored) {
+        return new Rollout.Place(
+                identity(stored.getClient()),
+                stored.getSize(),
+                stored.getApplication(),
+                stored.getServicesList(),
+                stored.getSessionsList(),
+                stored.getChosenMs(),
+                StoredMapper.constant(Rollout.Presence.class, stored.getPresence()),
+                stored.getAlone(),
+                stored.getCrashes(),
+                stored.getRestarts());
+    }
+
+    private static Rollout.Failure failure(StoredFailure stored) {
+        return new Rollout.Failure(
+                identity(stored.getClient()),
+                stored.getApplication(),
+                StoredMapper.constant(Rollout.Failure.Kind.class, stored.getKind()),
+                stored.getDetail());
+    }
+
+    private static Rollout.Exclusion exclusion(StoredExclusion stored) {
+        return new Rollout.Exclusion(
+                StoredMapper.constant(Rollout.Exclusion.Kind.class, stored.getKind()), stored.getValue());
+    }
+
+    private static StoredIdentity stored(ClientIdentity client) {
+        return StoredIdentity.newBuilder()
+                .setNamespace(client.namespace())
+                .setUser(client.user())
+                .setApp(client.app())
+                .setAddress(client.address())
+                .setProcess(client.process())
+                .build();
+    }
+
+    private static ClientIdentity identity(StoredIdentity stored) {
+        return new ClientIdentity(
+                stored.getNamespace(), stored.getUser(), stored.getApp(), stored.getAddress(), stored.getProcess());
+    }
+
+    private static StoredOutcome stored(Rollout.Outcome outcome) {
+        return StoredOutcome.newBuilder()
+                .setKind(outcome.kind().name())
+                .setText(outcome.text())
+                .setChange(ConfigMapper.stored(outcome.change()))
+                .build();
+    }
+
+    private static Rollout.Outcome outcome(StoredOutcome stored) {
+        return new Rollout.Outcome(
+                StoredMapper.constant(Rollout.Outcome.Kind.class, stored.getKind()),
+                stored.getText(),
+                ConfigMapper.change(stored.getChange()));
+    }
+}
