@@ -6,14 +6,23 @@ import static io.roster.server.fixture.Archives.zip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.ContentCheck;
 import io.roster.proto.v1.GetConfigRequest;
 import io.roster.proto.v1.PublishConfigRequest;
+import io.roster.server.admin.configs.SyntaxLog;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -21,6 +30,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 /** Types, checks and imports, through the commands and the API of one server. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -39,6 +49,32 @@ class ConfigInputTest {
     @AfterAll
     void stop() {
         site.close();
+    }
+
+    @Test
+    void aSyntaxErrorOfANacosClientIsLogged() throws Exception {
+        Logger logger = (Logger) LoggerFactory.getLogger(SyntaxLog.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.list = new CopyOnWriteArrayList<>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            URI uri = URI.create("http://127.0.0.1:" + site.port()
+                    + "/nacos/v1/cs/configs?dataId=nacos.json&group=DEFAULT_GROUP&content=secret");
+            HttpClient.newHttpClient()
+                    .send(
+                            HttpRequest.newBuilder(uri)
+                                    .POST(HttpRequest.BodyPublishers.noBody())
+                                    .build(),
+                            HttpResponse.BodyHandlers.discarding());
+            assertThat(get("nacos.json").getType()).isEqualTo("text");
+            Site.eventually(() -> assertThat(log.list.toString())
+                    .contains("nacos.json from 127.0.0.1 is not valid json")
+                    .doesNotContain("secret"));
+        } finally {
+            logger.detachAppender(log);
+        }
+        put(1, "nacos.json", "{");
     }
 
     @Test

@@ -62,6 +62,7 @@ public final class ConfigOperations {
     private final ListeningClients clients;
     private final Members members;
     private final ConfigTransfers transfers = new ConfigTransfers(this);
+    private final SyntaxLog syntaxLog = new SyntaxLog();
     private final LongAdder changes = new LongAdder();
     private final LongAdder reads = new LongAdder();
 
@@ -292,6 +293,11 @@ public final class ConfigOperations {
     /** The configurations in numbers. Needs no permission. */
     public ConfigStats stats() {
         return new ConfigStats(store.configs().count(), changes.sum(), reads.sum(), clients.counts());
+    }
+
+    /** For writes that get no other check. */
+    public SyntaxLog syntaxLog() {
+        return syntaxLog;
     }
 
     /** Copies configurations out of the server and into it. */

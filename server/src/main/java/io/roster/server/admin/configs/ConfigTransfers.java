@@ -139,9 +139,8 @@ public final class ConfigTransfers {
 
     /**
      * Publishes several configurations: all of them, or none. Fails with a RegistryException: ABORTED if somebody changes one of
-     * them at the same time.
+     * them at the same time. Syntax errors are only logged.
      *
-     * @param isPreview whether to return only what would happen
      * @param action the request, for the audit log
      */
     public CompletableFuture<Import> publish(
@@ -149,16 +148,14 @@ public final class ConfigTransfers {
             String namespace,
             List<ConfigArchive.Item> items,
             Existing existing,
-            boolean isPreview,
             ConfigChange change,
             String action) {
         Plan plan = plan(caller, namespace, items, existing, change, action);
-        return isPreview
-                ? CompletableFuture.completedFuture(new Import(plan.effects(), 0))
-                : publish(caller, namespace, plan, action);
+        plan.commands().forEach(configs.syntaxLog()::check);
+        return publish(caller, namespace, plan, action);
     }
 
-    /** The same for a plan that was made for this caller. */
+    /** The same for a plan of this caller whose contents are checked already. */
     public CompletableFuture<Import> publish(Caller caller, String namespace, Plan plan, String action) {
         return plan.isRefused() || plan.commands().isEmpty()
                 ? CompletableFuture.completedFuture(new Import(plan.effects(), 0))

@@ -203,6 +203,7 @@ final class ConfigCalls extends NacosCalls {
     }
 
     private void execute(Exchange exchange, ConfigKey key, ConfigCommand command, Object answerOfVersion1) {
+        configs.syntaxLog().check(command);
         configs.execute(exchange.caller(), key, exchange.action(), command, exchange.whenDone(outcome -> {
             RegistryException refusal = outcome.refusal();
             if (outcome.isRefusedWith(RegistryException.Code.FAILED_PRECONDITION)) {

@@ -192,7 +192,6 @@ final class ConfigTransferCalls extends NacosCalls {
                         namespace,
                         content.items(),
                         existing,
-                        false,
                         configs.change(exchange.caller(), ""),
                         exchange.action()),
                 done -> answer(exchange, result(done.configurations(), existing, content.leftOut())));
