@@ -263,7 +263,7 @@ function Gray({ published }) {
         <option value="label">${t('a label=value')}</option></select></label>
       <label>${t('Value')}<input key=${kind} list="offered" required value=${value} ...${limits[kind]} onInput=${(event) => setValue(event.target.value)} /></label>
       <datalist id="offered">${[...new Set(offered[kind])].map((each) => html`<option value=${each}></option>`)}</datalist>
-      <label><input name="force" type="checkbox" />${t('Skip the check')}</label>
+      <label class="inline"><input name="force" type="checkbox" />${t('Skip the check')}</label>
     <//>
     ${result && html`<${Checked} check=${result.check} />`}
     <${Failure} error=${incomplete(data)} />
