@@ -130,7 +130,7 @@ public record Rollout(
     }
 
     /** What happened to a chosen client. */
-    public record Failure(ClientIdentity client, String application, Kind kind, String detail) {
+    public record Failure(ClientIdentity client, String application, Failure.Kind kind, String detail) {
 
         /** The names are stored. */
         public enum Kind {
@@ -151,7 +151,7 @@ public record Rollout(
      *
      * @param value a {@link ClientIdentity#id} or the name of a user
      */
-    public record Exclusion(Kind kind, String value) {
+    public record Exclusion(Exclusion.Kind kind, String value) {
 
         /** The names are stored. */
         public enum Kind {
@@ -166,7 +166,7 @@ public record Rollout(
      * @param text what was observed; it may name clients
      * @param change goes into the history, which all readers see, so its message must name no client
      */
-    public record Outcome(Kind kind, String text, ConfigChange change) {
+    public record Outcome(Outcome.Kind kind, String text, ConfigChange change) {
 
         /** The names are stored. */
         public enum Kind {

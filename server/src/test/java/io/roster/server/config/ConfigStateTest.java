@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.roster.server.client.ClientHosts;
 import io.roster.server.core.model.Budget;
 import io.roster.server.outcome.RegistryException;
 import java.io.IOException;
@@ -80,7 +81,7 @@ class ConfigStateTest {
         remove(LIMITS);
 
         assertThat(entry(LIMITS).grays()).isEmpty();
-        assertThat(entry(LIMITS).versionFor("10.0.0.1", Map.of())).isNull();
+        assertThat(versionFor("10.0.0.1", Map.of())).isNull();
         assertThat(entry(LIMITS).history()).hasSize(4);
     }
 
@@ -232,8 +233,13 @@ class ConfigStateTest {
         return texts;
     }
 
+    private @Nullable ConfigVersion versionFor(String address, Map<String, String> labels) {
+        return configs.resolve(LIMITS, new ConfigClient("", "", ClientHosts.of(address), "", labels))
+                .version();
+    }
+
     private String textFor(String address, Map<String, String> labels) throws IOException {
-        ConfigVersion version = entry(LIMITS).versionFor(address, labels);
+        ConfigVersion version = versionFor(address, labels);
         assertThat(version).isNotNull();
         return text(version);
     }

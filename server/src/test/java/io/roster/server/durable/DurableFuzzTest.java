@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.roster.proto.storage.v1.Record;
+import io.roster.server.client.ClientHosts;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigChange;
+import io.roster.server.config.ConfigClient;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigQuota;
@@ -184,6 +186,7 @@ class DurableFuzzTest {
             assertThat(outcomes).singleElement().extracting(Outcome::refusal).isNull();
         }
         assertThat(node.registry().stats().claims()).isEqualTo(state.services().instanceCount());
-        state.configs().all().forEach(config -> config.versionFor("10.0.0.1", Map.of()));
+        ConfigClient client = new ConfigClient("", "", ClientHosts.of("10.0.0.1"), "", Map.of());
+        state.configs().all().forEach(config -> state.configs().resolve(config.key(), client));
     }
 }
