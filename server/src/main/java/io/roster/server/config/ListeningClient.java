@@ -3,66 +3,72 @@
 package io.roster.server.config;
 
 import io.roster.server.client.ClientHosts;
-import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A client that listens to a configuration, and what it has of it.
  *
- * @param process the ID that its process reports, or empty
- * @param app the application; empty if the client has not sent it
- * @param revision the version that it has; 0 if it has none, or an unknown one
  * @param md5 the digest of the content that it has; empty if it has none, or if it is not known
  * @param gray the gray version that it should have; empty for the one of all clients
- * @param isCurrent whether it has the version that it should have
+ * @param isCurrent whether it has received the version that it should have
+ * @param isAbsent whether it is between two long polls
  */
 public record ListeningClient(
-        ClientHosts hosts,
+        ConfigClient client,
         int port,
-        String process,
-        String app,
-        Map<String, String> labels,
-        long revision,
+        ListenerSession session,
+        Delivery delivery,
         String md5,
         String gray,
-        boolean isCurrent) {
+        boolean isCurrent,
+        boolean isAbsent) {
 
     /**
      * A client that has sent the MD5 of its content.
      *
-     * @param entry the configuration; null if there is none
-     * @param wanted the version that the client should have; null if there is none for it
      * @param md5 empty if the client has none
      */
     public static ListeningClient of(
-            ClientHosts hosts,
+            ConfigClient client,
             int port,
-            String app,
-            Map<String, String> labels,
-            @Nullable ConfigEntry entry,
-            @Nullable ConfigVersion wanted,
-            String md5) {
-        String wantedMd5 = wanted == null ? "" : wanted.digest().md5Text();
-        return new ListeningClient(
-                hosts,
-                port,
-                "",
-                app,
-                labels,
-                wanted != null && wantedMd5.equals(md5)
-                        ? wanted.revision()
-                        : entry == null || md5.isEmpty() ? 0 : revision(entry, md5),
-                md5,
-                wanted == null ? "" : wanted.gray(),
-                wantedMd5.equals(md5));
+            ListenerSession session,
+            ResolvedConfig wanted,
+            String md5,
+            boolean isAbsent) {
+        boolean isCurrent = wanted.md5().equals(md5);
+        Delivery delivery = Delivery.unreported(isCurrent ? wanted.revision() : revision(wanted.entry(), md5));
+        return new ListeningClient(client, port, session, delivery, md5, wanted.gray(), isCurrent, isAbsent);
     }
 
-    private static long revision(ConfigEntry entry, String md5) {
+    private static long revision(@Nullable ConfigEntry entry, String md5) {
+        if (entry == null) {
+            return 0;
+        }
         for (ConfigVersion version : entry.history()) {
             if (!version.isRemoval() && version.digest().md5Text().equals(md5)) {
                 return version.revision();
             }
         }
         return 0;
+    }
+
+    /** A test that fails for the absent clients that have polled again, perhaps at another server. */
+    public static Predicate<ListeningClient> notReplacedIn(Stream<ListeningClient> all) {
+        Set<ConfigClient> present = all.filter(each -> !each.isAbsent())
+                .map(ListeningClient::client)
+                .collect(Collectors.toSet());
+        return each -> !each.isAbsent() || !present.contains(each.client());
+    }
+
+    public ClientHosts hosts() {
+        return client.hosts();
+    }
+
+    public String app() {
+        return client.app();
     }
 }

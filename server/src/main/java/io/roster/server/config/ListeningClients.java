@@ -17,7 +17,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +57,7 @@ public final class ListeningClients implements ConfigListener {
             return null;
         }
 
-        /** Whether the client was notified of a change and has not listened again. */
+        /** Whether the client is between two long polls. */
         default boolean isAbsent() {
             return false;
         }
@@ -146,18 +145,13 @@ public final class ListeningClients implements ConfigListener {
         return counts;
     }
 
-    /** The clients that listen to a configuration. An absent one is left out if another at its address is present. */
+    /** The clients that listen to a configuration. An absent one is left out if an equal one is present. */
     public List<ListeningClient> of(ConfigKey key) {
-        List<ListeningClient> present = new ArrayList<>();
-        List<ListeningClient> absent = new ArrayList<>();
+        List<ListeningClient> all = new ArrayList<>();
         forEach(
                 key,
-                (client, md5) -> Optional.ofNullable(client.describe(key, md5))
-                        .ifPresent((client.isAbsent() ? absent : present)::add));
-        Set<ClientHosts> addresses =
-                present.stream().map(ListeningClient::hosts).collect(Collectors.toSet());
-        absent.stream().filter(client -> !addresses.contains(client.hosts())).forEach(present::add);
-        return present;
+                (client, md5) -> Optional.ofNullable(client.describe(key, md5)).ifPresent(all::add));
+        return all.stream().filter(ListeningClient.notReplacedIn(all.stream())).toList();
     }
 
     /**

@@ -16,6 +16,7 @@ import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigState;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ConfigVersion;
+import io.roster.server.config.ListenerEndings;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
 import io.roster.server.files.PrivateFiles;
@@ -60,6 +61,7 @@ public final class ConfigOperations {
     private final ConfigStore store;
     private final AccessControl access;
     private final ListeningClients clients;
+    private final ListenerEndings endings;
     private final Members members;
     private final ConfigTransfers transfers = new ConfigTransfers(this);
     private final SyntaxLog syntaxLog = new SyntaxLog();
@@ -80,6 +82,7 @@ public final class ConfigOperations {
         this.access = access;
         this.clients = clients;
         this.members = members;
+        this.endings = new ListenerEndings(store::configs, members::wallClockMs);
         members.others().answer(LISTENED_CONFIGS, address -> listenedHere(new String(address, StandardCharsets.UTF_8)));
         store.listen(clients);
     }
@@ -308,6 +311,11 @@ public final class ConfigOperations {
     /** The clients of this server that listen to configurations. Each protocol adds its own. */
     public ListeningClients clients() {
         return clients;
+    }
+
+    /** The listeners of this server that have ended during rollouts. Each protocol adds its own. */
+    public ListenerEndings endings() {
+        return endings;
     }
 
     /** The clients of all servers that listen to a configuration, by the names of their servers. */

@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * What all members know about the listeners of a configuration, in its namespace and in those that inherit it. All
- * times are on the observing server's wall clock. Immutable.
+ * times are on the wall clocks of the members. Immutable.
  *
  * @param listeners each session once
  * @param endings those of the last ten minutes of a running rollout, the oldest first

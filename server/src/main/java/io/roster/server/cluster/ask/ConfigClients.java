@@ -7,7 +7,6 @@ import io.roster.proto.cluster.v1.ClientReportsResult;
 import io.roster.proto.cluster.v1.ClusterGrpc;
 import io.roster.proto.cluster.v1.ListeningClientsRequest;
 import io.roster.proto.cluster.v1.ListeningClientsResult;
-import io.roster.server.client.ClientHosts;
 import io.roster.server.cluster.copy.Membership;
 import io.roster.server.cluster.member.Answers;
 import io.roster.server.config.ConfigKey;
@@ -71,18 +70,7 @@ public final class ConfigClients {
     }
 
     private static List<ListeningClient> clients(ListeningClientsResult result) {
-        return result.getClientsList().stream()
-                .map(each -> new ListeningClient(
-                        new ClientHosts(each.getAddress(), each.getReportedIp()),
-                        each.getPort(),
-                        each.getProcess(),
-                        each.getApp(),
-                        each.getLabelsMap(),
-                        each.getRevision(),
-                        each.getMd5(),
-                        each.getGray(),
-                        each.getCurrent()))
-                .toList();
+        return result.getClientsList().stream().map(ListenerMapper::listener).toList();
     }
 
     /** See {@link io.roster.server.cluster.member.OtherServers#reports}. */
@@ -111,17 +99,7 @@ public final class ConfigClients {
             ListeningClientsResult.Builder result = ListeningClientsResult.newBuilder();
             if (request.hasKey()) {
                 own.of(ConfigMapper.key(request.getKey()))
-                        .forEach(each -> result.addClientsBuilder()
-                                .setAddress(each.hosts().trusted())
-                                .setReportedIp(each.hosts().reported())
-                                .setProcess(each.process())
-                                .setPort(each.port())
-                                .setApp(each.app())
-                                .putAllLabels(each.labels())
-                                .setRevision(each.revision())
-                                .setMd5(each.md5())
-                                .setGray(each.gray())
-                                .setCurrent(each.isCurrent()));
+                        .forEach(each -> result.addClients(ListenerMapper.message(each)));
             }
             return result.build();
         });

@@ -330,6 +330,11 @@ public final class Exchange {
         };
     }
 
+    /** Whether the client no longer waits for the answer. */
+    public boolean isAbandoned() {
+        return connection.isClosed();
+    }
+
     /** A request whose answer is held back. */
     @FunctionalInterface
     public interface Held {

@@ -253,6 +253,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** Whether the connection, or the client's side of it, is closed. Thread: any. */
+    boolean isClosed() {
+        return !channel.isActive() || isInputShutdown();
+    }
+
     private boolean isInputShutdown() {
         return channel instanceof DuplexChannel socket && socket.isInputShutdown();
     }
@@ -270,7 +275,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
      */
     void holdBack(Runnable answer) {
         held = answer;
-        if (!channel.isActive() || isInputShutdown()) {
+        if (isClosed()) {
             answerNow();
         }
     }

@@ -6,6 +6,7 @@ import static java.util.Map.entry;
 
 import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.config.ConfigAttributes;
+import io.roster.server.config.ConfigClient;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
@@ -63,8 +64,8 @@ final class ConfigHandlers {
     private void query(Request request) {
         ConfigBody body = request.body().config;
         ConfigKey key = key(body);
-        ConfigEntry entry = configs.findOrInherit(request.caller(), key, request.type());
-        ConfigVersion version = entry == null ? null : version(entry, request, body.tag);
+        configs.authorize(request.caller(), Role.READ, key, request.type());
+        ConfigVersion version = version(key, request, body.tag);
         if (version == null) {
             request.response().refuse(CONFIG_NOT_FOUND, "config data not exist");
             onRead(request, body, "");
@@ -138,11 +139,13 @@ final class ConfigHandlers {
     }
 
     /** The version for a client; with a tag only the version of this tag. */
-    private static @Nullable ConfigVersion version(ConfigEntry entry, Request request, String tag) {
+    private @Nullable ConfigVersion version(ConfigKey key, Request request, String tag) {
         if (tag.isEmpty()) {
-            return request.session().configs().versionFor(entry, request.clientIp());
+            ConfigClient client = request.session().configs().client(request.caller(), request.clientIp());
+            return configs.all().resolve(key, client).version();
         }
-        GrayVersion gray = entry.gray(ConfigNames.TAG + tag);
+        ConfigEntry entry = configs.all().findOrInherit(key);
+        GrayVersion gray = entry == null ? null : entry.gray(ConfigNames.TAG + tag);
         return gray == null ? null : gray.version();
     }
 
@@ -156,7 +159,7 @@ final class ConfigHandlers {
         }
         ConfigAttributes.Patch attributes = ConfigNames.attributes(body::addition, body.addition("config_tags"));
         ConfigNames.Gray gray = ConfigNames.gray(body.addition("betaIps"), body.addition("tag"));
-        ConfigCommand command = new ConfigCommand.Publish(
+        ConfigCommand.Publish command = new ConfigCommand.Publish(
                 key,
                 gray.name(),
                 gray.rule(),
@@ -164,6 +167,7 @@ final class ConfigHandlers {
                 attributes,
                 new ConfigCommand.Condition(null, body.casMd5.isEmpty() ? null : body.casMd5),
                 configs.change(request.caller(), ""));
+        configs.syntaxLog().check(command);
         configs.execute(request.caller(), key, request.type(), command, answer(request));
     }
 

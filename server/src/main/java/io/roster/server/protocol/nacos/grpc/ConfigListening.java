@@ -4,9 +4,9 @@ package io.roster.server.protocol.nacos.grpc;
 
 import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.client.ClientHosts;
-import io.roster.server.config.ConfigEntry;
+import io.roster.server.config.ConfigClient;
 import io.roster.server.config.ConfigKey;
-import io.roster.server.config.ConfigVersion;
+import io.roster.server.config.ListenerSession;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
 import io.roster.server.core.model.Budget;
@@ -15,12 +15,13 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.ConfigNames;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Principal;
+import io.roster.server.text.Text;
 import io.roster.server.transport.grpc.GrpcOutboundStream;
-import io.roster.server.transport.grpc.PeerAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
@@ -56,7 +57,7 @@ final class ConfigListening implements ListeningClients.Waiter {
     private final GrpcOutboundStream out;
     private final EventLoop loop;
     private final int port;
-    private final Map<String, String> labels;
+    private final String connectionId;
     private final Map<ConfigKey, Listener> listeners = new HashMap<>(0);
 
     /** Counts the memory of the listeners; null before the first one. */
@@ -70,8 +71,19 @@ final class ConfigListening implements ListeningClients.Waiter {
 
     private boolean isClosed;
 
-    /** With the address that the client reported when it last listened. Written by the loop. */
-    private volatile ClientHosts hosts;
+    /** With the user and the reported address of its last listen request. Written by the loop. */
+    private volatile ConfigClient client;
+
+    /** The last address that it has reported, and the parsed form: reads need not parse it again. */
+    private String reportedIp = "";
+
+    private ClientHosts reportedHosts;
+
+    /** Whether it has read on this connection. A new process reads first; one that reconnects listens first. */
+    private boolean hasRead;
+
+    /** Null before its first listener. Written by the loop. */
+    private volatile @Nullable ListenerSession session;
 
     /** One configuration, with its name as the client writes it. */
     private static final class Listener {
@@ -107,15 +119,22 @@ final class ConfigListening implements ListeningClients.Waiter {
             NacosContext context,
             EventLoop loop,
             GrpcOutboundStream out,
-            PeerAddress peer,
+            NacosConnection connection,
             Map<String, String> labels) {
         this.context = context;
         this.configs = context.shared().operator().configs();
         this.loop = loop;
         this.out = out;
-        this.hosts = ClientHosts.of(peer.host());
-        this.port = peer.port();
-        this.labels = withoutPrefix(labels);
+        this.port = connection.peer().port();
+        this.connectionId = connection.id();
+        Map<String, String> all = withoutPrefix(labels);
+        this.client = new ConfigClient(
+                "",
+                all.getOrDefault(APP_LABEL, ""),
+                ClientHosts.of(connection.peer().host()),
+                "",
+                all);
+        this.reportedHosts = client.hosts();
     }
 
     /** The labels of an application have a prefix on the wire, which rules leave out. */
@@ -129,12 +148,15 @@ final class ConfigListening implements ListeningClients.Waiter {
         return Map.copyOf(all);
     }
 
-    /** The version that this client gets, or null. */
-    @Nullable
-    ConfigVersion versionFor(ConfigEntry entry, String ip) {
-        return entry.grays().isEmpty()
-                ? entry.current()
-                : entry.versionFor(ClientHosts.of(hosts.trusted(), ip), labels);
+    /** The client that has sent a request on this connection. */
+    ConfigClient client(Caller sender, String ip) {
+        ConfigClient known = client;
+        String user = sender.authenticatedName();
+        if (!ip.equals(reportedIp)) {
+            reportedHosts = ClientHosts.of(known.hosts().trusted(), ip);
+            reportedIp = Text.shown(ip);
+        }
+        return new ConfigClient(user, known.app(), reportedHosts, "", known.labels());
     }
 
     /**
@@ -149,7 +171,13 @@ final class ConfigListening implements ListeningClients.Waiter {
             Caller caller,
             String ip,
             BiConsumer<@Nullable RegistryException, List<ConfigBody.Listened>> done) {
-        hosts = ClientHosts.of(hosts.trusted(), ip);
+        client = client(caller, ip);
+        if (session == null) {
+            boolean isResumed =
+                    !hasRead && named.stream().anyMatch(each -> !each.md5().isEmpty());
+            session = new ListenerSession(
+                    connectionId, context.shared().admin().members().wallClockMs(), isResumed);
+        }
         this.caller = caller;
         Predicate<ConfigKey> readable = configs.readable(caller);
         List<ConfigBody.Listened> changed = new ArrayList<>();
@@ -208,7 +236,9 @@ final class ConfigListening implements ListeningClients.Waiter {
     }
 
     private void remove(ConfigKey key) {
-        if (listeners.remove(key) != null && memory != null) {
+        Listener removed = listeners.remove(key);
+        if (removed != null && memory != null) {
+            configs.endings().add(key, ListenerSession.End.ORDERLY, () -> describe(key, removed.md5));
             memory.remove(bytes(key));
             configs.clients().remove(List.of(key), this);
         }
@@ -221,7 +251,7 @@ final class ConfigListening implements ListeningClients.Waiter {
 
     /** Whether the client must read a configuration again. */
     private boolean hasChanged(ConfigKey key, Listener listener) {
-        String present = md5(key);
+        String present = configs.all().resolve(key, client).md5();
         return !present.equals(listener.md5)
                 && (present.isEmpty() || !present.equals(listener.tooLongMd5))
                 && configs.readable(caller).test(key);
@@ -236,13 +266,6 @@ final class ConfigListening implements ListeningClients.Waiter {
         }
     }
 
-    /** The MD5 of the content that this client gets; empty if there is none. */
-    private String md5(ConfigKey key) {
-        ConfigEntry entry = configs.all().findOrInherit(key);
-        ConfigVersion version = entry == null ? null : entry.versionFor(hosts, labels);
-        return version == null ? "" : version.digest().md5Text();
-    }
-
     @Override
     public String protocol() {
         return "nacos-grpc";
@@ -250,20 +273,13 @@ final class ConfigListening implements ListeningClients.Waiter {
 
     @Override
     public ListeningClient describe(ConfigKey key, String md5) {
-        ConfigEntry entry = configs.all().findOrInherit(key);
         return ListeningClient.of(
-                hosts,
-                port,
-                labels.getOrDefault(APP_LABEL, ""),
-                labels,
-                entry,
-                entry == null ? null : entry.versionFor(hosts, labels),
-                md5);
+                client, port, Objects.requireNonNull(session), configs.all().resolve(key, client), md5, false);
     }
 
     @Override
     public ClientHosts hosts() {
-        return hosts;
+        return client.hosts();
     }
 
     /**
@@ -326,6 +342,7 @@ final class ConfigListening implements ListeningClients.Waiter {
      * @param md5 of what it has read; empty if the configuration did not exist
      */
     void onRead(ConfigKey key, String md5) {
+        hasRead = true;
         Listener listener = listeners.get(key);
         // Without a change that it knows of, the client may have read for another purpose and keep what it had.
         if (listener != null && listener.knowsOfChange) {
@@ -362,8 +379,9 @@ final class ConfigListening implements ListeningClients.Waiter {
     }
 
     /** The connection has ended. */
-    void close() {
+    void close(ListenerSession.End kind) {
         isClosed = true;
+        listeners.forEach((key, listener) -> configs.endings().add(key, kind, () -> describe(key, listener.md5)));
         configs.clients().remove(listeners.keySet(), this);
         listeners.clear();
         if (memory != null) {

@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.roster.server.client.ClientNetwork;
 import io.roster.server.client.CloseReason;
 import io.roster.server.client.ConnectionBasedClient;
+import io.roster.server.config.ListenerSession;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
@@ -91,7 +92,7 @@ final class NacosSession implements OutboundStream {
         outbox.confirmBy((service, view) -> pendingAcks.receipt(new PendingAcks.ListKey(service, view)));
         this.watches = new FuzzyWatches(context, context.watches(), loop, out);
         this.configs = new ConfigListening(
-                context, loop, out, connection.peer(), client.info().labels());
+                context, loop, out, connection, client.info().labels());
         this.configWatches = new FuzzyWatches(context, context.configWatches(), loop, out);
         context.keepAlive(fanout).add(this);
     }
@@ -337,16 +338,26 @@ final class NacosSession implements OutboundStream {
             context.shared().clients().gracePeriods().onStreamLost(client, null, loop, message);
         }
         boolean hasLeft = isReplaced || connection.isClosedByClient();
-        onLoop(() -> cleanUp(hasLeft ? CloseReason.GRACEFUL : reason));
+        ListenerSession.End ending = ending(reason);
+        onLoop(() -> cleanUp(hasLeft ? CloseReason.GRACEFUL : reason, ending));
     }
 
-    private void cleanUp(CloseReason reason) {
+    private ListenerSession.End ending(CloseReason reason) {
+        if (isReplaced || context.shared().clients().gracePeriods().isAfterPause(loop)) {
+            return ListenerSession.End.BY_SERVER;
+        }
+        return reason == CloseReason.GRACEFUL || connection.isClosedByClient()
+                ? ListenerSession.End.ORDERLY
+                : ListenerSession.End.BROKEN;
+    }
+
+    private void cleanUp(CloseReason reason, ListenerSession.End ending) {
         if (!hasEnded) {
             hasEnded = true;
             context.keepAlive(fanout).remove(this);
             outbox.close(reason);
             watches.close();
-            configs.close();
+            configs.close(ending);
             configWatches.close();
             subscriptions.clear();
         }

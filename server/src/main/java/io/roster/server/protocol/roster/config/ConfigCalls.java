@@ -23,6 +23,7 @@ import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.admin.rollout.Rollouts;
 import io.roster.server.client.ClientHosts;
 import io.roster.server.config.ConfigChange;
+import io.roster.server.config.ConfigClient;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
@@ -42,6 +43,7 @@ import io.roster.server.security.Role;
 import io.roster.server.text.Text;
 import io.roster.server.transport.grpc.OutboundMarshaller;
 import java.util.Collection;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -84,10 +86,12 @@ public final class ConfigCalls {
         });
         new ConfigTransferCalls(configs, context.decoder()).addTo(methods);
         new RolloutCalls(context, rollouts, calls::publish).addTo(methods);
+        Acknowledgements acknowledgements = new Acknowledgements(context);
+        methods.empty(ConfigGrpc.getAcknowledgeMethod(), acknowledgements::acknowledge);
         return methods.service()
                 .add(
                         OutboundMarshaller.of(ConfigGrpc.getWatchMethod()),
-                        (call, headers) -> new ConfigWatchStream(context, call).open())
+                        (call, headers) -> new ConfigWatchStream(context, acknowledgements, call).open())
                 .build();
     }
 
@@ -101,6 +105,17 @@ public final class ConfigCalls {
                         key.getDataId()));
     }
 
+    /** Checks and decodes the client of a read or a watch. */
+    static ConfigClient client(Caller caller, String ip, String process, Map<String, String> sentLabels) {
+        Map<String, String> labels = NativeDecoder.labels(sentLabels);
+        return new ConfigClient(
+                caller.authenticatedName(),
+                Text.shown(labels.getOrDefault("app", "")),
+                ClientHosts.of(Text.host(caller.from()), ip),
+                Text.shown(process),
+                labels);
+    }
+
     private CompletableFuture<Configuration> get(GetConfigRequest request, Caller caller) {
         ConfigKey key = key(request.getKey(), decoder);
         ConfigEntry entry = request.getRevision() == 0
@@ -111,9 +126,8 @@ public final class ConfigCalls {
             ConfigVersion earlier = entry.version(request.getRevision());
             version = earlier == null || earlier.isRemoval() ? null : earlier;
         } else if (entry != null && request.getGray().isEmpty()) {
-            version = entry.versionFor(
-                    ClientHosts.of(Text.host(caller.from()), request.getClientIp()),
-                    NativeDecoder.labels(request.getLabelsMap()));
+            ConfigClient client = client(caller, request.getClientIp(), request.getProcess(), request.getLabelsMap());
+            version = configs.all().resolve(key, client).version();
         } else if (entry != null) {
             GrayVersion gray = entry.gray(request.getGray());
             version = gray == null ? null : gray.version();

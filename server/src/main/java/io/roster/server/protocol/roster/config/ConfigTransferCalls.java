@@ -16,6 +16,7 @@ import io.roster.server.cluster.member.Answers;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigQuota;
+import io.roster.server.config.Delivery;
 import io.roster.server.config.GrayRule;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.security.Caller;
@@ -36,7 +37,10 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
             GrayRule rule = request.hasRule() ? ConfigCalls.rule("tried", request.getRule()) : null;
             return configs.listening(key)
                     .thenApply(all -> listeners(
-                            all, client -> rule != null && rule.matches(key, client.hosts(), client.labels())));
+                            all,
+                            client -> rule != null
+                                    && rule.matches(
+                                            key, client.hosts(), client.client().labels())));
         });
         methods.slow(ConfigGrpc.getExportMethod(), configs.searches(), this::export);
         methods.now(ConfigGrpc.getListQuotasMethod(), (request, caller) -> listQuotas(caller));
@@ -50,19 +54,15 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
     private static ListConfigListenersResponse listeners(
             Answers<List<ListeningClient>> answers, Predicate<ListeningClient> isReached) {
         List<ConfigListener> all = new ArrayList<>();
+        Predicate<ListeningClient> isShown =
+                ListeningClient.notReplacedIn(answers.values().stream().flatMap(List::stream));
         answers.byServer()
-                .forEach((server, clients) -> clients.forEach(each -> all.add(ConfigListener.newBuilder()
-                        .setAddress(each.hosts().trusted())
-                        .setReportedIp(each.hosts().reported())
-                        .setProcess(each.process())
-                        .setApp(each.app())
-                        .setRevision(each.revision())
-                        .setCurrent(each.isCurrent())
-                        .setGray(each.gray())
-                        .setServer(server)
-                        .setPort(each.port())
-                        .setReached(isReached.test(each))
-                        .build())));
+                .forEach((server, clients) -> clients.stream()
+                        .filter(isShown)
+                        .forEach(each -> all.add(listener(each)
+                                .setServer(server)
+                                .setReached(isReached.test(each))
+                                .build())));
         all.sort(Comparator.comparing(ConfigListener::getCurrent)
                 .thenComparing(ConfigListener::getAddress)
                 .thenComparing(ConfigListener::getReportedIp));
@@ -71,6 +71,27 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
                 .setProblem(answers.problem())
                 .setBehind((int) all.stream().filter(each -> !each.getCurrent()).count())
                 .build();
+    }
+
+    private static ConfigListener.Builder listener(ListeningClient listener) {
+        Delivery delivery = listener.delivery();
+        ConfigListener.State state = switch (delivery.state()) {
+            case DELIVERED, PENDING -> ConfigListener.State.STATE_DELIVERED;
+            case APPLIED -> ConfigListener.State.STATE_APPLIED;
+            case REJECTED -> ConfigListener.State.STATE_REJECTED;
+        };
+        return ConfigListener.newBuilder()
+                .setAddress(listener.hosts().trusted())
+                .setReportedIp(listener.hosts().reported())
+                .setPort(listener.port())
+                .setUser(listener.client().user())
+                .setProcess(listener.client().process())
+                .setApp(listener.app())
+                .setRevision(delivery.revision())
+                .setCurrent(listener.isCurrent() && delivery.state() != Delivery.State.REJECTED)
+                .setState(listener.isCurrent() ? state : ConfigListener.State.STATE_BEHIND)
+                .setError(delivery.error())
+                .setGray(listener.gray());
     }
 
     private ListConfigQuotasResponse listQuotas(Caller caller) {

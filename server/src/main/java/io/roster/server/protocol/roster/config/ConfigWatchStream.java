@@ -9,15 +9,18 @@ import io.roster.proto.v1.ConfigSelector;
 import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.GoAway;
 import io.roster.proto.v1.WatchConfigsRequest;
-import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.client.ClientHosts;
 import io.roster.server.client.CloseReason;
+import io.roster.server.config.ConfigClient;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigVersion;
+import io.roster.server.config.Delivery;
+import io.roster.server.config.ListenerSession;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
+import io.roster.server.config.ResolvedConfig;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.RegistryException;
@@ -25,14 +28,15 @@ import io.roster.server.protocol.roster.call.OpenStreams;
 import io.roster.server.protocol.roster.call.RosterContext;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
-import io.roster.server.text.Text;
 import io.roster.server.transport.grpc.CallerAttributes;
 import io.roster.server.transport.grpc.StreamCall;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,6 +63,9 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
 
     private final RosterContext context;
     private final ConfigOperations configs;
+    private final Acknowledgements acknowledgements;
+    private final ServerCall<?, ?> call;
+    private final WatchedVersions versions;
     private final Caller caller;
     private final Budget.Reservation memory;
     private final long openedAtMs;
@@ -72,17 +79,23 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     /** What the caller wants; set before it is subscribed. */
     private volatile ConfigSelection selected = new ConfigSelection(List.of());
 
-    /** Those of the caller; set before it is subscribed. */
-    private volatile Map<String, String> labels = Map.of();
+    /** These three are set before it is subscribed. */
+    private volatile ConfigClient client = new ConfigClient("", "", ClientHosts.of(""), "", Map.of());
 
-    private volatile ClientHosts hosts = ClientHosts.of(peer().host());
-    private volatile String process = "";
+    private volatile boolean isResumed;
+    private volatile long watchId;
+
+    /** Whether the caller has announced that it ends the watch on purpose. */
+    private boolean isLeaving;
 
     /** The revision until which the caller has everything when {@link #changed} is empty. */
     private long revision;
 
     /** The caller has been sent everything until this revision. Written by the loop. */
     private volatile long sent;
+
+    /** Whether the last event said that more would follow. */
+    private boolean owesRevision;
 
     /** Whether a content is being read. */
     private boolean isReading;
@@ -96,13 +109,16 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     /** Whether everything was found that the caller needs at first. Before that, nothing is sent. */
     private boolean isWatching;
 
-    ConfigWatchStream(RosterContext context, ServerCall<?, Object> call) {
+    ConfigWatchStream(RosterContext context, Acknowledgements acknowledgements, ServerCall<?, Object> call) {
         super(call, context.shared().fanouts().here(), context.limits());
         this.context = context;
 
         this.configs = context.shared().operator().configs();
         this.caller = CallerAttributes.of(context.shared().access(), call.getAttributes());
         this.memory = context.shared().listening(caller);
+        this.acknowledgements = acknowledgements;
+        this.call = call;
+        this.versions = new WatchedVersions(memory);
         this.openedAtMs = context.shared().operator().server().members().wallClockMs();
     }
 
@@ -124,15 +140,18 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         }
         selected = new ConfigSelection(
                 wanted.getSelectorsList().stream().map(this::decode).toList());
-        labels = NativeDecoder.labels(wanted.getLabelsMap());
-        hosts = ClientHosts.of(peer().host(), wanted.getClientIp());
-        process = Text.shown(wanted.getProcess());
-        memory.add(Budget.bytes(labels)
-                + 2L * process.length()
+        client = ConfigCalls.client(caller, wanted.getClientIp(), wanted.getProcess(), wanted.getLabelsMap());
+        isResumed = wanted.getAfterRevision() != 0;
+        watchId = wanted.getWatchId();
+        memory.add(Budget.bytes(client.labels())
+                + 2L * client.process().length()
                 + wanted.getSelectorsList().stream()
                         .mapToLong(each -> 2 * Budget.bytes(each.getNamespace(), each.getGroup(), each.getDataId()))
                         .sum());
         authorize();
+        if (watchId != 0) {
+            acknowledgements.add(client.user(), watchId, this);
+        }
         // First the listener, so that no change is missed.
         if (selected.hasPrefix()) {
             configs.clients().add(selected::matches, this);
@@ -182,10 +201,13 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
 
     /** Whether the caller needs the present version. One that has nothing needs no removals. */
     private boolean isNews(ConfigKey key, long afterRevision) {
-        ConfigEntry entry = configs.all().findOrInherit(key);
+        ResolvedConfig wanted = configs.all().resolve(key, client);
+        ConfigEntry entry = wanted.entry();
         return entry != null
-                && (entry.history().get(0).revision() > afterRevision || inherits(key))
-                && (afterRevision > 0 || entry.current() != null);
+                && (entry.history().get(0).revision() > afterRevision
+                        || inherits(key)
+                        || WatchedVersions.hasRollout(wanted))
+                && (afterRevision > 0 || wanted.version() != null);
     }
 
     /** Then a lower revision can follow a higher one: when a namespace removes its own configuration, or gets another parent. */
@@ -204,24 +226,47 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
 
     @Override
     public ClientHosts hosts() {
-        return hosts;
+        return client.hosts();
     }
 
     @Override
     public ListeningClient describe(ConfigKey key, String md5) {
-        ConfigEntry entry = configs.all().findOrInherit(key);
-        ConfigVersion wanted = entry == null ? null : entry.versionFor(hosts, labels);
-        boolean isCurrent = entry == null || entry.history().get(0).revision() <= sent;
+        ResolvedConfig wanted = configs.all().resolve(key, client);
+        Long inRollout = versions.sentInRollout(key);
+        boolean isCurrent = inRollout == null ? wasSent(wanted) : inRollout == wanted.revision();
+        long has = isCurrent ? wanted.revision() : Objects.requireNonNullElse(inRollout, 0L);
+        String session = client.process().isEmpty() ? peer().address() : client.process();
         return new ListeningClient(
-                hosts,
+                client,
                 peer().port(),
-                process,
-                labels.getOrDefault("app", ""),
-                labels,
-                isCurrent && wanted != null ? wanted.revision() : 0,
-                isCurrent && wanted != null ? wanted.digest().md5Text() : "",
-                wanted == null ? "" : wanted.gray(),
-                isCurrent);
+                new ListenerSession(session, openedAtMs, isResumed),
+                watchId == 0 ? Delivery.unreported(has) : versions.reported(key, has),
+                isCurrent ? wanted.md5() : "",
+                wanted.gray(),
+                isCurrent,
+                false);
+    }
+
+    private boolean wasSent(ResolvedConfig wanted) {
+        ConfigEntry entry = wanted.entry();
+        return entry == null
+                || (entry.history().get(0).revision() <= sent && wanted.source() != ResolvedConfig.Source.ROLLOUT);
+    }
+
+    /** Takes a report of the caller. Completes with false if it does not watch the configuration. Any thread. */
+    CompletableFuture<Boolean> acknowledge(ConfigKey key, Delivery report, boolean isLast) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    if (hasEnded() || !selected.matches(key)) {
+                        return false;
+                    }
+                    if (report.revision() != 0) {
+                        versions.onReport(key, report);
+                    }
+                    isLeaving |= isLast;
+                    return true;
+                },
+                this::onLoop);
     }
 
     @Override
@@ -236,9 +281,6 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         onLoop(() -> {
             revision = Math.max(revision, until);
             push();
-            if (isWatching && !hasEnded() && !isReading && changed.isEmpty() && sent < revision) {
-                send(ConfigEvent.newBuilder());
-            }
         });
     }
 
@@ -262,30 +304,24 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
             memory.remove(unsentBytes);
             unsentBytes = 0;
         }
+        if (!hasEnded() && !isReading && changed.isEmpty() && (sent < revision || owesRevision)) {
+            send(ConfigEvent.newBuilder());
+        }
         if (!hasEnded() && !out().isReady()) {
             fanout().slowConsumers().add(out());
         }
     }
 
     private void send(ConfigKey key) {
-        ConfigEntry entry = configs.all().findOrInherit(key);
-        boolean isBehind = request != null && configs.all().revision() < request.getAfterRevision();
-        if (entry == null) {
-            // Its namespace inherits it no more.
-            send(ConfigEvent.newBuilder()
-                    .setConfig(Configuration.newBuilder()
-                            .setKey(ConfigEncoder.key(key))
-                            .setRemoved(true)));
-            return;
-        } else if ((isBehind || !inherits(key)) && isOutdated(entry.history().get(0))) {
+        ResolvedConfig wanted = configs.all().resolve(key, client);
+        if (hasAlready(key, wanted)) {
             return;
         }
-        ConfigVersion version = entry.versionFor(hosts, labels);
+        ConfigVersion version = wanted.version();
         if (version == null) {
-            send(ConfigEvent.newBuilder()
-                    .setConfig(ConfigEncoder.version(key, entry.history().get(0))));
+            send(key, wanted, removal(key, wanted.entry()));
         } else if (version.digest().length() > MAX_CONTENT_BYTES) {
-            send(ConfigEvent.newBuilder().setConfig(ConfigEncoder.version(key, version)));
+            send(key, wanted, ConfigEncoder.version(key, version).build());
         } else {
             isReading = true;
             var unused = configs.content(version)
@@ -300,7 +336,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
                         }
                         Configuration config = ConfigEncoder.version(key, version, content);
                         if (out().hasRoomFor(config)) {
-                            send(ConfigEvent.newBuilder().setConfig(config));
+                            send(key, wanted, config);
                         } else {
                             isWaitingForRoom = true;
                             changed.add(key);
@@ -308,6 +344,29 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
                         push();
                     }));
         }
+    }
+
+    private boolean hasAlready(ConfigKey key, ResolvedConfig wanted) {
+        Long inRollout = versions.sentInRollout(key);
+        if (WatchedVersions.hasRollout(wanted)) {
+            return inRollout != null && inRollout == wanted.revision();
+        }
+        ConfigEntry entry = wanted.entry();
+        boolean isBehind = request != null && configs.all().revision() < request.getAfterRevision();
+        return inRollout == null
+                && entry != null
+                && (isBehind || !inherits(key))
+                && isOutdated(entry.history().get(0));
+    }
+
+    /** The history has no removal if the key is no longer inherited, or has versions for other clients only. */
+    private static Configuration removal(ConfigKey key, @Nullable ConfigEntry entry) {
+        return entry != null && entry.history().get(0).isRemoval()
+                ? ConfigEncoder.version(key, entry.history().get(0)).build()
+                : Configuration.newBuilder()
+                        .setKey(ConfigEncoder.key(key))
+                        .setRemoved(true)
+                        .build();
     }
 
     /**
@@ -320,8 +379,14 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
                 && version.change().atMs() < openedAtMs;
     }
 
+    private void send(ConfigKey key, ResolvedConfig wanted, Configuration config) {
+        versions.onSent(key, wanted);
+        send(ConfigEvent.newBuilder().setConfig(config));
+    }
+
     private void send(ConfigEvent.Builder event) {
         out().send(event.setRevision(changed.isEmpty() ? revision : 0).build());
+        owesRevision = !changed.isEmpty();
         if (changed.isEmpty()) {
             sent = revision;
         }
@@ -349,8 +414,18 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     @Override
     protected void onEnd(CloseReason reason, String message) {
         context.streams().remove(this);
+        acknowledgements.remove(client.user(), watchId, this);
+        versions.keysInRollout().forEach(key -> configs.endings().add(key, ending(), () -> describe(key, "")));
         configs.clients().remove(selected.keys(), this);
         memory.end();
         changed.clear();
+    }
+
+    /** A cancellation alone is not orderly: a proxy also cancels the calls of a client that has crashed. */
+    private ListenerSession.End ending() {
+        if (isLeaving) {
+            return ListenerSession.End.ORDERLY;
+        }
+        return call.isCancelled() ? ListenerSession.End.BROKEN : ListenerSession.End.BY_SERVER;
     }
 }

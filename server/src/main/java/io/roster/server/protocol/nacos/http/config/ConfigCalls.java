@@ -4,7 +4,9 @@ package io.roster.server.protocol.nacos.http.config;
 
 import com.google.common.base.CharMatcher;
 import io.grpc.netty.shaded.io.netty.handler.codec.DateFormatter;
+import io.roster.server.client.ClientHosts;
 import io.roster.server.config.ConfigAttributes;
+import io.roster.server.config.ConfigClient;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
@@ -12,6 +14,7 @@ import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
 import io.roster.server.config.GrayVersion;
+import io.roster.server.config.ResolvedConfig;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.ContentReads;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
@@ -21,6 +24,7 @@ import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.protocol.nacos.http.call.NacosError;
 import io.roster.server.protocol.nacos.model.ConfigNames;
 import io.roster.server.security.Role;
+import io.roster.server.text.Text;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;
 import io.roster.server.transport.http.JsonText;
@@ -71,19 +75,32 @@ final class ConfigCalls extends NacosCalls {
         this.polls = new ConfigPolls(context.shared());
     }
 
-    private static Map<String, String> labels(Exchange exchange) {
+    /** HTTP clients report no address of their own, so only a trusted proxy can tell those behind it apart. */
+    private static ConfigClient client(Exchange exchange) {
+        String app = exchange.header("Client-AppName");
         String tag = exchange.header(GrayRule.TAG_LABEL);
-        return tag == null ? Map.of() : Map.of(GrayRule.TAG_LABEL, tag);
+        return new ConfigClient(
+                exchange.caller().authenticatedName(),
+                app == null ? "" : Text.shown(app),
+                ClientHosts.of(exchange.host()),
+                "",
+                tag == null ? Map.of() : Map.of(GrayRule.TAG_LABEL, tag));
     }
 
     /** The version for the caller, or null. With the parameter tag only the version of this tag. */
     private @Nullable ConfigVersion version(Exchange exchange, ConfigKey key) {
-        ConfigEntry entry = configs.findOrInherit(exchange.caller(), key, exchange.action());
+        configs.authorize(exchange.caller(), Role.READ, key, exchange.action());
         String tag = exchange.parameters().find("tag");
-        if (entry == null || tag == null) {
-            return entry == null ? null : entry.versionFor(exchange.host(), labels(exchange));
+        if (tag == null) {
+            ConfigClient client = client(exchange);
+            ResolvedConfig resolved = configs.all().resolve(key, client);
+            if (resolved.source() == ResolvedConfig.Source.ROLLOUT) {
+                polls.onRead(client.identity(key.namespace()));
+            }
+            return resolved.version();
         }
-        GrayVersion gray = entry.gray(ConfigNames.TAG + tag);
+        ConfigEntry entry = configs.all().findOrInherit(key);
+        GrayVersion gray = entry == null ? null : entry.gray(ConfigNames.TAG + tag);
         return gray == null ? null : gray.version();
     }
 
@@ -227,10 +244,11 @@ final class ConfigCalls extends NacosCalls {
      */
     void listen(Exchange exchange) {
         Map<ConfigKey, ConfigPolls.Listened> listened = read(exchange);
+        ConfigClient client = client(exchange);
 
         StringBuilder changed = new StringBuilder();
         listened.forEach((key, each) -> {
-            if (!md5(exchange, key).equals(each.md5())) {
+            if (!configs.all().resolve(key, client).md5().equals(each.md5())) {
                 changed.append(each.answer());
             }
         });
@@ -245,7 +263,7 @@ final class ConfigCalls extends NacosCalls {
         }
         ConfigPolls.Poll poll;
         try {
-            poll = polls.add(exchange, labels(exchange), listened);
+            poll = polls.add(exchange, client, listened);
         } catch (RegistryException full) {
             exchange.answerAfter(REFUSAL_MS, held -> {
                 throw full;
@@ -253,7 +271,7 @@ final class ConfigCalls extends NacosCalls {
             return;
         }
         poll.holdBack(exchange.answerAfter(waitMs, held -> {
-            if (poll.endUnchanged()) {
+            if (poll.endUnchanged(held.isAbandoned())) {
                 held.text(200, "");
             }
         }));
@@ -298,12 +316,6 @@ final class ConfigCalls extends NacosCalls {
             }
         }
         return all;
-    }
-
-    private String md5(Exchange exchange, ConfigKey key) {
-        ConfigEntry entry = configs.all().findOrInherit(key);
-        ConfigVersion version = entry == null ? null : entry.versionFor(exchange.host(), labels(exchange));
-        return version == null ? "" : version.digest().md5Text();
     }
 
     /** How long to hold the answer back; 0 if the header is absent or malformed. */

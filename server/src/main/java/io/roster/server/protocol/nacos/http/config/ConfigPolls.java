@@ -2,24 +2,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http.config;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.client.ClientHosts;
-import io.roster.server.config.ConfigEntry;
+import io.roster.server.config.ClientIdentity;
+import io.roster.server.config.ConfigClient;
 import io.roster.server.config.ConfigKey;
-import io.roster.server.config.ConfigVersion;
+import io.roster.server.config.ListenerSession;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
+import io.roster.server.config.Rollout;
 import io.roster.server.core.model.Budget;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.transport.http.Exchange;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -32,20 +36,37 @@ final class ConfigPolls {
     /** How long a client is shown that has learned of a change and has not polled again. */
     private static final long ABSENT_NS = TimeUnit.MINUTES.toNanos(1);
 
+    /** The same after a poll without a change; clients send the next one at once. */
+    private static final long NEXT_POLL_NS = TimeUnit.SECONDS.toNanos(3);
+
     private final ProtocolContext shared;
     private final ConfigOperations configs;
 
     /** The last polls of such clients. */
     private final ConcurrentMap<Sender, Poll> absent = new ConcurrentHashMap<>();
 
+    /**
+     * The clients that have read the version of a rollout since their last broken poll. A new process reads before it
+     * polls; one that reconnects does not.
+     */
+    private final Cache<ClientIdentity, Boolean> readers = CacheBuilder.newBuilder()
+            .maximumSize(Rollout.MAX_PLACES)
+            .expireAfterWrite(Duration.ofMinutes(10))
+            .build();
+
     private volatile long cleanedNs = System.nanoTime();
 
     /** By what the next poll of a client is recognized. */
-    private record Sender(String address, Set<ConfigKey> keys) {}
+    private record Sender(ConfigClient client, Set<ConfigKey> keys) {}
 
     ConfigPolls(ProtocolContext shared) {
         this.shared = shared;
         this.configs = shared.operator().configs();
+    }
+
+    /** A client has read the version of a rollout. */
+    void onRead(ClientIdentity client) {
+        readers.put(client, true);
     }
 
     private void addAbsent(Poll poll) {
@@ -83,29 +104,25 @@ final class ConfigPolls {
     /** One request, with the text that answers a change of each configuration. */
     final class Poll implements ListeningClients.Waiter {
 
-        private final String address;
-        private final Map<String, String> labels;
+        private final ConfigClient client;
         private final Map<ConfigKey, Listened> listened;
         private final Budget.Reservation memory;
-        private final AtomicBoolean hasEnded = new AtomicBoolean();
-        private volatile long answeredNs = System.nanoTime();
+        private volatile boolean hasEnded;
+
+        /** Until when it is shown after its end. */
+        private volatile long shownUntilNs;
 
         /** Null until the request is held back; changes before that are found then. */
         private volatile Exchange.@Nullable Held held;
 
-        private Poll(
-                String address,
-                Map<String, String> labels,
-                Map<ConfigKey, Listened> listened,
-                Budget.Reservation memory) {
+        private Poll(ConfigClient client, Map<ConfigKey, Listened> listened, Budget.Reservation memory) {
             this.memory = memory;
-            this.address = address;
-            this.labels = labels;
+            this.client = client;
             this.listened = listened;
         }
 
         private Sender sender() {
-            return new Sender(address, listened.keySet());
+            return new Sender(client, listened.keySet());
         }
 
         /** The request is held back from now on. A change may have come before. */
@@ -116,8 +133,7 @@ final class ConfigPolls {
 
         private void answer(ConfigKey key) {
             Exchange.Held heldBack = held;
-            if (heldBack != null && hasEnded.compareAndSet(false, true)) {
-                answeredNs = System.nanoTime();
+            if (heldBack != null && end(ABSENT_NS)) {
                 addAbsent(this);
                 // Ended polls do not need their requests.
                 held = null;
@@ -126,25 +142,45 @@ final class ConfigPolls {
             }
         }
 
-        /** Nothing has changed in time; returns false if a change is being answered. */
-        boolean endUnchanged() {
-            boolean isFirst = hasEnded.compareAndSet(false, true);
-            if (isFirst) {
-                forget(this);
+        /**
+         * Nothing has changed in time; returns false if a change is being answered.
+         *
+         * @param isAbandoned whether the client has closed the connection
+         */
+        boolean endUnchanged(boolean isAbandoned) {
+            if (!end(NEXT_POLL_NS)) {
+                return false;
             }
-            return isFirst;
+            held = null;
+            if (isAbandoned) {
+                listened.forEach((key, each) ->
+                        configs.endings().add(key, ListenerSession.End.BROKEN, () -> description(key, each.md5())));
+                listened.keySet().forEach(key -> readers.invalidate(client.identity(key.namespace())));
+                forget(this);
+            } else {
+                addAbsent(this);
+            }
+            return true;
+        }
+
+        /** Returns false if it has ended before. */
+        private synchronized boolean end(long shownNs) {
+            if (hasEnded) {
+                return false;
+            }
+            shownUntilNs = System.nanoTime() + shownNs;
+            hasEnded = true;
+            return true;
         }
 
         private boolean isOver() {
-            return hasEnded.get() && System.nanoTime() - answeredNs > ABSENT_NS;
+            return hasEnded && System.nanoTime() - shownUntilNs > 0;
         }
 
         /** A change may be for other clients only. */
         @Override
         public void onChange(ConfigKey key) {
-            ConfigEntry entry = configs.all().findOrInherit(key);
-            ConfigVersion wanted = entry == null ? null : entry.versionFor(address, labels);
-            String md5 = wanted == null ? "" : wanted.digest().md5Text();
+            String md5 = configs.all().resolve(key, client).md5();
             if (!md5.equals(Objects.requireNonNull(listened.get(key)).md5())) {
                 answer(key);
             }
@@ -157,40 +193,39 @@ final class ConfigPolls {
 
         @Override
         public ClientHosts hosts() {
-            return ClientHosts.of(address);
+            return client.hosts();
         }
 
         @Override
         public boolean isAbsent() {
-            return hasEnded.get();
+            return hasEnded;
         }
 
         @Override
         public @Nullable ListeningClient describe(ConfigKey key, String md5) {
-            ConfigEntry entry = configs.all().findOrInherit(key);
-            return isOver()
-                    ? null
-                    : ListeningClient.of(
-                            hosts(),
-                            0,
-                            "",
-                            labels,
-                            entry,
-                            entry == null ? null : entry.versionFor(address, labels),
-                            md5);
+            return isOver() ? null : description(key, md5);
+        }
+
+        private ListeningClient description(ConfigKey key, String md5) {
+            boolean isResumed = readers.getIfPresent(client.identity(key.namespace())) == null;
+            return ListeningClient.of(
+                    client,
+                    0,
+                    new ListenerSession("", 0, isResumed),
+                    configs.all().resolve(key, client),
+                    md5,
+                    isAbsent());
         }
     }
 
     /**
      * Adds a request.
      *
-     * @param labels the labels that the client has sent
      * @throws RegistryException RESOURCE_EXHAUSTED if the polls of its caller or of all callers need too much memory
      */
-    Poll add(Exchange exchange, Map<String, String> labels, Map<ConfigKey, Listened> listened) {
-        Poll poll = new Poll(exchange.host(), labels, listened, shared.listening(exchange.caller()));
-        forget(absent.remove(poll.sender()));
-        long bytes = Budget.bytes(labels) + 2L * exchange.headerLength();
+    Poll add(Exchange exchange, ConfigClient client, Map<ConfigKey, Listened> listened) {
+        Poll poll = new Poll(client, listened, shared.listening(exchange.caller()));
+        long bytes = Budget.bytes(client.labels()) + 2L * exchange.headerLength();
         for (Map.Entry<ConfigKey, Listened> each : listened.entrySet()) {
             bytes += PLACE_BYTES
                     + each.getKey().bytes()
@@ -204,6 +239,7 @@ final class ConfigPolls {
             poll.memory.add(bytes);
         }
         listened.forEach((key, each) -> configs.clients().add(key, poll, each.md5()));
+        forget(absent.remove(poll.sender()));
         return poll;
     }
 }

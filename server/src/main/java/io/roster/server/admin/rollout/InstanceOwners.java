@@ -1,0 +1,67 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.rollout;
+
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multimaps;
+import io.roster.proto.cluster.v1.ObservedInstance;
+import io.roster.server.config.ClientIdentity;
+import io.roster.server.storage.StoredMapper;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Finds the listeners that an instance belongs to: those of the process that has registered it, else those at its
+ * address, else those at the address of its client. Nacos clients listen and register on separate connections, and name
+ * no process. Immutable.
+ */
+final class InstanceOwners {
+
+    private final ListMultimap<String, ClientIdentity> byProcess;
+    private final ListMultimap<String, ClientIdentity> byAddress;
+
+    InstanceOwners(Set<ClientIdentity> listeners) {
+        byProcess = Multimaps.index(
+                Iterables.filter(listeners, each -> !each.process().isEmpty()), ClientIdentity::process);
+        byAddress = Multimaps.index(listeners, ClientIdentity::address);
+    }
+
+    Set<String> processes() {
+        return byProcess.keySet();
+    }
+
+    Set<String> addresses() {
+        return byAddress.keySet();
+    }
+
+    ListMultimap<ClientIdentity, ObservedInstance> group(Stream<ObservedInstance> instances) {
+        ListMultimap<ClientIdentity, ObservedInstance> owned = ArrayListMultimap.create();
+        instances.forEach(instance -> candidates(instance).stream()
+                .filter(listener -> mayOwn(listener, instance))
+                .forEach(listener -> owned.put(listener, instance)));
+        return owned;
+    }
+
+    private List<ClientIdentity> candidates(ObservedInstance instance) {
+        if (byProcess.containsKey(instance.getClientProcess())) {
+            return byProcess.get(instance.getClientProcess());
+        }
+        return byAddress.get(byAddress.containsKey(instance.getIp()) ? instance.getIp() : instance.getClientAddress());
+    }
+
+    private static boolean mayOwn(ClientIdentity listener, ObservedInstance instance) {
+        return listener.namespace()
+                        .equals(StoredMapper.name(instance.getService()).namespace())
+                && agree(listener.user(), instance.getClientUser())
+                && agree(listener.app(), instance.getClientApp())
+                && agree(listener.process(), instance.getClientProcess());
+    }
+
+    /** An unknown value agrees with any other. */
+    private static boolean agree(String one, String other) {
+        return one.isEmpty() || other.isEmpty() || one.equals(other);
+    }
+}

@@ -1,0 +1,202 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.rollout;
+
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Maps;
+import io.roster.proto.cluster.v1.ObserveInstancesRequest;
+import io.roster.proto.cluster.v1.ObservedInstance;
+import io.roster.proto.cluster.v1.ObservedInstances;
+import io.roster.proto.cluster.v1.ObservedListeners;
+import io.roster.server.admin.rollout.Observation.Ending;
+import io.roster.server.admin.rollout.Observation.Listener;
+import io.roster.server.cluster.ask.ListenerMapper;
+import io.roster.server.cluster.member.Answers;
+import io.roster.server.config.ClientIdentity;
+import io.roster.server.config.ConfigEntry;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ConfigState;
+import io.roster.server.config.Delivery;
+import io.roster.server.config.GrayVersion;
+import io.roster.server.config.ListenerEndings;
+import io.roster.server.config.ListenerSession;
+import io.roster.server.config.ListeningClient;
+import io.roster.server.config.ReleasedRollouts;
+import io.roster.server.config.ResolvedConfig;
+import io.roster.server.storage.StoredMapper;
+import io.roster.server.text.Text;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Joins the answers of the members to one {@link Observation}. Used by one thread at a time. */
+final class ObservationBuilder {
+
+    private static final long ENDINGS_MS = 600_000;
+
+    /** An application deregisters, finishes its requests and exits; Kubernetes allows 30 s for this by default. */
+    private static final long SHUTDOWN_MS = 60_000;
+
+    /** It may also close its connections in the other order, and the clocks of members differ. */
+    private static final long TOLERANCE_MS = 2_000;
+
+    private final ConfigState state;
+    private final ConfigKey key;
+    private final PollSessions sessions = new PollSessions();
+    private final Map<SessionKey, Listener> listeners = new LinkedHashMap<>();
+    private final List<Ending> endings = new ArrayList<>();
+    private final Set<String> silent = new TreeSet<>();
+    private final Set<ClientIdentity> clients = new HashSet<>();
+    private final InstanceOwners owners;
+
+    private record SessionKey(ClientIdentity client, String id) {}
+
+    ObservationBuilder(ConfigState state, ConfigKey key, Answers<ObservedListeners> answers, long nowMs) {
+        this.state = state;
+        this.key = key;
+        addSilent(answers);
+        ListMultimap<String, ListeningClient> byNamespace = ArrayListMultimap.create();
+        List<ListenerEndings.Ending> ended = new ArrayList<>();
+        answers.byServer().forEach((member, answer) -> {
+            if (!answer.getComplete()) {
+                silent.add(member.isEmpty() ? "this server" : member);
+            }
+            answer.getListenersList()
+                    .forEach(each -> byNamespace.put(each.getNamespace(), ListenerMapper.listener(each.getClient())));
+            answer.getEndingsList().forEach(each -> ended.add(ListenerMapper.ending(each)));
+        });
+        ended.sort(Comparator.comparingLong(ListenerEndings.Ending::atMs));
+        ended.forEach(each -> addEnding(each, nowMs));
+        byNamespace
+                .asMap()
+                .forEach((namespace, all) -> all.stream()
+                        .filter(ListeningClient.notReplacedIn(all.stream()))
+                        .forEach(each -> addListener(namespace, each)));
+        owners = new InstanceOwners(clients);
+    }
+
+    /** Asks for the instances that may belong to the listeners. */
+    ObserveInstancesRequest request() {
+        ObserveInstancesRequest.Builder request = ObserveInstancesRequest.newBuilder()
+                .addAllNamespaces(clients.stream()
+                        .map(ClientIdentity::namespace)
+                        .distinct()
+                        .toList())
+                .addAllAddresses(owners.addresses())
+                .addAllProcesses(owners.processes());
+        endings.stream()
+                .filter(each -> each.kind() == ListenerSession.End.BROKEN)
+                .findFirst()
+                .ifPresent(oldest -> request.setDeregisteredSinceMs(oldest.atMs() - SHUTDOWN_MS));
+        return request.build();
+    }
+
+    Observation build(Answers<ObservedInstances> answers) {
+        addSilent(answers);
+        var registered = owners.group(answers.values().stream().flatMap(each -> each.getRegisteredList().stream()));
+        var deregistered = owners.group(answers.values().stream().flatMap(each -> each.getDeregisteredList().stream()));
+        // Clients with one identity share their list: there may be thousands behind a proxy.
+        Map<ClientIdentity, List<Observation.Instance>> instances =
+                Maps.toMap(clients, client -> instances(registered.get(client)));
+        return new Observation(
+                listeners.values().stream()
+                        .map(each -> new Listener(
+                                each.client(),
+                                each.session(),
+                                each.isEligible(),
+                                each.delivery(),
+                                instances.getOrDefault(each.client(), List.of())))
+                        .toList(),
+                endings.stream()
+                        .map(each -> orderlyIfDeregistered(each, deregistered.get(each.client())))
+                        .toList(),
+                List.copyOf(silent));
+    }
+
+    private void addSilent(Answers<?> answers) {
+        silent.addAll(answers.failed());
+        silent.addAll(answers.disconnected());
+    }
+
+    private void addEnding(ListenerEndings.Ending ending, long nowMs) {
+        ListenerSession session = sessions.of(ending);
+        if (nowMs - ending.atMs() <= ENDINGS_MS) {
+            endings.add(new Ending(ending.client(), session, ending.delivery(), ending.kind(), ending.atMs()));
+            clients.add(ending.client());
+        }
+    }
+
+    private void addListener(String namespace, ListeningClient listener) {
+        ClientIdentity client = listener.client().identity(namespace);
+        ListenerSession session = sessions.of(client, listener.session());
+        boolean isEligible = isEligible(state.resolve(key.in(namespace), listener.client()));
+        listeners.merge(
+                new SessionKey(client, session.id()),
+                new Listener(client, session, isEligible, listener.delivery(), List.of()),
+                ObservationBuilder::decisive);
+        clients.add(client);
+    }
+
+    /** Whether a rollout takes precedence over the version that a client gets now. */
+    private boolean isEligible(ResolvedConfig present) {
+        ConfigEntry entry = present.entry();
+        if (entry == null || present.version() == null) {
+            return true;
+        }
+        if (!entry.key().equals(key)) {
+            return state.lineage()
+                    .withAncestors(key.namespace())
+                    .contains(entry.key().namespace());
+        }
+        GrayVersion released = ReleasedRollouts.running(entry);
+        return present.source() != ResolvedConfig.Source.GRAY
+                || (released != null && released.version().revision() == present.revision());
+    }
+
+    /** A process may have two watches, of which the older one may be dead. A rejection on either counts. */
+    private static Listener decisive(Listener one, Listener other) {
+        Listener newer = one.session().sinceMs() > other.session().sinceMs() ? one : other;
+        return Stream.of(one, other)
+                .filter(each -> each.delivery().state() == Delivery.State.REJECTED
+                        && each.delivery().revision() == newer.delivery().revision())
+                .findFirst()
+                .orElse(newer);
+    }
+
+    private static List<Observation.Instance> instances(List<ObservedInstance> registered) {
+        return registered.stream()
+                .map(each -> new Observation.Instance(
+                        StoredMapper.name(each.getService()),
+                        Text.address(each.getIp(), each.getPort()),
+                        each.getApplication(),
+                        each.getHealthy()))
+                .distinct()
+                .sorted(Comparator.comparing(Observation.Instance::application)
+                        .thenComparing(Observation.Instance::address))
+                .toList();
+    }
+
+    /** Most applications deregister when they shut down, but do not close their Nacos configuration client. */
+    private static Ending orderlyIfDeregistered(Ending ending, List<ObservedInstance> deregistered) {
+        long fromMs = Math.max(ending.session().sinceMs(), ending.atMs() - SHUTDOWN_MS);
+        boolean isShutdown = ending.kind() == ListenerSession.End.BROKEN
+                && deregistered.stream()
+                        .mapToLong(ObservedInstance::getDeregisteredAtMs)
+                        .anyMatch(atMs -> atMs >= fromMs && atMs <= ending.atMs() + TOLERANCE_MS);
+        return isShutdown
+                ? new Ending(
+                        ending.client(),
+                        ending.session(),
+                        ending.delivery(),
+                        ListenerSession.End.ORDERLY,
+                        ending.atMs())
+                : ending;
+    }
+}

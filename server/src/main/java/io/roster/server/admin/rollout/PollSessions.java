@@ -1,0 +1,44 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.rollout;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import io.roster.server.config.ClientIdentity;
+import io.roster.server.config.ListenerEndings;
+import io.roster.server.config.ListenerSession;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Gives sessions to long polls. Each poll of a client may reach another member, so no single member can do this. A
+ * session lasts from one broken poll of a client to the next. Used for one observation, by one thread.
+ */
+final class PollSessions {
+
+    private final Map<ClientIdentity, Long> lastBrokenMs = new HashMap<>();
+    private final Multiset<ClientIdentity> polling = HashMultiset.create();
+
+    /** The session that has ended. Call this for all endings first, from the oldest on. */
+    ListenerSession of(ListenerEndings.Ending ending) {
+        if (!ending.session().id().isEmpty()) {
+            return ending.session();
+        }
+        ListenerSession ended = session(ending.client(), ending.session(), 0);
+        lastBrokenMs.put(ending.client(), ending.atMs());
+        return ended;
+    }
+
+    /** The session of a present listener. Polls with the same identity count as several clients. */
+    ListenerSession of(ClientIdentity client, ListenerSession reported) {
+        return reported.id().isEmpty() ? session(client, reported, polling.add(client, 1)) : reported;
+    }
+
+    /** Equal clients cannot be told apart, so all endings count for the first one. */
+    private ListenerSession session(ClientIdentity client, ListenerSession reported, int index) {
+        Long brokenMs = index == 0 ? lastBrokenMs.get(client) : null;
+        long sinceMs = brokenMs == null ? 0 : brokenMs + 1;
+        return new ListenerSession(
+                "poll-" + client.id() + '-' + index + '-' + sinceMs, sinceMs, brokenMs == null || reported.isResumed());
+    }
+}
