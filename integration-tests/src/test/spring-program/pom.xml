@@ -21,6 +21,7 @@ its own jars, which clash with Roster's gRPC and Jackson.
     <boot.version>4.0.9</boot.version>
     <cloud.version>2025.1.3</cloud.version>
     <alibaba.version>2025.1.0.0</alibaba.version>
+    <web.group>org.springframework.boot</web.group>
     <web.starter>spring-boot-starter-webmvc</web.starter>
   </properties>
 
@@ -53,7 +54,7 @@ its own jars, which clash with Roster's gRPC and Jackson.
 
   <dependencies>
     <dependency>
-      <groupId>org.springframework.boot</groupId>
+      <groupId>${web.group}</groupId>
       <artifactId>${web.starter}</artifactId>
     </dependency>
     <dependency>
@@ -100,6 +101,14 @@ its own jars, which clash with Roster's gRPC and Jackson.
         <cloud.version>2025.0.3</cloud.version>
         <alibaba.version>2025.0.0.0</alibaba.version>
         <web.starter>spring-boot-starter-web</web.starter>
+      </properties>
+    </profile>
+    <!-- After spring-boot-3, whose web starter it replaces. -->
+    <profile>
+      <id>gateway</id>
+      <properties>
+        <web.group>org.springframework.cloud</web.group>
+        <web.starter>spring-cloud-starter-gateway-server-webflux</web.starter>
       </properties>
     </profile>
   </profiles>

@@ -4,125 +4,216 @@ package io.roster.spring;
 
 import io.roster.client.Instance;
 import io.roster.client.RosterClient;
-import io.roster.client.RosterException;
 import io.roster.client.ServerStatus;
 import io.roster.client.ServiceName;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.core.env.Environment;
 
-/** Keeps the application registered while its web server runs: Spring starts this last and stops it first. */
-final class OwnInstance implements SmartLifecycle {
+/**
+ * Keeps the application registered while its web server runs and it accepts traffic: Spring starts this last and stops
+ * it first. Thread: any. The monitor guards all state and orders the requests; no thread holds it while it waits for a
+ * response or calls the observer.
+ *
+ * <p>An application that is not ready is deregistered. As an unhealthy instance it would still get calls below the
+ * protection threshold, and each shutdown would look like a failure, because Spring begins it by refusing traffic.
+ */
+final class OwnInstance implements SmartLifecycle, ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
 
     private static final Logger log = LoggerFactory.getLogger(OwnInstance.class);
 
     /** Whatever the timeout of the client is: a supervisor may kill an application that takes long to stop. */
     private static final long MAX_STOP_WAIT_S = 5;
 
-    private final RosterClient client;
-    private final String group;
-    private final RosterProperties.Own properties;
-    private final Environment environment;
-    private volatile @Nullable Registered registered;
+    /** Is called around the first registration after a start, and around the stop that follows it. */
+    interface Observer {
+
+        default void beforeRegistration() {}
+
+        default void afterRegistration() {}
+
+        default void beforeStop() {}
+
+        default void afterStop() {}
+    }
 
     private record Registered(ServiceName service, Instance instance) {}
 
-    OwnInstance(RosterClient client, RosterProperties properties, Environment environment) {
+    private final RosterClient client;
+    private final RosterProperties.Own properties;
+    private final OwnDescription description;
+    private final Observer observer;
+
+    private boolean isRunning;
+    private boolean isReady;
+    private boolean isWanted;
+    private boolean hasBegun;
+    private boolean isListed;
+
+    /** What was sent last; it stays after a deregistration, which may have to be repeated. */
+    private @Nullable Registered registered;
+
+    private CompletableFuture<Void> lastRequest = CompletableFuture.allOf();
+
+    OwnInstance(
+            RosterClient client,
+            RosterProperties.Own properties,
+            OwnDescription description,
+            Observer observer,
+            ApplicationContext context) {
         this.client = client;
-        this.group = properties.group();
-        this.properties = properties.instance();
-        this.environment = environment;
+        this.properties = properties;
+        this.description = description;
+        this.observer = observer;
+        // Only a context that SpringApplication runs has these arguments, and will be reported as ready.
+        isReady = !properties.followReadiness() || !context.containsLocalBean("springApplicationArguments");
+        isWanted = properties.register()
+                && Stream.of(
+                                "spring.cloud.discovery.enabled",
+                                "spring.cloud.service-registry.auto-registration.enabled")
+                        .allMatch(name -> context.getEnvironment().getProperty(name, Boolean.class, true));
     }
 
     @Override
     public void start() {
-        Integer port = properties.port() == null
-                ? environment.getProperty("local.server.port", Integer.class)
-                : properties.port();
-        if (!properties.register() || port == null) {
+        synchronized (this) {
+            isRunning = true;
+            registered = null;
+            if (isWanted && !isReady && description.port() != null) {
+                log.info("{} is registered once it is ready (roster.instance.follow-readiness)", description.service());
+            }
+        }
+        begin();
+    }
+
+    /** Waits only for the first registration: later events may come from an event loop. */
+    @Override
+    public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
+        if (!properties.followReadiness()) {
             return;
         }
-        Registered own = new Registered(ServiceName.of(group, name()), instance(port));
-        try {
-            client.registerInstance(own.service(), own.instance());
-            log.info(
-                    "registered {} at {} port {}", own.service(), own.instance().ip(), port);
-        } catch (RosterException failure) {
-            if (failure.code() != RosterException.Code.TIMEOUT) {
-                throw failure;
+        synchronized (this) {
+            isReady = event.getState() == ReadinessState.ACCEPTING_TRAFFIC;
+        }
+        if (!begin()) {
+            var unused = reconcile().exceptionally(failure -> {
+                log.warn("the registry has not confirmed {}: {}", event.getState(), failure.getMessage());
+                return null;
+            });
+        }
+    }
+
+    /**
+     * Overrides the properties that switch registration on or off.
+     *
+     * @return completes when the server has confirmed the resulting state
+     */
+    CompletableFuture<Void> setWanted(boolean wanted) {
+        synchronized (this) {
+            if (wanted && isRunning && description.port() == null) {
+                throw new SetupException(
+                        "the application has no port (expected: a web server, or roster.instance.port)");
             }
-            log.warn("{} is registered as soon as a server answers: {}", own.service(), failure.getMessage());
+            isWanted = wanted;
         }
-        registered = own;
+        if (begin()) {
+            return lastRequest();
+        }
+        return reconcile();
     }
 
-    private String name() {
-        String name = properties.service() == null
-                ? RosterProperties.application(Binder.get(environment))
-                : properties.service();
-        if (name.isEmpty()) {
-            throw new IllegalStateException(
-                    "the application has no name (expected: spring.application.name, or roster.instance.register=false)");
-        }
-        return name;
-    }
-
-    private Instance instance(int port) {
-        Map<String, String> metadata = new HashMap<>(properties.metadata());
-        boolean hasCertificate = environment.containsProperty("server.ssl.bundle")
-                || environment.containsProperty("server.ssl.key-store")
-                || environment.containsProperty("server.ssl.certificate");
-        if (hasCertificate && environment.getProperty("server.ssl.enabled", Boolean.class, true)) {
-            metadata.putIfAbsent(RosterDiscoveryClient.SECURE, "true");
-        }
-        return Instance.builder(ip(), port)
-                .cluster(properties.cluster())
-                .weight(properties.weight())
-                .metadata(metadata)
-                .build();
-    }
-
-    private String ip() {
-        if (properties.ip() != null) {
-            return properties.ip();
-        }
-        String bound = environment.getProperty("server.address", "::");
-        return bound.equals("::") || bound.equals("0.0.0.0") ? Instance.ownAddress() : bound;
+    /** Also true while the client waits for a server to register with. */
+    synchronized boolean isRegistered() {
+        return isListed && Responses.isPendingOrAccepted(lastRequest);
     }
 
     @Override
     public void stop() {
-        Registered own = registered;
-        if (own == null) {
-            return;
+        synchronized (this) {
+            isRunning = false;
+            if (!hasBegun) {
+                return;
+            }
+            hasBegun = false;
         }
-        registered = null;
+        observer.beforeStop();
         try {
             boolean isConnected = client.serverStatus().state() == ServerStatus.State.CONNECTED;
-            CompletableFuture<Void> removal = client.deregisterInstanceAsync(own.service(), own.instance());
+            CompletableFuture<Void> removal = reconcile();
             if (isConnected) {
                 removal.get(MAX_STOP_WAIT_S, TimeUnit.SECONDS);
                 // Callers get the new list within milliseconds, but may have chosen this instance just before.
                 Thread.sleep(properties.stopDelay().toMillis());
             }
         } catch (ExecutionException | TimeoutException failure) {
-            log.warn("{} stays listed for its grace period: {}", own.service(), failure.toString());
+            log.warn("{} may stay listed for its grace period: {}", description.name(), failure.toString());
         } catch (InterruptedException interruption) {
             Thread.currentThread().interrupt();
         }
+        observer.afterStop();
     }
 
     @Override
-    public boolean isRunning() {
-        return registered != null;
+    public synchronized boolean isRunning() {
+        return isRunning;
+    }
+
+    /** Makes the first registration if it is due, and returns whether it was. A rejection fails the start. */
+    private boolean begin() {
+        synchronized (this) {
+            if (hasBegun || !isDue()) {
+                return false;
+            }
+            hasBegun = true;
+        }
+        observer.beforeRegistration();
+        Responses.awaitOrContinue(reconcile());
+        observer.afterRegistration();
+        return true;
+    }
+
+    private synchronized boolean isDue() {
+        return isRunning && isReady && isWanted && description.port() != null;
+    }
+
+    private synchronized CompletableFuture<Void> lastRequest() {
+        return lastRequest;
+    }
+
+    /** Sends what the state requires. A request that has failed is repeated. */
+    private synchronized CompletableFuture<Void> reconcile() {
+        if (isDue()) {
+            // The address and name stay, even if a refresh changes their properties.
+            Registered own = registered == null
+                    ? new Registered(
+                            description.service(), description.instance(Objects.requireNonNull(description.port())))
+                    : new Registered(
+                            registered.service(),
+                            description.instance(registered.instance().port()));
+            registered = own;
+            isListed = true;
+            lastRequest = client.registerInstanceAsync(own.service(), own.instance())
+                    .thenRun(() -> log.info(
+                            "registered {} at {} port {}",
+                            own.service(),
+                            own.instance().ip(),
+                            own.instance().port()));
+        } else if (registered != null && (isListed || lastRequest.isCompletedExceptionally())) {
+            log.info("deregistering {}", registered.service());
+            isListed = false;
+            lastRequest = client.deregisterInstanceAsync(registered.service(), registered.instance());
+        }
+        return lastRequest;
     }
 }

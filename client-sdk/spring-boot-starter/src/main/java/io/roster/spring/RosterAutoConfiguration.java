@@ -11,20 +11,26 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.context.refresh.ContextRefresher;
-import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /** The beans of Roster. Those for Spring Cloud and for the actuator exist if the application has these libraries. */
 @AutoConfiguration(
-        beforeName = "org.springframework.cloud.client.discovery.simple.SimpleDiscoveryClientAutoConfiguration")
+        beforeName = {
+            "org.springframework.cloud.client.discovery.simple.SimpleDiscoveryClientAutoConfiguration",
+            "org.springframework.cloud.client.ReactiveCommonsClientAutoConfiguration",
+            "org.springframework.cloud.client.serviceregistry.ServiceRegistryAutoConfiguration"
+        })
 @Conditional(RosterAutoConfiguration.HasServer.class)
+@Import(CloudConfiguration.class)
 public final class RosterAutoConfiguration {
 
     RosterAutoConfiguration() {}
@@ -52,24 +58,20 @@ public final class RosterAutoConfiguration {
     }
 
     @Bean
-    OwnInstance rosterOwnInstance(RosterClient client, RosterProperties properties, Environment environment) {
-        return new OwnInstance(client, properties, environment);
+    OwnDescription rosterOwnDescription(RosterProperties properties, Environment environment) {
+        return new OwnDescription(properties, environment);
     }
 
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(name = "org.springframework.cloud.client.discovery.DiscoveryClient")
-    static class Discovery {
-
-        @Bean
-        RosterDiscoveryClient rosterDiscoveryClient(RosterClient client, RosterProperties properties) {
-            return new RosterDiscoveryClient(client, properties);
-        }
+    @Bean
+    OwnInstance rosterOwnInstance(
+            RosterClient client,
+            RosterProperties properties,
+            OwnDescription description,
+            ObjectProvider<OwnInstance.Observer> cloud,
+            ApplicationContext context) {
+        OwnInstance.Observer observer = cloud.getIfAvailable(() -> new OwnInstance.Observer() {});
+        return new OwnInstance(client, properties.instance(), description, observer, context);
     }
-
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(name = "org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients")
-    @LoadBalancerClients(defaultConfiguration = PushedInstances.Default.class)
-    static class LoadBalancing {}
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.springframework.cloud.context.refresh.ContextRefresher")

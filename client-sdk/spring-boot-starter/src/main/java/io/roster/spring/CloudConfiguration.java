@@ -1,0 +1,83 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.spring;
+
+import io.roster.client.RosterClient;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.cloud.client.ConditionalOnReactiveDiscoveryEnabled;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.serviceregistry.Registration;
+import org.springframework.cloud.client.serviceregistry.RegistrationLifecycle;
+import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Fallback;
+
+/** The beans for Spring Cloud's discovery and registration. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnClass(name = "org.springframework.cloud.client.discovery.DiscoveryClient")
+@ConditionalOnProperty(name = "spring.cloud.discovery.enabled", matchIfMissing = true)
+final class CloudConfiguration {
+
+    /** Spring Cloud needs exactly one bean of this type and of the next two, so those of a second registry win. */
+    @Bean
+    @Fallback
+    RosterRegistration rosterRegistration(OwnDescription own) {
+        return new RosterRegistration(own);
+    }
+
+    @Bean
+    @Fallback
+    RosterServiceRegistry rosterServiceRegistry(RosterClient client, RosterProperties properties, OwnInstance own) {
+        return new RosterServiceRegistry(client, properties, own);
+    }
+
+    @Bean
+    @Fallback
+    RegistrationEvents rosterRegistrationEvents(
+            RosterRegistration registration,
+            ApplicationEventPublisher publisher,
+            ObjectProvider<RegistrationLifecycle<Registration>> callbacks) {
+        return new RegistrationEvents(registration, publisher, callbacks);
+    }
+
+    @Bean
+    ServiceLists rosterServiceLists(RosterClient client, RosterProperties properties) {
+        return new ServiceLists(client, properties);
+    }
+
+    @Bean
+    ServiceNames rosterServiceNames(RosterClient client, RosterProperties properties, ServiceLists lists) {
+        return new ServiceNames(client, properties.group(), lists);
+    }
+
+    @Bean
+    HeartbeatEvents rosterHeartbeatEvents(ServiceNames names, ApplicationEventPublisher publisher) {
+        return new HeartbeatEvents(names, publisher);
+    }
+
+    @Bean
+    @ConditionalOnProperty(name = "spring.cloud.discovery.blocking.enabled", matchIfMissing = true)
+    RosterDiscoveryClient rosterDiscoveryClient(
+            ServiceLists lists, ServiceNames names, ObjectProvider<DiscoveryClient> clients) {
+        return new RosterDiscoveryClient(lists, names, clients);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnReactiveDiscoveryEnabled
+    static class Reactive {
+
+        @Bean
+        RosterReactiveDiscoveryClient rosterReactiveDiscoveryClient(ServiceLists lists, ServiceNames names) {
+            return new RosterReactiveDiscoveryClient(lists, names);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients")
+    @LoadBalancerClients(defaultConfiguration = PushedInstances.Default.class)
+    static class LoadBalancing {}
+}

@@ -1,0 +1,109 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.spring;
+
+import io.roster.client.RosterClient;
+import io.roster.client.ServiceName;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The names of the services in the application's group. A lookup never fails: Spring Cloud's health indicator makes
+ * one, and the application must not be DOWN because the registry is. Thread: any; the monitor guards the state.
+ */
+final class ServiceNames {
+
+    private static final Logger log = LoggerFactory.getLogger(ServiceNames.class);
+
+    /** How long a lookup waits if it has earlier names. A Kubernetes probe times out after a second by default. */
+    private static final long MAX_WAIT_MS = 500;
+
+    private final RosterClient client;
+    private final String group;
+    private final ServiceLists lists;
+
+    /** Null until the first request has ended. */
+    private @Nullable Set<String> known;
+
+    /** Null until the first lookup. */
+    private @Nullable Duration pollInterval;
+
+    private CompletableFuture<Void> request = CompletableFuture.allOf();
+    private long requestedAtNs;
+    private long changes;
+    private boolean hasFailed;
+
+    ServiceNames(RosterClient client, String group, ServiceLists lists) {
+        this.client = client;
+        this.group = group;
+        this.lists = lists;
+    }
+
+    /** @param interval how soon the caller needs to learn of later changes; the server does not push names */
+    synchronized CompletableFuture<List<String>> lookUp(Duration interval) {
+        if (pollInterval == null || interval.compareTo(pollInterval) < 0) {
+            pollInterval = interval;
+        }
+        send();
+        CompletableFuture<List<String>> names = request.thenApply(unused -> names());
+        return known == null ? names : names.completeOnTimeout(names(), MAX_WAIT_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Asks the server again if that is due. */
+    synchronized void poll() {
+        if (pollInterval != null && System.nanoTime() - requestedAtNs >= pollInterval.toNanos()) {
+            send();
+        }
+    }
+
+    /** Grows when services come or go. */
+    synchronized long changes() {
+        return changes + lists.changes();
+    }
+
+    private synchronized List<String> names() {
+        return known == null ? List.of() : List.copyOf(known);
+    }
+
+    private synchronized void send() {
+        if (request.isDone()) {
+            requestedAtNs = System.nanoTime();
+            request = client.getServicesAsync("").thenAccept(this::onResponse).exceptionally(failure -> {
+                onFailure(failure);
+                return null;
+            });
+        }
+    }
+
+    private synchronized void onResponse(List<ServiceName> services) {
+        hasFailed = false;
+        update(services.stream().filter(each -> each.group().equals(group)).map(ServiceName::name));
+    }
+
+    private synchronized void onFailure(Throwable failure) {
+        if (!hasFailed) {
+            log.warn("cannot list the services: {}", failure.getMessage());
+        }
+        hasFailed = true;
+        update(names().stream());
+    }
+
+    private synchronized void update(Stream<String> listed) {
+        // A server that has just started may lack services whose lists the client still keeps.
+        Set<String> next = Stream.concat(listed, lists.available()).collect(Collectors.toCollection(TreeSet::new));
+        if (known != null && !known.equals(next)) {
+            known.stream().filter(name -> !next.contains(name)).forEach(lists::forget);
+            changes++;
+        }
+        known = next;
+    }
+}
