@@ -6,6 +6,7 @@ import static io.roster.server.fixture.Archives.zip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -57,6 +58,7 @@ class ConfigInputTest {
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.list = new CopyOnWriteArrayList<>();
         log.start();
+        logger.setLevel(Level.WARN);
         logger.addAppender(log);
         try {
             URI uri = URI.create("http://127.0.0.1:" + site.port()
@@ -72,6 +74,7 @@ class ConfigInputTest {
                     .contains("nacos.json from 127.0.0.1 is not valid json")
                     .doesNotContain("secret"));
         } finally {
+            logger.setLevel(null);
             logger.detachAppender(log);
         }
         put(1, "nacos.json", "{");

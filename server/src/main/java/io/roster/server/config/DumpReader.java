@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import com.google.common.base.Utf8;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.text.Text;
 import java.nio.charset.StandardCharsets;
@@ -32,6 +33,13 @@ final class DumpReader {
             throw ConfigArchive.invalid("a binary file, or text in UTF-16", "a zip file, or a MySQL dump in UTF-8");
         }
         DumpRows dump = new DumpRows(file);
+        if (dump.rows().stream()
+                        .flatMap(row -> row.values().stream())
+                        .mapToLong(Utf8::encodedLength)
+                        .sum()
+                > ConfigRules.MAX_CONTENT_BYTES) {
+            throw ConfigArchive.invalid("more than 10 MiB after its updates", "several smaller dumps");
+        }
         Map<String, List<Map<String, String>>> namespaces = dump.rows().stream()
                 .collect(Collectors.groupingBy(
                         row -> value(row, "tenant_id", ServiceName.DEFAULT_NAMESPACE),

@@ -2,20 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
-import com.google.common.base.Utf8;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The rows that a MySQL dump inserts into Nacos's table config_info. Nothing is executed: a statement whose effect on
- * these rows only a database knows is rejected. Immutable once constructed.
+ * The rows that a MySQL dump inserts into Nacos's table config_info. A statement whose effect on these rows is
+ * unknown here is rejected. Immutable once constructed.
  */
 final class DumpRows {
     private static final String TABLE = "config_info";
@@ -28,9 +24,6 @@ final class DumpRows {
     private static final Set<String> RELATED =
             Set.of("config_info_beta", "config_info_tag", "config_info_gray", "config_tags_relation");
 
-    /** What can stand before a string without changing its bytes. */
-    private static final String[] INTRODUCERS = {"_binary", "_utf8", "_utf8mb3", "_utf8mb4", "N"};
-
     private final SqlTokens tokens;
     private final List<Map<String, String>> rows = new ArrayList<>();
     private final Set<String> relatedTables = new TreeSet<>();
@@ -38,15 +31,20 @@ final class DumpRows {
 
     DumpRows(byte[] dump) {
         tokens = new SqlTokens(dump);
+        DumpUpdates updates = new DumpUpdates(tokens, rows);
         // Statements are also found without a semicolon before them: tools print warnings into their dumps.
         while (tokens.kind() != SqlTokens.Kind.END) {
             if (tokens.accept("INSERT", "REPLACE")) {
                 insert();
             } else if (tokens.accept("CREATE")) {
                 create();
-            } else if (tokens.accept("UPDATE", "DELETE", "TRUNCATE", "DROP")) {
+            } else if (tokens.accept("UPDATE")) {
                 if (table().equals(TABLE) && !rows.isEmpty()) {
-                    throw tokens.invalid("a statement changes rows of " + TABLE, "a dump made after it has run");
+                    updates.apply();
+                }
+            } else if (tokens.accept("DELETE", "TRUNCATE", "DROP")) {
+                if (table().equals(TABLE) && !rows.isEmpty()) {
+                    throw tokens.invalid("a statement deletes rows of " + TABLE, "a dump made after it has run");
                 }
             } else if (tokens.is("standard_conforming_strings")) {
                 throw tokens.invalid("a PostgreSQL dump", "a MySQL dump");
@@ -64,6 +62,10 @@ final class DumpRows {
     /** The other tables that have rows about current configurations. */
     Set<String> relatedTables() {
         return relatedTables;
+    }
+
+    static boolean isImported(String column) {
+        return REQUIRED.contains(column) || OPTIONAL.contains(column);
     }
 
     private String table() {
@@ -127,8 +129,13 @@ final class DumpRows {
         do {
             String column = count < columns.size() ? columns.get(count) : "";
             count++;
-            if ((REQUIRED.contains(column) || OPTIONAL.contains(column)) && !tokens.accept("NULL", "DEFAULT")) {
-                row.put(column, value(column));
+            if (isImported(column) && !tokens.accept("NULL", "DEFAULT")) {
+                row.put(column, tokens.takeLiteral(column));
+                if (!isEndOfElement()) {
+                    throw tokens.invalid(column + " is not a literal", "a string or NULL");
+                }
+            } else if (column.equals("id") && (tokens.isNumber() || tokens.kind() == SqlTokens.Kind.STRING)) {
+                row.put(column, tokens.take());
             }
             skipElement();
         } while (tokens.accept(","));
@@ -137,30 +144,6 @@ final class DumpRows {
             throw tokens.invalid("a row has " + count + " values", columns.size() + ", one for each column");
         }
         return row;
-    }
-
-    private String value(String column) {
-        byte[] bytes = literal();
-        if (bytes == null || !isEndOfElement()) {
-            throw tokens.invalid(column + " is not a literal", "a string or NULL");
-        }
-        if (!Utf8.isWellFormed(bytes)) {
-            throw tokens.invalid(column + " has another encoding", "a dump in UTF-8");
-        }
-        return new String(bytes, StandardCharsets.UTF_8);
-    }
-
-    private byte @Nullable [] literal() {
-        tokens.accept(INTRODUCERS);
-        if (tokens.kind() == SqlTokens.Kind.STRING) {
-            return tokens.take().getBytes(StandardCharsets.ISO_8859_1);
-        }
-        String hex = tokens.accept("X") ? "0x" + tokens.take() : tokens.take();
-        return hex.startsWith("0x")
-                        && hex.length() % 2 == 0
-                        && hex.chars().skip(2).allMatch(HexFormat::isHexDigit)
-                ? HexFormat.of().parseHex(hex.substring(2))
-                : null;
     }
 
     /** Skips the rest of an element of a list, such as {@code now()} or the definition of a column. */

@@ -2,9 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import com.google.common.base.Utf8;
 import io.roster.server.outcome.RegistryException;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Splits a MySQL script into tokens, without its comments (MySQL manual, "Language Structure"). Each character of a
@@ -12,6 +15,10 @@ import java.util.Locale;
  */
 final class SqlTokens {
     private static final String BYTE_ORDER_MARK = "\357\273\277";
+    private static final String NO_BREAK_SPACE = "\302\240";
+
+    /** What can stand before a string without changing its bytes. */
+    private static final String[] INTRODUCERS = {"_binary", "_utf8", "_utf8mb3", "_utf8mb4", "N"};
 
     private final String sql;
     private int start;
@@ -42,6 +49,10 @@ final class SqlTokens {
         return (kind == Kind.WORD || kind == Kind.SYMBOL) && text.equalsIgnoreCase(token);
     }
 
+    boolean isNumber() {
+        return kind == Kind.WORD && text.chars().allMatch(Character::isDigit);
+    }
+
     boolean isEndOfStatement() {
         return kind == Kind.END || is(";");
     }
@@ -59,7 +70,7 @@ final class SqlTokens {
 
     void expect(String token) {
         if (!accept(token)) {
-            throw invalid(kind == Kind.END ? "the file is truncated" : "unsupported SQL", token);
+            throw invalid(kind == Kind.END ? "the file is truncated" : "unsupported SQL", '"' + token + '"');
         }
     }
 
@@ -92,6 +103,10 @@ final class SqlTokens {
             position++;
         }
         text = sql.substring(start, position);
+        // SQL from a web page has these, and they would hide a statement.
+        if (text.contains(NO_BREAK_SPACE)) {
+            throw invalid("a no-break space", "an ordinary space");
+        }
         return taken;
     }
 
@@ -99,6 +114,31 @@ final class SqlTokens {
     RegistryException invalid(String problem, String expected) {
         long line = 1 + sql.chars().limit(start).filter(each -> each == '\n').count();
         return ConfigArchive.invalid("line " + line + ": " + problem, expected);
+    }
+
+    /** Takes the string or number for a column, and decodes it. */
+    String takeLiteral(String column) {
+        byte[] bytes = literal();
+        if (bytes == null) {
+            throw invalid(column + " is not a literal", "a string or NULL");
+        }
+        if (!Utf8.isWellFormed(bytes)) {
+            throw invalid(column + " has another encoding", "a dump in UTF-8");
+        }
+        return new String(bytes, StandardCharsets.UTF_8);
+    }
+
+    private byte @Nullable [] literal() {
+        accept(INTRODUCERS);
+        if (kind == Kind.STRING || isNumber()) {
+            return take().getBytes(StandardCharsets.ISO_8859_1);
+        }
+        String hex = accept("X") ? "0x" + take() : take();
+        return hex.startsWith("0x")
+                        && hex.length() % 2 == 0
+                        && hex.chars().skip(2).allMatch(HexFormat::isHexDigit)
+                ? HexFormat.of().parseHex(hex.substring(2))
+                : null;
     }
 
     private void skipSpaceAndComments() {

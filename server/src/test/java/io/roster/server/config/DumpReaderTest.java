@@ -67,6 +67,20 @@ class DumpReaderTest {
     }
 
     @Test
+    void appliesSimpleUpdatesWithinLimits() {
+        String updates = """
+    UPDATE `config_info` SET `content` = REPLACE(`content`, '1', '2'), md5 = 'x' WHERE id = 1 AND group_id = 'G';
+    UPDATE config_info SET content = '1' WHERE data_id = 'c';
+    """;
+        assertThat(texts(read(DUMP + updates, "public", "")))
+                .containsExactly("G/a.yml=名: 2", "DEFAULT_GROUP/cipher-b=c2VjcmV0", "G/c=1");
+
+        String growing = "UPDATE config_info SET content = REPLACE(content, '1', '" + "1".repeat(1_000) + "');";
+        assertThatThrownBy(() -> read(DUMP + growing.repeat(4), "public", ""))
+                .hasMessageContaining("too large updates");
+    }
+
+    @Test
     void takesOneNamespaceAndNamesTheOthers() {
         String dump = INSERT + "('a','G','dev','1'), ('a','G','prod','2');";
 
@@ -99,8 +113,10 @@ class DumpReaderTest {
                 "('a','G','',concat('1','2')) | content is not a literal",
                 "('a','G','','1' '2') | content is not a literal",
                 "('a','G','','1') on duplicate key update content='2' | unsupported SQL",
-                "('a','G','','1'); update config_info set content='2' | changes rows",
-                "('a','G','','1'); delete from nacos.config_info | changes rows",
+                "('a','G','','1'); update config_info set content='2' where id=1 | matches no row",
+                "('a','G','','1'); update config_info set content='2' where data_id='a' or 1 | unsupported",
+                "('a','G','','1'); insert\u00a0into config_info values (1) | no-break space",
+                "('a','G','','1'); delete from nacos.config_info | deletes rows",
                 "('a','G','','1'); insert into config_info values (1) | --complete-insert",
                 "('a','G','','1'), ('a','G','','2') | two rows for G/a"
             })
