@@ -318,6 +318,12 @@ function History({ id, versions, current }) {
     ${compared && html`<${Earlier} id=${id} version=${compared} versions=${versions} current=${current} onClose=${() => setCompared(null)} />`}</section>`;
 }
 
+function listenerState({ state, error, current }) {
+  if (state === 'STATE_REJECTED') return t('rejected: {0}', error);
+  if (state === 'STATE_APPLIED') return t('applied');
+  return current ? t('delivered') : t('behind');
+}
+
 function Listeners({ id }) {
   const { data, error } = useCall('Config/ListListeners', { key: id }, 'tick');
   const rows = (data?.listeners ?? []).map((each, index) => ({ ...each, key: `${each.address} ${index}` }));
@@ -326,8 +332,9 @@ function Listeners({ id }) {
     ${data && html`<${Table} caption=${t('Listeners')} rows=${rows} empty=${t('No application listens now.')} columns=${[
       [t('Address'), (row) => html`<span class="mono">${listenerAddress(row)}</span>`],
       [t('Application'), (row) => row.app],
+      [t('User'), (row) => row.user],
       [t('Has revision'), (row) => (row.revision ? count(row.revision) : ''), 'number'],
-      [t('State'), (row) => html`<span class=${row.current ? 'good' : 'bad'}>${row.current ? t('up to date') : t('behind')}</span> ${row.gray}`],
+      [t('State'), (row) => html`<span class=${row.current ? 'good' : 'bad'}>${listenerState(row)}</span> ${row.gray}`],
       [t('Server'), (row) => row.server],
     ]} />`}</section>`;
 }

@@ -3,10 +3,8 @@
 package io.roster.server.config;
 
 import com.google.common.collect.Iterables;
-import io.roster.server.client.ClientHosts;
 import io.roster.server.core.model.Digest;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -140,21 +138,6 @@ public record ConfigEntry(
                 gray,
                 version.revision(),
                 version.digest().sha256Text()));
-    }
-
-    /** The version for a client that reports no address, or null. */
-    public @Nullable ConfigVersion versionFor(String address, Map<String, String> labels) {
-        return versionFor(ClientHosts.of(address), labels);
-    }
-
-    /** The version for a client, or null. */
-    public @Nullable ConfigVersion versionFor(ClientHosts hosts, Map<String, String> labels) {
-        for (GrayVersion gray : grays) {
-            if (gray.rule().matches(key, hosts, labels)) {
-                return gray.version();
-            }
-        }
-        return current;
     }
 
     /** The gray version with this name, or null. */

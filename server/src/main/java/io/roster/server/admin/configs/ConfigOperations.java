@@ -16,6 +16,7 @@ import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigState;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ConfigVersion;
+import io.roster.server.config.GrayVersion;
 import io.roster.server.config.ListenerEndings;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
@@ -140,10 +141,19 @@ public final class ConfigOperations {
         return store.configs().find(key);
     }
 
-    /** The same for a program that reads it: the configuration may be inherited. */
-    public @Nullable ConfigEntry findOrInherit(Caller caller, ConfigKey key, String action) {
-        authorize(caller, Role.READ, key, action);
-        return store.configs().findOrInherit(key);
+    /** The gray version or rollout with a name, own or inherited; null if there is none. Needs no permission. */
+    public @Nullable ConfigVersion grayVersion(ConfigKey key, String name) {
+        for (String namespace : all().lineage().withAncestors(key.namespace())) {
+            ConfigEntry entry = all().find(key.in(namespace));
+            GrayVersion gray = entry == null ? null : entry.shownGray(name);
+            if (gray != null) {
+                return gray.version();
+            }
+            if (entry != null && entry.current() != null) {
+                break;
+            }
+        }
+        return null;
     }
 
     /** The namespaces that have configurations, sorted. */

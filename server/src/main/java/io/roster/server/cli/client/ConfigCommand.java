@@ -45,6 +45,8 @@ abstract class ConfigCommand extends ServerCommand {
                 .get(GetConfigRequest.newBuilder()
                         .setKey(key())
                         .setRevision(revision)
+                        // Without a name, it could be taken for a canary client on the same host.
+                        .putLabels("app", "roster-cli")
                         .build());
     }
 

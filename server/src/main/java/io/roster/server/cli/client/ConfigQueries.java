@@ -3,6 +3,7 @@
 package io.roster.server.cli.client;
 
 import io.roster.proto.v1.ConfigHistoryResponse;
+import io.roster.proto.v1.ConfigListener;
 import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.ExportConfigsRequest;
 import io.roster.proto.v1.ExportConfigsResponse;
@@ -105,7 +106,7 @@ final class ConfigQueries {
             if (all.getListenersCount() == 0 && revision(server) == 0) {
                 throw notFound();
             }
-            Table table = new Table("ADDRESS", "APP", "REVISION", "UP TO DATE", "GRAY", "SERVER");
+            Table table = new Table("ADDRESS", "APP", "REVISION", "UP TO DATE", "GRAY", "SERVER", "USER", "STATE");
             all.getListenersList()
                     .forEach(each -> table.row(
                             (each.getReportedIp().isEmpty() ? "" : each.getReportedIp() + " via ")
@@ -116,8 +117,20 @@ final class ConfigQueries {
                             each.getRevision(),
                             each.getCurrent() ? "yes" : "no",
                             each.getGray(),
-                            each.getServer()));
+                            each.getServer(),
+                            each.getUser(),
+                            state(each)));
             print(all, table, out);
+        }
+
+        private static String state(ConfigListener listener) {
+            return switch (listener.getState()) {
+                case STATE_BEHIND -> "behind";
+                case STATE_DELIVERED -> "delivered";
+                case STATE_APPLIED -> "applied";
+                case STATE_REJECTED -> "rejected: " + listener.getError();
+                case STATE_UNSPECIFIED, UNRECOGNIZED -> listener.getCurrent() ? "delivered" : "behind";
+            };
         }
     }
 

@@ -8,12 +8,10 @@ import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigClient;
 import io.roster.server.config.ConfigCommand;
-import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
-import io.roster.server.config.GrayVersion;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
@@ -144,9 +142,7 @@ final class ConfigHandlers {
             ConfigClient client = request.session().configs().client(request.caller(), request.clientIp());
             return configs.all().resolve(key, client).version();
         }
-        ConfigEntry entry = configs.all().findOrInherit(key);
-        GrayVersion gray = entry == null ? null : entry.gray(ConfigNames.TAG + tag);
-        return gray == null ? null : gray.version();
+        return configs.grayVersion(key, ConfigNames.TAG + tag);
     }
 
     private void publish(Request request) {

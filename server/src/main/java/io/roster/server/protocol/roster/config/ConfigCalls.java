@@ -30,7 +30,6 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
-import io.roster.server.config.GrayVersion;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
@@ -118,19 +117,17 @@ public final class ConfigCalls {
 
     private CompletableFuture<Configuration> get(GetConfigRequest request, Caller caller) {
         ConfigKey key = key(request.getKey(), decoder);
-        ConfigEntry entry = request.getRevision() == 0
-                ? configs.findOrInherit(caller, key, "Config.Get")
-                : configs.find(caller, key, "Config.Get");
-        ConfigVersion version = null;
-        if (entry != null && request.getRevision() != 0) {
-            ConfigVersion earlier = entry.version(request.getRevision());
+        configs.authorize(caller, Role.READ, key, "Config.Get");
+        ConfigVersion version;
+        if (request.getRevision() != 0) {
+            ConfigEntry entry = configs.all().find(key);
+            ConfigVersion earlier = entry == null ? null : entry.version(request.getRevision());
             version = earlier == null || earlier.isRemoval() ? null : earlier;
-        } else if (entry != null && request.getGray().isEmpty()) {
+        } else if (request.getGray().isEmpty()) {
             ConfigClient client = client(caller, request.getClientIp(), request.getProcess(), request.getLabelsMap());
             version = configs.all().resolve(key, client).version();
-        } else if (entry != null) {
-            GrayVersion gray = entry.gray(request.getGray());
-            version = gray == null ? null : gray.version();
+        } else {
+            version = configs.grayVersion(key, request.getGray());
         }
         if (version == null) {
             throw RegistryException.notFound("configuration " + key + " does not exist");
@@ -225,7 +222,7 @@ public final class ConfigCalls {
         ConfigHistoryResponse.Builder response = ConfigHistoryResponse.newBuilder();
         if (entry != null) {
             entry.history().forEach(version -> response.addVersions(ConfigEncoder.version(key, version)));
-            entry.grays()
+            entry.shownGrays()
                     .forEach(gray -> response.addGrays(
                             ConfigEncoder.version(key, gray.version()).setRule(ConfigEncoder.rule(gray.rule()))));
         }

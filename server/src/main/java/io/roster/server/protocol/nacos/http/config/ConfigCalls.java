@@ -8,12 +8,10 @@ import io.roster.server.client.ClientHosts;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigClient;
 import io.roster.server.config.ConfigCommand;
-import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
-import io.roster.server.config.GrayVersion;
 import io.roster.server.config.ResolvedConfig;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.ContentReads;
@@ -99,9 +97,7 @@ final class ConfigCalls extends NacosCalls {
             }
             return resolved.version();
         }
-        ConfigEntry entry = configs.all().findOrInherit(key);
-        GrayVersion gray = entry == null ? null : entry.gray(ConfigNames.TAG + tag);
-        return gray == null ? null : gray.version();
+        return configs.grayVersion(key, ConfigNames.TAG + tag);
     }
 
     /** Versions 1 and 2. */
