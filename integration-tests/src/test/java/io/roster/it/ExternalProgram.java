@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 public final class ExternalProgram implements AutoCloseable {
 
     /** Verifying the bytecode of Nacos, Spring and Dubbo slows their start, and tests nothing of Roster. */
-    private static final List<String> UNVERIFIED =
+    static final List<String> UNVERIFIED =
             List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-PrintWarnings", "-XX:-BytecodeVerificationRemote");
 
     private final Process process;

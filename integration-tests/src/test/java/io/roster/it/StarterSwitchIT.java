@@ -154,17 +154,17 @@ class StarterSwitchIT {
             awaitResponse(starter, port, "/orders/order", "hello from orders, hello from stock");
             awaitResponse(starter, port, "/greeting", "hello from stock");
 
-            publish(operator, "greeting: hi");
-            awaitResponse(starter, port, "/orders/order", "hi from orders, hi from stock");
-
             ServiceName late = ServiceName.of("SHOP", "late");
             operator.registerInstance(late, Instance.of("127.0.0.1", stockPort));
-            awaitResponse(starter, port, "/late/greeting", "hi from stock");
+            awaitResponse(starter, port, "/late/greeting", "hello from stock");
             operator.deregisterInstance(late, Instance.of("127.0.0.1", stockPort));
             await(starter + " removes the route")
                     .atMost(Timeouts.EVENT)
                     .untilAsserted(() -> assertThatThrownBy(() -> Packages.get(port, "/late/greeting"))
                             .isInstanceOf(FileNotFoundException.class));
+
+            publish(operator, "greeting: hi");
+            awaitResponse(starter, port, "/orders/order", "hi from orders, hi from stock");
         }
     }
 
@@ -179,7 +179,8 @@ class StarterSwitchIT {
                 .map(Path::toString)
                 .collect(Collectors.joining(File.pathSeparator));
         return ExternalProgram.onClassPath(
-                List.of("-Dserver.address=127.0.0.1"),
+                Stream.concat(ExternalProgram.UNVERIFIED.stream(), Stream.of("-Dserver.address=127.0.0.1"))
+                        .toList(),
                 classPath,
                 "io.roster.it.shop." + main,
                 Stream.concat(properties.stream(), Stream.of(more)).toArray(String[]::new));
