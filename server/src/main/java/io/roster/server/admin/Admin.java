@@ -9,7 +9,6 @@ import io.roster.server.admin.access.AccessOperations;
 import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.Feature;
 import io.roster.server.admin.api.ServerInfo;
-import io.roster.server.admin.api.ServerState;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.admin.clients.ClientCalls;
 import io.roster.server.admin.clients.ClientOperations;
@@ -92,7 +91,7 @@ public record Admin(
                 configs,
                 new ConfigChecks(configs, namespaceOperations::ids),
                 namespaceOperations,
-                new Rollouts(registry, configs, () -> context.server().state().get() == ServerState.READY));
+                new Rollouts(context, configs));
     }
 
     /** The identity, settings and limits of the server. Needs no permission. */

@@ -15,8 +15,9 @@ import java.util.List;
  * @param listeners each session once
  * @param endings those of the last ten minutes of a running rollout, the oldest first
  * @param silent the members that did not answer, are stopping or have just started; their clients may be missing
+ * @param starting those of the silent members that did answer, but are starting or stopping
  */
-public record Observation(List<Listener> listeners, List<Ending> endings, List<String> silent) {
+public record Observation(List<Listener> listeners, List<Ending> endings, List<String> silent, List<String> starting) {
 
     /**
      * A client that listens.

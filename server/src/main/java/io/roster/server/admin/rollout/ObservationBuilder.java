@@ -53,6 +53,7 @@ final class ObservationBuilder {
     private final Map<SessionKey, Listener> listeners = new LinkedHashMap<>();
     private final List<Ending> endings = new ArrayList<>();
     private final Set<String> silent = new TreeSet<>();
+    private final Set<String> starting = new TreeSet<>();
     private final Set<ClientIdentity> clients = new HashSet<>();
     private final InstanceOwners owners;
 
@@ -66,12 +67,13 @@ final class ObservationBuilder {
         List<ListenerEndings.Ending> ended = new ArrayList<>();
         answers.byServer().forEach((member, answer) -> {
             if (!answer.getComplete()) {
-                silent.add(member.isEmpty() ? "this server" : member);
+                starting.add(member.isEmpty() ? "this server" : member);
             }
             answer.getListenersList()
                     .forEach(each -> byNamespace.put(each.getNamespace(), ListenerMapper.listener(each.getClient())));
             answer.getEndingsList().forEach(each -> ended.add(ListenerMapper.ending(each)));
         });
+        silent.addAll(starting);
         ended.sort(Comparator.comparingLong(ListenerEndings.Ending::atMs));
         ended.forEach(each -> addEnding(each, nowMs));
         byNamespace
@@ -117,7 +119,8 @@ final class ObservationBuilder {
                 endings.stream()
                         .map(each -> orderlyIfDeregistered(each, deregistered.get(each.client())))
                         .toList(),
-                List.copyOf(silent));
+                List.copyOf(silent),
+                List.copyOf(starting));
     }
 
     private void addSilent(Answers<?> answers) {

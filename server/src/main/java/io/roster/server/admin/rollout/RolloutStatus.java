@@ -2,22 +2,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.rollout;
 
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ReleasedRollouts;
+import io.roster.server.config.Rollout;
+
 /**
- * How far a rollout is. The numbers are 0 when it has ended.
+ * A rollout, and what this member saw at its last check. The numbers are 0 when it has ended.
  *
- * @param reason why it has ended, or what it waits for besides the time
- * @param programs how many programs listen to the configuration
- * @param reached how many of them have the new content
- * @param healthyMs for how long these have been healthy
- * @param stepMs for how long they must be
+ * @param reason why it has ended, or what it waits for besides the time; may name its chosen and failed clients
+ * @param listening how many clients listen to the configuration
+ * @param delivered how many of them have the new content
+ * @param applied how many of these have reported that they use it
+ * @param healthyMs how much of the step has passed
+ * @param isReleasedForm whether it runs in the form of {@link ReleasedRollouts}
  */
 public record RolloutStatus(
-        State state, String steps, String reason, int percent, int programs, int reached, long healthyMs, long stepMs) {
-
-    /** Whether it has ended, and how. */
-    public enum State {
-        RUNNING,
-        FINISHED,
-        WITHDRAWN
-    }
-}
+        ConfigKey key,
+        Rollout rollout,
+        String reason,
+        int listening,
+        int delivered,
+        int applied,
+        long healthyMs,
+        boolean isReleasedForm) {}

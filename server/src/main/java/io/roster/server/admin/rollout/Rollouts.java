@@ -2,179 +2,214 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.rollout;
 
-import com.google.common.util.concurrent.Uninterruptibles;
+import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.config.ConfigChange;
+import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
-import io.roster.server.config.ConfigVersion;
-import io.roster.server.config.GrayRule;
 import io.roster.server.config.GrayVersion;
-import io.roster.server.core.state.Registry;
-import io.roster.server.loop.Threads;
+import io.roster.server.config.ReleasedRollouts;
+import io.roster.server.config.Rollout;
+import io.roster.server.config.Rollout.Exclusion;
+import io.roster.server.config.Rollout.Outcome;
+import io.roster.server.config.Rollout.Progress;
+import io.roster.server.config.Steps;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The rollouts of configurations. Their thread exists only while one runs. The callers of the methods are authorized already.
- * Thread: any but an event loop; methods wait for their effect.
+ * What operators do with canary rollouts. The callers are authorized already. Thread: any but an event loop; methods
+ * wait for their effect.
  */
 public final class Rollouts implements AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(Rollouts.class);
+    private static final String START = "Config.StartRollout";
 
-    private static final long CHECK_MS = 500;
+    /** An operator's change may meet the updates of the members. */
+    private static final int ATTEMPTS = 10;
 
-    /** Each one asks all servers for its listeners with every check. */
-    private static final int MAX_RUNNING = 100;
-
-    /** An operator's end may meet a step of a server. */
-    private static final int END_ATTEMPTS = 3;
-
-    private final Registry registry;
+    private final AdminContext context;
     private final ConfigOperations configs;
-    private final BooleanSupplier isReady;
-    private final Map<ConfigKey, RolloutWatch> running = new ConcurrentHashMap<>();
-    private final AtomicBoolean isChecking = new AtomicBoolean();
-    private volatile boolean isClosed;
+    private final Observer observer;
+    private final RolloutChecks checks;
 
-    /** @param isReady false while the server starts or stops: programs are missing then for no fault of theirs */
-    public Rollouts(Registry registry, ConfigOperations configs, BooleanSupplier isReady) {
-        this.registry = registry;
+    public Rollouts(AdminContext context, ConfigOperations configs) {
+        this.context = context;
         this.configs = configs;
-        this.isReady = isReady;
-        configs.listen(key -> watch(configs.all().find(key)));
-        configs.all().all().forEach(this::watch);
-    }
-
-    /** Watches the rollout of a configuration if it has one. Does not wait. */
-    private void watch(@Nullable ConfigEntry entry) {
-        if (entry == null || RolloutWatch.grayOf(entry) == null || running.size() >= MAX_RUNNING) {
-            return;
-        }
-        running.computeIfAbsent(entry.key(), key -> new RolloutWatch(registry, configs, key));
-        startChecks();
-    }
-
-    private void startChecks() {
-        if (!running.isEmpty() && !isClosed && isChecking.compareAndSet(false, true)) {
-            Threads.oneEach("roster-rollout").execute(this::checkWhileRunning);
-        }
-    }
-
-    private void checkWhileRunning() {
-        try {
-            while (!running.isEmpty() && !isClosed) {
-                Uninterruptibles.sleepUninterruptibly(CHECK_MS, TimeUnit.MILLISECONDS);
-                running.forEach(this::check);
-            }
-        } finally {
-            isChecking.set(false);
-        }
-        startChecks();
-    }
-
-    private void check(ConfigKey key, RolloutWatch rollout) {
-        try {
-            if (isReady.getAsBoolean() && !rollout.check()) {
-                running.remove(key, rollout);
-                // The next one may have begun meanwhile.
-                watch(configs.all().find(key));
-            }
-        } catch (RuntimeException failure) {
-            log.error("the rollout of {} cannot be checked", key, failure);
-        }
+        observer = new Observer(context, configs);
+        checks = new RolloutChecks(context, configs, observer);
     }
 
     /**
-     * Starts a rollout.
+     * Starts a rollout, and records that in the audit log. FAILED_PRECONDITION if clients listen and none fits the first step.
      *
-     * @param publish publishes its content as the gray version of the steps, with a rule
+     * @param publish the checked content, without a gray version
      */
-    public RolloutStatus start(ConfigKey key, Steps steps, Function<GrayRule, CompletableFuture<?>> publish) {
-        if (running.size() >= MAX_RUNNING) {
-            throw RegistryException.exhausted("rollouts", MAX_RUNNING, "wait until one has ended");
+    public RolloutStatus start(Caller caller, ConfigCommand.Publish publish, Steps steps, List<Exclusion> excluded) {
+        ConfigKey key = publish.key();
+        Observation seen = observer.observe(key).join();
+        Progress first =
+                CanarySelection.first(steps, excluded, seen, context.members().wallClockMs());
+        var start = new ConfigCommand.StartRollout(
+                key, publish.content(), publish.attributes(), steps, first, publish.condition(), publish.change());
+        try {
+            Futures.<@Nullable Void>applied(ack -> configs.execute(caller, key, START, start, ack))
+                    .join();
+        } catch (CompletionException failure) {
+            ConfigEntry entry = configs.all().find(key);
+            if (!has(failure, RegistryException.Code.FAILED_PRECONDITION)
+                    || !excluded.isEmpty()
+                    || (entry != null && entry.isMigrated())) {
+                throw failure;
+            }
+            // An older member cannot apply the command. Any other cause also rejects the released form.
+            configs.execute(ReleasedRollouts.start(configs.all(), start)).join();
+            context.access().auditOperation(caller, START, key.toString(), "OK");
         }
-        // The object of an earlier rollout would remember the failures of that one.
-        RolloutWatch rollout = new RolloutWatch(registry, configs, key);
-        rollout.start(steps, publish);
-        running.put(key, rollout);
-        startChecks();
+        checks.onStarted(key, status(key).rollout(), seen);
         return status(key);
     }
 
-    /** The running rollout of a configuration, or its last one. */
+    /** The running rollout of a configuration, or its last one. Does not wait. */
     public RolloutStatus status(ConfigKey key) {
-        ConfigEntry entry = configs.all().find(key);
-        GrayVersion gray = RolloutWatch.grayOf(entry);
-        if (gray != null) {
-            RolloutWatch rollout = running.get(key);
-            RolloutStatus seen = rollout == null ? null : rollout.status();
-            Steps steps = Objects.requireNonNull(Steps.ofGray(gray.name()));
-            int percent = RolloutWatch.percent(gray);
-            return seen != null && seen.percent() == percent
-                    ? seen
-                    : new RolloutStatus(
-                            RolloutStatus.State.RUNNING, steps.text(), "", percent, 0, 0, 0, steps.timeMs(percent));
-        }
-        for (ConfigVersion version : entry == null ? List.<ConfigVersion>of() : entry.history()) {
-            Steps steps = version.isRemoval() ? Steps.ofGray(version.gray()) : null;
-            if (steps != null) {
-                String reason = version.change().message();
-                return new RolloutStatus(
-                        reason.startsWith(RolloutWatch.FINISHED)
-                                ? RolloutStatus.State.FINISHED
-                                : RolloutStatus.State.WITHDRAWN,
-                        steps.text(),
-                        reason.isEmpty() ? "its gray version was removed" : reason,
-                        0,
-                        0,
-                        0,
-                        0,
-                        0);
-            }
-        }
-        throw RegistryException.notFound("configuration " + key + " has had no rollout");
+        return Optional.ofNullable(configs.all().find(key))
+                .flatMap(this::statusOf)
+                .orElseThrow(() -> RegistryException.notFound("configuration " + key + " has had no rollout"));
     }
 
-    /** Publishes the content of the running rollout for all, or withdraws it. */
-    public RolloutStatus end(Caller caller, ConfigKey key, boolean isFinished) {
-        ConfigChange why = configs.change(caller, (isFinished ? RolloutWatch.FINISHED : "stopped") + " by an operator");
+    /** The running or last rollouts of some configurations, sorted by key. */
+    public List<RolloutStatus> list(Predicate<ConfigKey> wanted) {
+        return configs.all().all().stream()
+                .flatMap(entry -> statusOf(entry).stream())
+                .filter(status -> wanted.test(status.key()))
+                .toList();
+    }
+
+    /** The running rollouts, sorted by key. Does not wait. */
+    public List<RolloutStatus> running() {
+        return configs.all().rollingOut().stream()
+                .flatMap(entry -> statusOf(entry).stream())
+                .toList();
+    }
+
+    /** Stops the step's timer. The chosen clients keep the content, and their failures still roll it back. */
+    public RolloutStatus pause(Caller caller, ConfigKey key) {
+        ConfigChange pause = configs.change(caller, "paused by an operator");
+        return update(key, progress -> progress.pause() == null ? progress.withPause(pause) : progress);
+    }
+
+    public RolloutStatus resume(ConfigKey key) {
+        return update(key, progress -> progress.withPause(null));
+    }
+
+    /** Gives clients the stable version until the end, and ignores their failures. Others take their places. */
+    public RolloutStatus exclude(ConfigKey key, Exclusion exclusion) {
+        return update(
+                key,
+                progress -> progress.withExclusions(Stream.concat(progress.exclusions().stream(), Stream.of(exclusion))
+                        .distinct()
+                        .toList()));
+    }
+
+    /** Publishes the content for all clients, without the remaining steps. */
+    public RolloutStatus promote(Caller caller, ConfigKey key) {
+        ConfigChange by = configs.change(caller, "finished by an operator");
+        return change(key, entry -> {
+            GrayVersion released = ReleasedRollouts.running(entry);
+            return released == null
+                    ? end(entry, Outcome.Kind.PROMOTED, by)
+                    : ReleasedRollouts.promote(entry, released, configs.read(released.version()), by);
+        });
+    }
+
+    /** Returns all clients to the stable version. */
+    public RolloutStatus abort(Caller caller, ConfigKey key) {
+        ConfigChange by = configs.change(caller, "stopped by an operator");
+        return change(key, entry -> {
+            GrayVersion released = ReleasedRollouts.running(entry);
+            return released == null
+                    ? end(entry, Outcome.Kind.ABORTED, by)
+                    : ReleasedRollouts.abort(entry, released, by);
+        });
+    }
+
+    @Override
+    public void close() {
+        checks.close();
+    }
+
+    private Optional<RolloutStatus> statusOf(ConfigEntry entry) {
+        return Optional.ofNullable(entry.lastRollout()).map(rollout -> statusOf(entry, rollout));
+    }
+
+    private RolloutStatus statusOf(ConfigEntry entry, Rollout rollout) {
+        RolloutChecks.Check check = rollout.isRunning() ? checks.last(entry.key(), rollout) : null;
+        GrayVersion released = ReleasedRollouts.running(entry);
+        String reason = released != null
+                ? RolloutTexts.releasedForm(ReleasedRollouts.percent(released))
+                : new RolloutTexts(rollout).status(check == null ? "" : check.reason());
+        if (check == null) {
+            return new RolloutStatus(entry.key(), rollout, reason, 0, 0, 0, 0, released != null);
+        }
+        boolean isSameStep =
+                check.verdict().progress().step() == rollout.progress().step();
+        return new RolloutStatus(
+                entry.key(),
+                rollout,
+                reason,
+                check.listening(),
+                check.delivered(),
+                check.applied(),
+                isSameStep ? check.verdict().healthyMs() : 0,
+                released != null);
+    }
+
+    private RolloutStatus update(ConfigKey key, UnaryOperator<Progress> update) {
+        return change(key, entry -> {
+            Rollout rollout = entry.runningRollout();
+            if (rollout == null) {
+                throw RegistryException.precondition("the rollout of " + key
+                        + " can only be stopped or finished (expected: all servers are upgraded and running)");
+            }
+            return new ConfigCommand.UpdateRollout(key, rollout, update.apply(rollout.progress()), null);
+        });
+    }
+
+    private static ConfigCommand end(ConfigEntry entry, Outcome.Kind kind, ConfigChange by) {
+        Rollout rollout = Objects.requireNonNull(entry.runningRollout());
+        return new ConfigCommand.UpdateRollout(
+                entry.key(), rollout, rollout.progress(), new RolloutTexts(rollout).byOperator(kind, by));
+    }
+
+    private RolloutStatus change(ConfigKey key, Function<ConfigEntry, ConfigCommand> command) {
         for (int attempt = 1; ; attempt++) {
             ConfigEntry entry = configs.all().find(key);
-            GrayVersion gray = RolloutWatch.grayOf(entry);
-            if (entry == null || gray == null) {
+            if (entry == null || !entry.isRollingOut()) {
                 throw RegistryException.notFound("no rollout of " + key + " is running");
             }
             try {
-                RolloutWatch.end(configs, entry, gray, isFinished, why);
+                configs.execute(command.apply(entry)).join();
                 return status(key);
             } catch (CompletionException failure) {
-                if (attempt == END_ATTEMPTS
-                        || !(failure.getCause() instanceof RegistryException refusal)
-                        || refusal.code() != RegistryException.Code.ABORTED) {
+                if (attempt == ATTEMPTS || !has(failure, RegistryException.Code.ABORTED)) {
                     throw failure;
                 }
             }
         }
     }
 
-    /** This server watches no more. The rollouts go on with other servers, or after the next start. */
-    @Override
-    public void close() {
-        isClosed = true;
+    private static boolean has(CompletionException failure, RegistryException.Code code) {
+        return failure.getCause() instanceof RegistryException rejection && rejection.code() == code;
     }
 }

@@ -84,7 +84,7 @@ public final class ConfigCalls {
             return new ConfigApply(configs, checks).apply(caller, namespace, request);
         });
         new ConfigTransferCalls(configs, context.decoder()).addTo(methods);
-        new RolloutCalls(context, rollouts, calls::publish).addTo(methods);
+        new RolloutCalls(context, rollouts).addTo(methods);
         Acknowledgements acknowledgements = new Acknowledgements(context);
         methods.empty(ConfigGrpc.getAcknowledgeMethod(), acknowledgements::acknowledge);
         return methods.service()

@@ -1,0 +1,80 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.rollout;
+
+import io.roster.server.admin.rollout.Observation.Instance;
+import io.roster.server.admin.rollout.Observation.Listener;
+import io.roster.server.config.ClientIdentity;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The listeners with one identity: usually one. A rollout reaches all of them or none. */
+record ClientGroup(ClientIdentity client, List<Listener> listeners) {
+
+    /** Places are stored, and one application can register thousands of services. */
+    private static final int MAX_SERVICES = 16;
+
+    int size() {
+        return listeners.size();
+    }
+
+    Application application() {
+        String name = !client.app().isEmpty()
+                ? client.app()
+                : instances()
+                        .map(each ->
+                                each.application().isEmpty() ? each.service().name() : each.application())
+                        .min(Comparator.naturalOrder())
+                        .orElse("");
+        return new Application(client.namespace(), name);
+    }
+
+    List<String> sessions() {
+        return listeners.stream().map(each -> each.session().id()).sorted().toList();
+    }
+
+    /** When the newest of them began to listen. */
+    long sinceMs() {
+        return listeners.stream()
+                .mapToLong(each -> each.session().sinceMs())
+                .max()
+                .orElseThrow();
+    }
+
+    /** Whether all have reconnected, so that the age of their processes is unknown. */
+    boolean isResumed() {
+        return listeners.stream().allMatch(each -> each.session().isResumed());
+    }
+
+    boolean has(long revision) {
+        return listeners.stream().allMatch(each -> each.delivery().revision() == revision);
+    }
+
+    Stream<Instance> instances() {
+        return listeners.stream().flatMap(each -> each.instances().stream());
+    }
+
+    /** The known services, and those in which all its instances are healthy now. */
+    List<String> healthyServices(List<String> known) {
+        Set<String> unhealthy = instances()
+                .filter(each -> !each.isHealthy())
+                .map(ClientGroup::service)
+                .collect(Collectors.toSet());
+        Stream<String> healthy = instances()
+                .map(ClientGroup::service)
+                .filter(each -> !unhealthy.contains(each))
+                .sorted();
+        return Stream.concat(known.stream(), healthy)
+                .distinct()
+                .limit(MAX_SERVICES)
+                .toList();
+    }
+
+    /** The name of a service within its namespace. */
+    static String service(Instance instance) {
+        return instance.service().group() + '/' + instance.service().name();
+    }
+}

@@ -1,0 +1,210 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.rollout;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.roster.server.admin.api.AdminContext;
+import io.roster.server.admin.api.ServerState;
+import io.roster.server.admin.configs.ConfigOperations;
+import io.roster.server.admin.rollout.Observation.Listener;
+import io.roster.server.config.ConfigCommand;
+import io.roster.server.config.ConfigEntry;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.Delivery;
+import io.roster.server.config.ReleasedRollouts;
+import io.roster.server.config.Rollout;
+import io.roster.server.config.Rollout.Outcome;
+import io.roster.server.config.Rollout.Progress;
+import io.roster.server.loop.Threads;
+import io.roster.server.outcome.Futures;
+import io.roster.server.outcome.RegistryException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks the running rollouts periodically and stores the verdicts. Every member does so; updates are compare-and-set,
+ * so each takes effect once. Its thread exists only while a rollout runs. Thread: any.
+ */
+final class RolloutChecks implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(RolloutChecks.class);
+
+    private static final long INTERVAL_MS = 500;
+
+    /** A longer delay of a check, such as a process pause, was not observed and does not count. */
+    private static final long MAX_DELAY_MS = 5_000;
+
+    private final AdminContext context;
+    private final ConfigOperations configs;
+    private final Observer observer;
+    private final Map<ConfigKey, Check> last = new ConcurrentHashMap<>();
+    private final AtomicBoolean isChecking = new AtomicBoolean();
+    private volatile boolean isClosed;
+
+    /**
+     * One check of a rollout.
+     *
+     * @param reason what the rollout waits for besides the time
+     * @param atMs on the registry's clock
+     */
+    record Check(Verdict verdict, String reason, int listening, int delivered, int applied, long atMs) {}
+
+    RolloutChecks(AdminContext context, ConfigOperations configs, Observer observer) {
+        this.context = context;
+        this.configs = configs;
+        this.observer = observer;
+        configs.listen(key -> start());
+        start();
+    }
+
+    /** The last check of a running rollout; null before the first one. */
+    @Nullable
+    Check last(ConfigKey key, Rollout rollout) {
+        Check check = last.get(key);
+        return check != null && check.verdict().timers().revision() == rollout.revision() ? check : null;
+    }
+
+    /** Gives a new rollout a status until its first check. */
+    void onStarted(ConfigKey key, Rollout rollout, Observation seen) {
+        Verdict verdict = Judge.check(
+                rollout, seen, Verdict.Timers.NONE, 0, context.members().wallClockMs());
+        remember(key, verdict, rollout.progress().places().isEmpty() ? verdict.reason() : "", seen);
+    }
+
+    /** The rollouts continue on other members, or after the next start. */
+    @Override
+    public void close() {
+        isClosed = true;
+    }
+
+    private void start() {
+        if (!isChecking.get() && hasWork() && isChecking.compareAndSet(false, true)) {
+            Threads.oneEach("roster-rollout").execute(this::checkWhileRunning);
+        }
+    }
+
+    private boolean hasWork() {
+        return !isClosed && !configs.all().rollingOut().isEmpty();
+    }
+
+    private void checkWhileRunning() {
+        try {
+            while (hasWork()) {
+                Uninterruptibles.sleepUninterruptibly(Math.max(INTERVAL_MS, observer.pauseMs()), TimeUnit.MILLISECONDS);
+                checkAll();
+            }
+        } finally {
+            last.clear();
+            isChecking.set(false);
+        }
+        start();
+    }
+
+    private void checkAll() {
+        List<ConfigEntry> running = configs.all().rollingOut();
+        last.keySet().retainAll(running.stream().map(ConfigEntry::key).collect(Collectors.toSet()));
+        // All questions are sent first, so a frozen member delays the round only once.
+        List<CompletableFuture<Observation>> observations = running.stream()
+                .map(entry -> CompletableFuture.completedFuture(entry.key()).thenCompose(observer::observe))
+                .toList();
+        for (int index = 0; index < running.size() && !isClosed; index++) {
+            ConfigEntry entry = running.get(index);
+            try {
+                check(entry, observations.get(index).join());
+            } catch (RuntimeException failure) {
+                onFailure(entry.key(), Futures.cause(failure));
+            }
+        }
+    }
+
+    private void check(ConfigEntry entry, Observation seen) {
+        if (context.server().state().get() != ServerState.READY) {
+            return;
+        }
+        ConfigKey key = entry.key();
+        Rollout rollout = Objects.requireNonNull(entry.lastRollout());
+        Check before = last(key, rollout);
+        long elapsedMs = before == null
+                ? 0
+                : Math.min(context.registry().nowMs() - before.atMs(), observer.pauseMs() + MAX_DELAY_MS);
+        Verdict verdict = Judge.check(
+                rollout,
+                seen,
+                before == null ? Verdict.Timers.NONE : before.verdict().timers(),
+                elapsedMs,
+                context.members().wallClockMs());
+        remember(key, verdict, verdict.reason(), seen);
+        if (ReleasedRollouts.running(entry) != null) {
+            // The verdict has chosen the clients that have the content. An older member makes the command fail.
+            if (seen.silent().isEmpty()) {
+                configs.execute(new ConfigCommand.MigrateRollout(key, rollout.revision(), verdict.progress()))
+                        .join();
+                log.info("the rollout of {} is migrated", key);
+            }
+        } else if (verdict.changes(rollout)) {
+            configs.execute(new ConfigCommand.UpdateRollout(key, rollout, verdict.progress(), verdict.outcome()))
+                    .join();
+            logChange(key, rollout, verdict);
+        }
+    }
+
+    private void remember(ConfigKey key, Verdict verdict, String reason, Observation seen) {
+        List<Delivery> delivered = seen.listeners().stream()
+                .map(Listener::delivery)
+                .filter(each -> each.revision() == verdict.timers().revision())
+                .toList();
+        int applied = (int) delivered.stream()
+                .filter(each -> each.state() == Delivery.State.APPLIED)
+                .count();
+        last.put(
+                key,
+                new Check(
+                        verdict,
+                        reason,
+                        seen.listeners().size(),
+                        delivered.size(),
+                        applied,
+                        context.registry().nowMs()));
+    }
+
+    private static void logChange(ConfigKey key, Rollout rollout, Verdict verdict) {
+        Outcome outcome = verdict.outcome();
+        Progress next = verdict.progress();
+        if (outcome != null && outcome.kind() == Outcome.Kind.PROMOTED) {
+            log.info("the rollout of {} is {}", key, outcome.text());
+        } else if (outcome != null) {
+            log.warn("the rollout of {} is rolled back {}", key, outcome.text());
+        } else if (next.step() > rollout.progress().step()) {
+            log.info(
+                    "the rollout of {} goes on to {} %, at most {} clients",
+                    key, rollout.steps().all().get(next.step()).percent(), next.quota());
+        }
+    }
+
+    private void onFailure(ConfigKey key, Throwable failure) {
+        if (!(failure instanceof RegistryException rejection)) {
+            log.error("the rollout of {} cannot be checked", key, failure);
+        } else if (rejection.code() == RegistryException.Code.ABORTED) {
+            // Another member or an operator was first. The next check sees the result.
+            return;
+        }
+        last.computeIfPresent(
+                key,
+                (same, check) -> new Check(
+                        check.verdict(),
+                        String.valueOf(failure.getMessage()),
+                        check.listening(),
+                        check.delivered(),
+                        check.applied(),
+                        check.atMs()));
+    }
+}

@@ -1,0 +1,102 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.rollout;
+
+import io.roster.server.admin.rollout.Observation.Instance;
+import io.roster.server.admin.rollout.Observation.Listener;
+import io.roster.server.client.ClientHosts;
+import io.roster.server.config.ClientIdentity;
+import io.roster.server.config.ConfigClient;
+import io.roster.server.config.Delivery;
+import io.roster.server.config.ListenerSession;
+import io.roster.server.core.model.ServiceName;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A process in a {@link SimulatedSite}. It behaves like the SDK, or like a Nacos client without a name. */
+final class SimulatedClient {
+
+    enum Library {
+        SDK,
+        NACOS
+    }
+
+    /** What a process does with the new content. */
+    enum Reaction {
+        WORKS,
+        REJECTS,
+        CRASHES,
+        EXITS,
+        TURNS_UNHEALTHY,
+        DEREGISTERS
+    }
+
+    /** Where a process starts again after the content has ended it. */
+    enum Supervisor {
+        NONE,
+        SAME_ADDRESS,
+        NEW_ADDRESS
+    }
+
+    /** What the processes of an application have in common. They react after {@code delayMs}. */
+    record Kind(
+            String name, Library library, boolean registers, Reaction reaction, long delayMs, Supervisor supervisor) {}
+
+    final Kind kind;
+    final String address;
+    final ConfigClient client;
+
+    /** Null while it is disconnected. */
+    @Nullable
+    ListenerSession session;
+
+    int member;
+    long connectAtMs;
+    long revision;
+    long receivedMs;
+    boolean hasNewContent;
+    boolean isHealthy = true;
+    boolean isRegistered;
+    Delivery.State state = Delivery.State.DELIVERED;
+
+    SimulatedClient(Kind kind, String address, int number) {
+        this.kind = kind;
+        this.address = address;
+        // All connect through one proxy.
+        client = new ConfigClient(
+                "deployer",
+                isSdk() ? kind.name() : "",
+                new ClientHosts("127.0.0.1", address),
+                isSdk() ? "process-" + number : "",
+                Map.of());
+        isRegistered = kind.registers();
+    }
+
+    boolean isSdk() {
+        return kind.library() == Library.SDK;
+    }
+
+    ClientIdentity identity() {
+        return client.identity(SimulatedSite.KEY.namespace());
+    }
+
+    Delivery delivery() {
+        return new Delivery(revision, state, state == Delivery.State.REJECTED ? "port is no number" : "");
+    }
+
+    Listener listener() {
+        Instance instance = new Instance(
+                new ServiceName(SimulatedSite.KEY.namespace(), ServiceName.DEFAULT_GROUP, kind.name()),
+                address + ":80",
+                client.app(),
+                isHealthy);
+        return new Listener(
+                identity(),
+                Objects.requireNonNull(session),
+                true,
+                delivery(),
+                isRegistered ? List.of(instance) : List.of());
+    }
+}

@@ -1,0 +1,307 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.rollout;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.roster.server.admin.rollout.Observation.Ending;
+import io.roster.server.config.ClientIdentity;
+import io.roster.server.config.ConfigAttributes;
+import io.roster.server.config.ConfigChange;
+import io.roster.server.config.ConfigCommand;
+import io.roster.server.config.ConfigEntry;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ConfigState;
+import io.roster.server.config.ConfigVersion;
+import io.roster.server.config.ContentStore;
+import io.roster.server.config.Delivery;
+import io.roster.server.config.HistoryLimits;
+import io.roster.server.config.ListenerSession;
+import io.roster.server.config.ListenerSession.End;
+import io.roster.server.config.Rollout;
+import io.roster.server.config.Rollout.Exclusion;
+import io.roster.server.config.Rollout.Progress;
+import io.roster.server.config.Steps;
+import io.roster.server.core.model.Budget;
+import io.roster.server.storage.ConfigMapper;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * Servers and clients on a manual clock. The configuration state, its stored form, the version function and the
+ * judgement are the real ones; connections and what the servers observe of them are simulated.
+ */
+final class SimulatedSite {
+
+    static final ConfigKey KEY = new ConfigKey("public", "DEFAULT_GROUP", "app.yaml");
+    static final long TICK_MS = 1_000;
+
+    private static final long STARTUP_GRACE_MS = 5_000;
+
+    /** The running processes. */
+    final List<SimulatedClient> clients = new ArrayList<>();
+
+    /** The processes that the new content has harmed. */
+    final Set<SimulatedClient> victims = new HashSet<>();
+
+    long nowMs = 1_000_000;
+    long checkIntervalMs = TICK_MS;
+    String reason = "";
+
+    private final ContentStore contents;
+    private final Random random;
+    private final List<Member> members;
+    private final Map<Long, List<Runnable>> planned = new HashMap<>();
+    private ConfigState state;
+    private long proxyUpAtMs;
+    private int ids;
+
+    private static final class Member {
+        final List<Ending> endings = new ArrayList<>();
+        Verdict.Timers timers = Verdict.Timers.NONE;
+        long upAtMs;
+    }
+
+    SimulatedSite(ContentStore contents, int servers, Random random) {
+        this.contents = contents;
+        this.random = random;
+        members = Stream.generate(Member::new).limit(servers).toList();
+        state = new ConfigState(contents, Budget.unlimited());
+        execute(new ConfigCommand.Publish(
+                KEY, "", null, bytes("old"), ConfigAttributes.Patch.NONE, ConfigCommand.Condition.NONE, change()));
+    }
+
+    void launch(SimulatedClient.Kind kind, int count) {
+        for (int each = 0; each < count; each++) {
+            launch(kind, newAddress());
+        }
+    }
+
+    SimulatedClient launch(SimulatedClient.Kind kind, String address) {
+        SimulatedClient client = new SimulatedClient(kind, address, ++ids);
+        clients.add(client);
+        connect(client);
+        return client;
+    }
+
+    String newAddress() {
+        ids++;
+        return "127.1." + ids / 256 + "." + ids % 256;
+    }
+
+    /** Ends a process; false if it has ended before. */
+    boolean stop(SimulatedClient client, End how) {
+        disconnect(client, how, 0);
+        return clients.remove(client);
+    }
+
+    void disconnect(SimulatedClient client, End how, long forMs) {
+        if (client.session != null) {
+            members.get(client.member)
+                    .endings
+                    .add(new Ending(client.identity(), client.session, client.delivery(), how, nowMs));
+            client.session = null;
+            client.connectAtMs = nowMs + forMs;
+        }
+    }
+
+    void restartProxy(long downMs) {
+        proxyUpAtMs = nowMs + downMs;
+        clients.forEach(client -> disconnect(client, End.BROKEN, downMs + random.nextInt(3_000)));
+    }
+
+    /** Kills a server. Only the stored state survives, and some clients return after the startup grace. */
+    void restartServer(long downMs) {
+        int index = random.nextInt(members.size());
+        clients.stream()
+                .filter(client -> client.member == index)
+                .forEach(client ->
+                        disconnect(client, End.BY_SERVER, (members.size() == 1 ? downMs : 0) + random.nextInt(9_000)));
+        Member member = members.get(index);
+        member.upAtMs = nowMs + downMs;
+        member.endings.clear();
+        member.timers = Verdict.Timers.NONE;
+        ConfigState restored = new ConfigState(contents, Budget.unlimited());
+        restored.restore(ConfigMapper.entry(ConfigMapper.stored(entry())));
+        restored.restoreRevision(state.revision());
+        state = restored;
+    }
+
+    void start(String text) {
+        Steps steps = Steps.of(text);
+        execute(new ConfigCommand.StartRollout(
+                KEY,
+                bytes("new content"),
+                ConfigAttributes.Patch.NONE,
+                steps,
+                CanarySelection.first(steps, List.of(), observe(), nowMs),
+                ConfigCommand.Condition.NONE,
+                change()));
+    }
+
+    void update(UnaryOperator<Progress> update) {
+        execute(new ConfigCommand.UpdateRollout(
+                KEY, rollout(), update.apply(rollout().progress()), null));
+    }
+
+    void exclude(ClientIdentity client) {
+        List<Exclusion> exclusions = new ArrayList<>(rollout().progress().exclusions());
+        exclusions.add(new Exclusion(Exclusion.Kind.CLIENT, client.id()));
+        update(progress -> progress.withExclusions(exclusions));
+    }
+
+    Rollout rollout() {
+        return Objects.requireNonNull(entry().rollout());
+    }
+
+    /** The processes that have the new content, connected or not. */
+    List<SimulatedClient> reached() {
+        return clients.stream().filter(client -> client.hasNewContent).toList();
+    }
+
+    void after(long delayMs, Runnable event) {
+        planned.computeIfAbsent(nowMs / TICK_MS + Math.max(1, delayMs / TICK_MS), first -> new ArrayList<>())
+                .add(event);
+    }
+
+    void advance(long forMs) {
+        for (long endMs = nowMs + forMs; nowMs < endMs; ) {
+            nowMs += TICK_MS;
+            planned.getOrDefault(nowMs / TICK_MS, List.of()).forEach(Runnable::run);
+            for (SimulatedClient client : List.copyOf(clients)) {
+                connect(client);
+                receive(client);
+                react(client);
+            }
+            if (entry().isRollingOut() && nowMs % checkIntervalMs == 0) {
+                check();
+            }
+        }
+    }
+
+    ConfigChange change() {
+        return new ConfigChange("operator", "", "", nowMs);
+    }
+
+    private void connect(SimulatedClient client) {
+        if (client.session != null || nowMs < client.connectAtMs || nowMs < proxyUpAtMs) {
+            return;
+        }
+        int first = random.nextInt(members.size());
+        for (int tried = 0; tried < members.size() && client.session == null; tried++) {
+            client.member = (first + tried) % members.size();
+            if (nowMs >= members.get(client.member).upAtMs) {
+                client.session = new ListenerSession(
+                        client.isSdk() ? client.client.process() : "connection-" + ++ids, nowMs, client.revision != 0);
+                receive(client);
+            }
+        }
+    }
+
+    private void receive(SimulatedClient client) {
+        ConfigVersion version =
+                Objects.requireNonNull(state.resolve(KEY, client.client).version());
+        if (client.session != null && version.revision() != client.revision) {
+            client.revision = version.revision();
+            client.receivedMs = nowMs;
+            client.hasNewContent = version.digest().length() != "old".length();
+            client.state = client.isSdk() ? Delivery.State.PENDING : Delivery.State.DELIVERED;
+        }
+    }
+
+    private void react(SimulatedClient client) {
+        SimulatedClient.Kind kind = client.kind;
+        SimulatedClient.Reaction reaction = client.hasNewContent ? kind.reaction() : SimulatedClient.Reaction.WORKS;
+        if (client.state == Delivery.State.PENDING && reaction != SimulatedClient.Reaction.REJECTS) {
+            client.state = Delivery.State.APPLIED;
+        }
+        if (reaction == SimulatedClient.Reaction.WORKS || nowMs < client.receivedMs + kind.delayMs()) {
+            return;
+        }
+        victims.add(client);
+        switch (reaction) {
+            case REJECTS -> client.state = Delivery.State.REJECTED;
+            case TURNS_UNHEALTHY -> client.isHealthy = false;
+            case DEREGISTERS -> client.isRegistered = false;
+            default -> {
+                stop(client, reaction == SimulatedClient.Reaction.EXITS ? End.ORDERLY : End.BROKEN);
+                if (kind.supervisor() != SimulatedClient.Supervisor.NONE) {
+                    String address = kind.supervisor() == SimulatedClient.Supervisor.SAME_ADDRESS
+                            ? client.address
+                            : newAddress();
+                    after(random.nextInt(4_000), () -> launch(kind, address));
+                }
+            }
+        }
+    }
+
+    /** All members judge the same state, and race to update it. */
+    private void check() {
+        Rollout rollout = rollout();
+        Observation seen = observe();
+        int first = random.nextInt(members.size());
+        for (int turn = 0; turn < members.size(); turn++) {
+            Member member = members.get((first + turn) % members.size());
+            if (nowMs < member.upAtMs) {
+                continue;
+            }
+            Verdict verdict = Judge.check(rollout, seen, member.timers, checkIntervalMs, nowMs);
+            member.timers = verdict.timers();
+            reason = verdict.reason();
+            if (verdict.changes(rollout)) {
+                ConfigCommand update =
+                        new ConfigCommand.UpdateRollout(KEY, rollout, verdict.progress(), verdict.outcome());
+                if (rollout().serial() == rollout.serial()) {
+                    execute(update);
+                } else {
+                    assertThatThrownBy(() -> execute(update)).hasMessageContaining("has changed");
+                }
+            }
+        }
+    }
+
+    private Observation observe() {
+        return new Observation(
+                clients.stream()
+                        .filter(client -> client.session != null)
+                        .map(SimulatedClient::listener)
+                        .toList(),
+                members.stream()
+                        .flatMap(member -> member.endings.stream())
+                        .filter(ending -> nowMs - ending.atMs() < 600_000)
+                        .sorted(Comparator.comparingLong(Ending::atMs))
+                        .toList(),
+                names(member -> nowMs < member.upAtMs + STARTUP_GRACE_MS),
+                names(member -> nowMs >= member.upAtMs && nowMs < member.upAtMs + STARTUP_GRACE_MS));
+    }
+
+    private List<String> names(Predicate<Member> wanted) {
+        return members.stream()
+                .filter(wanted)
+                .map(member -> "server-" + members.indexOf(member))
+                .toList();
+    }
+
+    private void execute(ConfigCommand command) {
+        state.apply(ConfigMapper.command(ConfigMapper.stored(command, HistoryLimits.DEFAULT)), HistoryLimits.DEFAULT);
+    }
+
+    private ConfigEntry entry() {
+        return Objects.requireNonNull(state.find(KEY));
+    }
+
+    private static byte[] bytes(String content) {
+        return content.getBytes(StandardCharsets.UTF_8);
+    }
+}
