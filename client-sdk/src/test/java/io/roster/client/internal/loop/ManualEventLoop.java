@@ -17,7 +17,7 @@ public final class ManualEventLoop implements EventLoop {
             new PriorityQueue<>(Comparator.comparingLong(Due::atMs).thenComparingLong(Due::number));
     private long nowMs;
     private long number;
-    private boolean isRunning;
+    private volatile @Nullable Thread running;
 
     @Override
     public boolean execute(Runnable task) {
@@ -34,16 +34,16 @@ public final class ManualEventLoop implements EventLoop {
 
     @Override
     public boolean inLoop() {
-        return isRunning;
+        return Thread.currentThread().equals(running);
     }
 
     /** Runs all tasks that are due now. */
     public void run() {
-        isRunning = true;
+        running = Thread.currentThread();
         for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
             task.run();
         }
-        isRunning = false;
+        running = null;
     }
 
     /** Advances the clock and runs each timer at its time. */
