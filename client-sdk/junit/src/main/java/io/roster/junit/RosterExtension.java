@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,12 @@ public final class RosterExtension
     private static final int LAST_PORT = 31_000;
     private static final int ATTEMPTS = 20;
 
+    /** The {@link #owner} of the shared server; no test has this id. */
+    private static final String WHOLE_RUN = "all tests";
+
+    /** Guarded by the class. It is static like Spring's cache of contexts, which it must outlive. */
+    private static @Nullable RosterExtension shared;
+
     /** A test sees each change at once, also the loss of most instances. */
     private final Map<String, String> settings = new HashMap<>(
             Map.of("durable", "true", "startup-grace", "0", "shutdown-grace", "100", "self-preservation-share", "1"));
@@ -57,6 +64,39 @@ public final class RosterExtension
         }
         settings.put(key, value.toString());
         return this;
+    }
+
+    /**
+     * Returns the one extension whose server runs until the JVM ends, for Spring contexts that several test classes
+     * use. The first call starts the server and sets the system property {@code roster.server}, early enough for {@code
+     * spring.config.import}.
+     *
+     * @throws IllegalStateException if the shared server runs with other settings
+     */
+    public RosterExtension shared() {
+        synchronized (RosterExtension.class) {
+            if (shared == null) {
+                runUntilExit();
+                shared = this;
+            } else if (!shared.settings.equals(settings)) {
+                throw new IllegalStateException("the shared server runs already with other settings");
+            }
+            return shared;
+        }
+    }
+
+    /** The server is never closed: Spring's shutdown hook still deregisters instances there. */
+    private synchronized void runUntilExit() {
+        System.setProperty("roster.server", address());
+        owner = WHOLE_RUN;
+        Path data = Objects.requireNonNull(server).data();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            try {
+                delete(data);
+            } catch (IOException | UncheckedIOException inUse) {
+                System.err.println("cannot delete " + data + ": " + inUse);
+            }
+        }));
     }
 
     /** The address for clients of Roster and of Nacos, such as {@code 127.0.0.1:24512}. */
@@ -102,6 +142,8 @@ public final class RosterExtension
     }
 
     private Server start() {
+        // Otherwise the Spring Boot starter would leave files in the home directory for each random port.
+        System.getProperties().putIfAbsent("roster.cache.enabled", "false");
         try {
             Path data = Files.createTempDirectory("roster-data");
             try {
