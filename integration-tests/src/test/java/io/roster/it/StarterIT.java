@@ -11,6 +11,7 @@ import io.roster.client.ConfigName;
 import io.roster.client.RosterClient;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -133,6 +135,7 @@ class StarterIT {
                 "--spring.config.import=optional:roster:app.yaml")) {
             awaitStart(orders);
             assertThat(health(port)).isEqualTo("UP, roster UNKNOWN");
+            assertThat(orders.output()).anyMatch(line -> line.contains("continuing without the optional roster:"));
 
             try (RosterProcess server = RosterProcess.startOn(registry, "--startup-grace=0");
                     RosterClient operator = server.client().build()) {
@@ -143,6 +146,47 @@ class StarterIT {
                         .until(() -> operator.getAllInstances("orders").size() == 1
                                 && health(port).equals("UP, roster UP"));
             }
+        }
+    }
+
+    @Test
+    void anApplicationStartsFromItsCacheUnlessItMustFailFast(@TempDir Path folder) throws Exception {
+        int port = RosterProcess.freePorts();
+        int registry = RosterProcess.freePorts();
+        String imports = "--spring.config.import=roster:app.yaml";
+        String cache = "--roster.cache.directory=" + folder;
+        try (RosterProcess server = RosterProcess.startOn(registry, "--startup-grace=0");
+                RosterClient operator = server.client().build()) {
+            operator.configs().publish("app.yaml", "greeting: hello");
+            try (ExternalProgram orders =
+                    application(3, registry, "orders", port, imports, cache, "--roster.timeout=1m")) {
+                awaitStart(orders);
+                awaitAnswer(port, "/services", "orders=1");
+                // The configuration, the services and the instances.
+                await().atMost(Timeouts.EVENT).ignoreExceptions().until(() -> savedFiles(folder) >= 3);
+            }
+        }
+
+        String brief = "--roster.timeout=2s";
+        try (ExternalProgram orders = application(4, registry, "orders", port, imports, cache, brief);
+                ExternalProgram failing =
+                        application(4, registry, "orders", 0, imports, cache, brief, "--roster.cache.enabled=false")) {
+            awaitStart(orders);
+
+            assertThat(Packages.get(port, "/greeting")).isEqualTo("hello nobody");
+            assertThat(Packages.get(port, "/services")).contains("orders=");
+            assertThat(Packages.get(port, "/actuator/health")).contains("from the local cache");
+            assertThat(orders.output()).anyMatch(line -> line.contains("app.yaml: stale: from the local cache"));
+            assertThat(failing.awaitEnd(Timeouts.PROCESS)).isTrue();
+            assertThat(failing.output()).anyMatch(line -> line.contains("TIMEOUT") && line.contains("app.yaml"));
+        }
+    }
+
+    private static long savedFiles(Path folder) throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.filter(file ->
+                            Files.isRegularFile(file) && !file.toString().endsWith(".tmp"))
+                    .count();
         }
     }
 

@@ -4,20 +4,14 @@ package io.roster.spring;
 
 import io.roster.client.Config;
 import io.roster.client.ConfigName;
-import io.roster.client.RosterClient;
 import io.roster.client.RosterException;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.commons.logging.Log;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.config.ConfigData;
 import org.springframework.boot.context.config.ConfigDataLoader;
 import org.springframework.boot.context.config.ConfigDataLoaderContext;
@@ -27,55 +21,49 @@ import org.springframework.boot.context.config.ConfigDataLocationResolverContext
 import org.springframework.boot.context.config.ConfigDataResource;
 import org.springframework.boot.context.config.ConfigDataResourceNotFoundException;
 import org.springframework.boot.context.config.Profiles;
-import org.springframework.boot.env.PropertiesPropertySourceLoader;
-import org.springframework.boot.env.YamlPropertySourceLoader;
-import org.springframework.core.env.MapPropertySource;
-import org.springframework.core.env.PropertySource;
-import org.springframework.core.io.ByteArrayResource;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.logging.DeferredLogFactory;
 
 /** Reads {@code spring.config.import=roster:app.yaml} and {@code roster:GROUP/app.yaml}. Thread: any. */
 final class ConfigImport
         implements ConfigDataLocationResolver<ConfigImport.Location>, ConfigDataLoader<ConfigImport.Location> {
 
-    private static final Logger log = LoggerFactory.getLogger(ConfigImport.class);
+    static final String PREFIX = "roster:";
 
-    private static final String PREFIX = "roster:";
+    private static final Pattern GROUP_PARAMETER = Pattern.compile("[?&]group=([^&]+)");
 
-    /**
-     * What {@link ConfigWatcher} has received last. A refresh uses this: another server of the cluster may not have it yet. It is static
-     * because Spring loads configurations outside of the application's context.
-     */
-    static final Map<Location, Optional<Config>> PUSHED = new ConcurrentHashMap<>();
+    /** Spring's logging starts after the imports; this log keeps its lines until then. */
+    private final Log log;
 
     /** An imported configuration. */
     static final class Location extends ConfigDataResource {
 
         private final RosterProperties properties;
         private final String application;
+        private final @Nullable ConfigImports imports;
         private final ConfigName name;
         private final boolean isOptional;
 
-        private Location(RosterProperties properties, String application, ConfigName name, boolean isOptional) {
-            this.properties = properties;
-            this.application = application;
+        private Location(Binder binder, ConfigName name, boolean isOptional) {
+            this.properties = RosterProperties.of(binder);
+            this.application = RosterProperties.application(binder);
+            this.imports = ImportLifecycle.find(binder);
             this.name = name;
             this.isOptional = isOptional;
         }
 
-        ConfigName name() {
-            return name;
+        private ImportedConfig in(ConfigImports all) {
+            return all.open(name, properties, application);
         }
 
         @Override
         public boolean equals(@Nullable Object other) {
-            return other instanceof Location that
-                    && name.equals(that.name)
-                    && properties.server().equals(that.properties.server());
+            return other instanceof Location that && name.equals(that.name);
         }
 
         @Override
         public int hashCode() {
-            return Objects.hash(name, properties.server());
+            return name.hashCode();
         }
 
         @Override
@@ -84,17 +72,8 @@ final class ConfigImport
         }
     }
 
-    /** Has no properties; it shows {@link ConfigWatcher} what was imported, also if that did not exist. */
-    static final class Imported extends MapPropertySource {
-
-        final Location location;
-        final Optional<Config> config;
-
-        private Imported(Location location, Optional<Config> config) {
-            super(location + " (import)", Map.of());
-            this.location = location;
-            this.config = config;
-        }
+    ConfigImport(DeferredLogFactory logs) {
+        log = logs.getLog(ConfigImport.class);
     }
 
     @Override
@@ -111,70 +90,68 @@ final class ConfigImport
     @Override
     public List<Location> resolveProfileSpecific(
             ConfigDataLocationResolverContext context, ConfigDataLocation location, Profiles profiles) {
-        RosterProperties properties = RosterProperties.of(context.getBinder());
-        String path = location.getNonPrefixedValue(PREFIX);
+        Binder binder = context.getBinder();
+        RosterProperties properties = RosterProperties.of(binder);
+        ConfigName name = name(location.getNonPrefixedValue(PREFIX), properties);
+        List<Location> all = new ArrayList<>(List.of(new Location(binder, name, location.isOptional())));
+        if (properties.config().importProfiles()) {
+            profiles.forEach(profile -> all.add(new Location(binder, ofProfile(name, profile), true)));
+        }
+        for (Location each : all) {
+            if (each.imports != null) {
+                // All are requested now, so that they wait for a server together.
+                each.in(each.imports);
+            }
+        }
+        return all;
+    }
+
+    private static ConfigName name(String path, RosterProperties properties) {
+        if (path.contains("?")) {
+            Matcher group = GROUP_PARAMETER.matcher(path);
+            throw new SetupException("spring.config.import: " + PREFIX + path + " (expected: " + PREFIX
+                    + (group.find() ? group.group(1) + "/" : "") + path.substring(0, path.indexOf('?')) + ")");
+        }
         int slash = path.indexOf('/');
-        ConfigName name = new ConfigName(
+        return new ConfigName(
                 properties.namespace(),
                 slash < 0 ? properties.group() : path.substring(0, slash),
                 path.substring(slash + 1));
-        return List.of(new Location(
-                properties, RosterProperties.application(context.getBinder()), name, location.isOptional()));
+    }
+
+    private static ConfigName ofProfile(ConfigName name, String profile) {
+        String id = name.dataId();
+        int end = id.contains(".") ? id.lastIndexOf('.') : id.length();
+        return new ConfigName(name.namespace(), name.group(), id.substring(0, end) + "-" + profile + id.substring(end));
     }
 
     @Override
-    public ConfigData load(ConfigDataLoaderContext context, Location location) throws IOException {
-        Optional<Config> pushed = PUSHED.get(location);
-        Optional<Config> config = pushed == null ? read(location) : pushed;
-        List<PropertySource<?>> sources = new ArrayList<>(List.of(new Imported(location, config)));
-        if (config.isPresent()) {
-            sources.addAll(parse(location.toString(), config.get()));
+    public ConfigData load(ConfigDataLoaderContext context, Location location) {
+        if (location.imports != null) {
+            return load(location, location.in(location.imports));
         }
-        return new ConfigData(sources);
+        try (ConfigImports once = new ConfigImports()) {
+            return load(location, location.in(once));
+        }
     }
 
-    private static Optional<Config> read(Location location) {
-        if (location.isOptional && location.properties.server().isEmpty()) {
-            return Optional.empty();
-        }
-        try (RosterClient client = location.properties.connect(location.application)) {
-            Optional<Config> config = client.configs().get(location.name);
-            if (config.isEmpty() && !location.isOptional) {
-                throw new ConfigDataResourceNotFoundException(location);
-            }
-            return config;
-        } catch (RosterException failure) {
-            if (!location.isOptional || failure.code() != RosterException.Code.TIMEOUT) {
+    private ConfigData load(Location location, ImportedConfig imported) {
+        Optional<Config> config;
+        try {
+            config = imported.read();
+        } catch (RosterException | SetupException failure) {
+            if (!location.isOptional
+                    || (failure instanceof RosterException call && call.code() != RosterException.Code.TIMEOUT)) {
                 throw failure;
             }
-            log.warn("{} is read as soon as a server answers: {}", location, failure.getMessage());
-            return Optional.empty();
+            log.warn("continuing without the optional " + location + ": " + failure.getMessage());
+            return new ConfigData(List.of());
         }
-    }
-
-    private static List<PropertySource<?>> parse(String name, Config config) throws IOException {
-        if (name.matches(".*\\.(ya?ml|json)") || List.of("yaml", "json").contains(config.type())) {
-            return new YamlPropertySourceLoader()
-                    .load(name, new ByteArrayResource(config.content().getBytes(StandardCharsets.UTF_8)));
+        imported.problem().ifPresent(problem -> log.warn(location + ": " + problem));
+        if (config.isEmpty() && !location.isOptional) {
+            throw new ConfigDataResourceNotFoundException(location);
         }
-        // Spring reads properties as ISO 8859-1.
-        String escaped = config.content()
-                .chars()
-                .mapToObj(c -> c < 128 ? Character.toString(c) : "\\u%04x".formatted(c))
-                .collect(Collectors.joining());
-        return new PropertiesPropertySourceLoader().load(name, new NamedBytes(escaped));
-    }
-
-    /** Spring's reader of properties needs a file name. */
-    private static final class NamedBytes extends ByteArrayResource {
-
-        NamedBytes(String text) {
-            super(text.getBytes(StandardCharsets.US_ASCII));
-        }
-
-        @Override
-        public String getFilename() {
-            return "imported.properties";
-        }
+        return new ConfigData(config.map(found -> ConfigFormats.parse(location.toString(), found))
+                .orElse(List.of()));
     }
 }

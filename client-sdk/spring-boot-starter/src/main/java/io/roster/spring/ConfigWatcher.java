@@ -3,94 +3,113 @@
 package io.roster.spring;
 
 import io.roster.client.Config;
-import io.roster.client.RosterClient;
-import io.roster.client.RosterException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.boot.context.event.ApplicationReadyEvent;
-import org.springframework.context.ApplicationListener;
-import org.springframework.core.env.ConfigurableEnvironment;
 
-/** Refreshes the application when an imported configuration changes. Confined to its own thread. */
-final class ConfigWatcher implements ApplicationListener<ApplicationReadyEvent>, AutoCloseable {
+/** Applies the changes of imported configurations, and reports each outcome. Confined to its own thread. */
+final class ConfigWatcher implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(ConfigWatcher.class);
 
-    private static final long RETRY_MS = 5_000;
+    private final RosterProperties properties;
+    private final String application;
+    private final CheckedRefresh refresh;
 
-    private final RosterClient client;
-    private final Runnable refresh;
-    private final List<ConfigImport.Imported> imports;
-    private final AtomicBoolean isStarted = new AtomicBoolean();
+    /** That of the application; the thread that causes the first refresh may have another. */
+    private final ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
 
-    /** It drops what comes after its end. */
-    private final ScheduledExecutorService thread = new ScheduledThreadPoolExecutor(
+    /** One waiting task is enough, because each handles all imports. */
+    private final ExecutorService thread = new ThreadPoolExecutor(
             1,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(1),
             task -> {
                 Thread daemon = new Thread(task, "roster-refresh");
                 daemon.setDaemon(true);
+                daemon.setContextClassLoader(classLoader);
                 return daemon;
             },
             new ThreadPoolExecutor.DiscardPolicy());
 
-    ConfigWatcher(RosterClient client, ConfigurableEnvironment environment, Runnable refresh) {
-        this.client = client;
+    ConfigWatcher(RosterProperties properties, String application, CheckedRefresh refresh) {
+        this.properties = properties;
+        this.application = application;
         this.refresh = refresh;
-        this.imports = environment.getPropertySources().stream()
-                .filter(ConfigImport.Imported.class::isInstance)
-                .map(ConfigImport.Imported.class::cast)
-                .toList();
     }
 
-    /** Not earlier: a refresh must not meet beans that are being made. */
-    @Override
-    public void onApplicationEvent(ApplicationReadyEvent ready) {
-        if (!isStarted.getAndSet(true)) {
-            imports.forEach(each -> ConfigImport.PUSHED.put(each.location, each.config));
-            imports.forEach(each -> thread.execute(() -> subscribe(each.location)));
+    /** Returns false if the application has turned refreshing off. Any thread. */
+    boolean start(ConfigImports imports) {
+        Object lock = refresh.lock();
+        if (lock == null) {
+            return false;
         }
+        imports.follow(
+                properties,
+                application,
+                () -> thread.execute(() -> {
+                    synchronized (lock) {
+                        imports.all().forEach(each -> update(imports, each));
+                    }
+                }));
+        return true;
     }
 
-    private void subscribe(ConfigImport.Location location) {
-        try {
-            client.configs().subscribe(location.name(), config -> thread.execute(() -> apply(location, config)));
-        } catch (RosterException failure) {
-            log.warn("changes of {} are not received yet: {}", location, failure.getMessage());
-            var unused = thread.schedule(() -> subscribe(location), RETRY_MS, TimeUnit.MILLISECONDS);
-        }
-    }
-
-    private void apply(ConfigImport.Location location, Optional<Config> config) {
-        Optional<Config> before = ConfigImport.PUSHED.getOrDefault(location, Optional.empty());
-        if (config.map(Config::md5).equals(before.map(Config::md5))) {
+    private void update(ConfigImports imports, ImportedConfig imported) {
+        ImportedConfig.Delivery next = imported.take();
+        if (next == null) {
             return;
         }
-        if (config.isEmpty()) {
-            log.warn("{} was removed; the application keeps its values", location);
-            return;
+        Optional<String> content = Optional.ofNullable(imported.inUse())
+                .flatMap(ImportedConfig.Delivery::config)
+                .map(Config::content);
+        if (content.equals(next.config().map(Config::content))) {
+            imported.use(next);
+            imported.accept();
+        } else if (next.config().isEmpty()) {
+            log.warn("{} was removed; the application keeps its values", imported);
+        } else {
+            apply(imports, imported, next);
         }
-        ConfigImport.PUSHED.replace(location, config);
+    }
+
+    private void apply(ConfigImports imports, ImportedConfig imported, ImportedConfig.Delivery next) {
+        long revision = next.config().orElseThrow().revision();
+        ImportedConfig.Delivery former = imported.inUse();
+        List<ImportedConfig> formerImports = imports.all();
+        int reads = imported.reads();
+        imported.use(next);
         try {
-            refresh.run();
-            log.info("{} is in use with revision {}", location, config.get().revision());
-        } catch (RuntimeException unusable) {
-            // Otherwise the changes of all other configurations would fail, too.
-            ConfigImport.PUSHED.replace(location, before);
+            refresh.run(source -> imported.reads() > reads && imported.owns(source));
+        } catch (RuntimeException | LinkageError | StackOverflowError unusable) {
+            imported.use(former);
+            imports.all().stream().filter(each -> !formerImports.contains(each)).forEach(imports::remove);
+            imported.reject(next, ConfigImports.reason(unusable));
             log.error(
-                    "{} cannot be used with revision {}", location, config.get().revision(), unusable);
+                    "{} cannot be used with revision {}; the application keeps its values",
+                    imported,
+                    revision,
+                    unusable);
+            return;
+        }
+        if (imported.reads() > reads) {
+            imported.accept();
+            log.info("{} is in use with revision {}", imported, revision);
+        } else {
+            imports.remove(imported);
+            log.warn("changes of {} are ignored: a refresh does not find it in spring.config.import", imported);
         }
     }
 
     @Override
     public void close() {
         thread.shutdownNow();
-        imports.forEach(each -> ConfigImport.PUSHED.remove(each.location));
     }
 }

@@ -5,20 +5,20 @@ package io.roster.spring;
 import io.roster.client.RosterClient;
 import io.roster.client.ServerStatus;
 import java.util.Map;
+import java.util.TreeMap;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
-import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
@@ -78,9 +78,14 @@ public final class RosterAutoConfiguration {
     static class Refresh {
 
         @Bean
+        CheckedRefresh rosterCheckedRefresh(ConfigurableApplicationContext context) {
+            return new CheckedRefresh(context);
+        }
+
+        @Bean
         ConfigWatcher rosterConfigWatcher(
-                RosterClient client, ConfigurableEnvironment environment, ObjectProvider<ContextRefresher> refresher) {
-            return new ConfigWatcher(client, environment, () -> refresher.ifAvailable(ContextRefresher::refresh));
+                RosterProperties properties, Environment environment, CheckedRefresh refresh) {
+            return new ConfigWatcher(properties, RosterProperties.application(Binder.get(environment)), refresh);
         }
     }
 
@@ -89,11 +94,13 @@ public final class RosterAutoConfiguration {
         return status.state() == ServerStatus.State.CONNECTED ? "UP" : "UNKNOWN";
     }
 
-    private static Map<String, String> details(ServerStatus status) {
-        String server = String.valueOf(status.address());
-        return status.state() == ServerStatus.State.CONNECTED
-                ? Map.of("server", server)
-                : Map.of("server", server, "error", String.valueOf(status.lastError()));
+    private static Map<String, String> details(ServerStatus status, ObjectProvider<ConfigImports> imports) {
+        Map<String, String> details = new TreeMap<>(Map.of("server", String.valueOf(status.address())));
+        if (status.state() != ServerStatus.State.CONNECTED) {
+            details.put("error", String.valueOf(status.lastError()));
+        }
+        imports.ifAvailable(all -> details.putAll(all.problems()));
+        return details;
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -101,11 +108,12 @@ public final class RosterAutoConfiguration {
     static class HealthOfBoot3 {
 
         @Bean
-        org.springframework.boot.actuate.health.HealthIndicator rosterHealthIndicator(RosterClient client) {
+        org.springframework.boot.actuate.health.HealthIndicator rosterHealthIndicator(
+                RosterClient client, ObjectProvider<ConfigImports> imports) {
             return () -> {
                 ServerStatus status = client.serverStatus();
                 return org.springframework.boot.actuate.health.Health.status(health(status))
-                        .withDetails(details(status))
+                        .withDetails(details(status, imports))
                         .build();
             };
         }
@@ -116,11 +124,12 @@ public final class RosterAutoConfiguration {
     static class HealthOfBoot4 {
 
         @Bean
-        org.springframework.boot.health.contributor.HealthIndicator rosterHealthIndicator(RosterClient client) {
+        org.springframework.boot.health.contributor.HealthIndicator rosterHealthIndicator(
+                RosterClient client, ObjectProvider<ConfigImports> imports) {
             return () -> {
                 ServerStatus status = client.serverStatus();
                 return org.springframework.boot.health.contributor.Health.status(health(status))
-                        .withDetails(details(status))
+                        .withDetails(details(status, imports))
                         .build();
             };
         }

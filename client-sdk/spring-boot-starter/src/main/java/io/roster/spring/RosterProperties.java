@@ -95,7 +95,7 @@ record RosterProperties(
 
     private RosterClient connect(String application, Path cacheDirectory) {
         if (server.isEmpty()) {
-            throw new IllegalStateException("roster.server is not set (expected: an address, such as 127.0.0.1:8848)");
+            throw new SetupException("roster.server is not set (expected: an address, such as 127.0.0.1:8848)");
         }
         RosterClientBuilder client = RosterClient.builder()
                 .servers(server.toArray(String[]::new))

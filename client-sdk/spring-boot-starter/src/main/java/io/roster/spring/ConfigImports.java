@@ -1,0 +1,89 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.spring;
+
+import io.roster.client.ConfigName;
+import io.roster.client.RosterClient;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.core.NestedExceptionUtils;
+
+/**
+ * The imported configurations of one application, and their client. It exists before the application's context and its
+ * {@code RosterClient} bean. Thread: any; the maps are guarded by this.
+ */
+final class ConfigImports implements AutoCloseable {
+
+    /** There is more than one only if an import changes these properties for further imports. */
+    private record Login(
+            List<String> servers,
+            @Nullable String user,
+            @Nullable String token) {}
+
+    private final Map<Login, RosterClient> clients = new HashMap<>();
+    private final Map<ConfigName, ImportedConfig> imports = new LinkedHashMap<>();
+    private volatile Runnable onDelivery = () -> {};
+
+    /** Returns an import; a new one subscribes in the background. */
+    synchronized ImportedConfig open(ConfigName name, RosterProperties properties, String application) {
+        return imports.computeIfAbsent(name, absent -> {
+            ImportedConfig added = new ImportedConfig(name, () -> onDelivery.run());
+            subscribe(added, properties, application);
+            return added;
+        });
+    }
+
+    /** Runs a task now and after each delivery. The properties are the final ones: tests set the server late. */
+    synchronized void follow(RosterProperties properties, String application, Runnable task) {
+        onDelivery = task;
+        imports.values().forEach(each -> subscribe(each, properties, application));
+        task.run();
+    }
+
+    private void subscribe(ImportedConfig config, RosterProperties properties, String application) {
+        Login login = new Login(properties.server(), properties.user(), properties.token());
+        config.subscribe(
+                properties.server(),
+                () -> clients.computeIfAbsent(login, absent -> properties.connectForImports(application)));
+    }
+
+    synchronized List<ImportedConfig> all() {
+        return List.copyOf(imports.values());
+    }
+
+    synchronized void remove(ImportedConfig config) {
+        imports.values().remove(config);
+        config.unsubscribe();
+    }
+
+    /** See {@link ImportedConfig#problem}; by import. */
+    Map<String, String> problems() {
+        Map<String, String> problems = new TreeMap<>();
+        all().forEach(each -> each.problem().ifPresent(problem -> problems.put(each.toString(), problem)));
+        return problems;
+    }
+
+    /** A failure in one line for operators: its first cause, and the property if it is known. */
+    static String reason(Throwable failure) {
+        String property = "";
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof BindException binding) {
+                property = binding.getName() + ": ";
+            }
+        }
+        return property
+                + NestedExceptionUtils.getMostSpecificCause(failure).toString().replaceAll("\\s+", " ");
+    }
+
+    @Override
+    public synchronized void close() {
+        imports.values().forEach(ImportedConfig::unsubscribe);
+        clients.values().forEach(RosterClient::close);
+        clients.clear();
+    }
+}

@@ -1,0 +1,153 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.spring;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
+import org.springframework.boot.context.event.ApplicationFailedEvent;
+import org.springframework.boot.context.event.ApplicationPreparedEvent;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.boot.context.event.ApplicationStartedEvent;
+import org.springframework.boot.context.event.SpringApplicationEvent;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
+
+/**
+ * Creates the {@link ConfigImports} of an application, reports how its start has ended, and closes them.
+ * Thread: any; the fields are guarded by this.
+ */
+final class ImportLifecycle implements ApplicationListener<SpringApplicationEvent>, Ordered {
+
+    /** Spring Cloud copies only this property source and the command line into the environment of a refresh. */
+    private static final String DEFAULTS = "defaultProperties";
+
+    private static final String ID = "io.roster.imports-id";
+
+    /**
+     * By {@link #ID}. It is static because Spring loads configurations outside of the application's context, and its
+     * bootstrap registry has different types in Boot 3 and 4.
+     */
+    private static final Map<String, ConfigImports> OPEN = new ConcurrentHashMap<>();
+
+    private String id = "";
+    private boolean isReady;
+
+    /** The events of its children arrive here, too. */
+    private @Nullable SpringApplication application;
+
+    /** Null if the environment is not that of an application, or if the application cannot refresh. */
+    static @Nullable ConfigImports find(Binder binder) {
+        return OPEN.get(binder.bind(ID, String.class).orElse(""));
+    }
+
+    /** Just before the listener that processes the imports. */
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE + 9;
+    }
+
+    @Override
+    public boolean supportsAsyncExecution() {
+        return false;
+    }
+
+    @Override
+    public synchronized void onApplicationEvent(SpringApplicationEvent event) {
+        if (event instanceof ApplicationEnvironmentPreparedEvent prepared) {
+            application = event.getSpringApplication();
+            open(prepared.getEnvironment().getPropertySources());
+        }
+        ConfigImports imports = OPEN.get(id);
+        if (imports == null || !event.getSpringApplication().equals(application)) {
+            return;
+        }
+        if (event instanceof ApplicationPreparedEvent prepared) {
+            attach(id, imports, prepared.getApplicationContext());
+        } else if (event instanceof ApplicationStartedEvent started
+                && !imports.all().isEmpty()) {
+            // A runner may never return.
+            ConfigurableApplicationContext context = started.getApplicationContext();
+            Duration patience =
+                    RosterProperties.of(Binder.get(context.getEnvironment())).timeout();
+            CompletableFuture.delayedExecutor(patience.toMillis(), TimeUnit.MILLISECONDS)
+                    .execute(() -> onReady(imports, context));
+        } else if (event instanceof ApplicationReadyEvent ready) {
+            onReady(imports, ready.getApplicationContext());
+        } else if (event instanceof ApplicationFailedEvent failed) {
+            onFailed(imports, failed.getException());
+        }
+    }
+
+    private void open(MutablePropertySources sources) {
+        // The start of Spring Cloud's bootstrap context says nothing about a content.
+        if (sources.contains("bootstrap")) {
+            return;
+        }
+        id = UUID.randomUUID().toString();
+        isReady = false;
+        OPEN.put(id, new ConfigImports());
+        Map<String, Object> defaults = new HashMap<>();
+        if (sources.get(DEFAULTS) instanceof EnumerablePropertySource<?> present) {
+            for (String key : present.getPropertyNames()) {
+                defaults.put(key, present.getProperty(key));
+            }
+        }
+        defaults.put(ID, id);
+        sources.addLast(new MapPropertySource(DEFAULTS, defaults));
+    }
+
+    private static void attach(String id, ConfigImports imports, ConfigurableApplicationContext context) {
+        context.getBeanFactory().registerSingleton("rosterConfigImports", imports);
+        context.addApplicationListener(event -> {
+            if (event instanceof ContextClosedEvent closed
+                    && closed.getApplicationContext().equals(context)) {
+                close(id);
+            }
+        });
+    }
+
+    /** Not earlier: a refresh must not meet beans that are being made. */
+    private synchronized void onReady(ConfigImports imports, ConfigurableApplicationContext context) {
+        if (isReady || !imports.equals(OPEN.get(id))) {
+            return;
+        }
+        isReady = true;
+        imports.all().forEach(ImportedConfig::accept);
+        var watchers = context.getBeansOfType(ConfigWatcher.class).values();
+        if (watchers.isEmpty() || !watchers.iterator().next().start(imports)) {
+            close(id);
+        }
+    }
+
+    /** Any of the contents may be the cause. */
+    private void onFailed(ConfigImports imports, Throwable failure) {
+        for (ImportedConfig each : imports.all()) {
+            ImportedConfig.Delivery used = each.inUse();
+            if (used != null) {
+                each.reject(used, "the application failed to start: " + ConfigImports.reason(failure));
+            }
+        }
+        close(id);
+    }
+
+    private static void close(String id) {
+        ConfigImports imports = OPEN.remove(id);
+        if (imports != null) {
+            imports.close();
+        }
+    }
+}

@@ -1,0 +1,208 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.spring;
+
+import io.roster.client.AcknowledgingConfigListener;
+import io.roster.client.AcknowledgingConfigListener.Acknowledgement;
+import io.roster.client.Config;
+import io.roster.client.ConfigName;
+import io.roster.client.Configs;
+import io.roster.client.RosterClient;
+import io.roster.client.RosterException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.core.env.PropertySource;
+
+/**
+ * One imported configuration: its subscription, what has arrived last, and what the application uses. The first read is
+ * a subscription already, so that a rollout learns of a start that fails. Thread: any; the state is guarded by this.
+ */
+final class ImportedConfig {
+
+    private static final Logger log = LoggerFactory.getLogger(ImportedConfig.class);
+
+    private static final long RETRY_MS = 5_000;
+
+    record Delivery(Optional<Config> config, Acknowledgement acknowledgement) {}
+
+    private final ConfigName name;
+    private final Runnable onDelivery;
+    private final CompletableFuture<Void> first = new CompletableFuture<>();
+    private @Nullable Subscription subscription;
+    private @Nullable Delivery pending;
+    private @Nullable Delivery inUse;
+    private @Nullable String rejection;
+    private int reads;
+
+    ImportedConfig(ConfigName name, Runnable onDelivery) {
+        this.name = name;
+        this.onDelivery = onDelivery;
+    }
+
+    /** Subscribes in the background, unless it has a subscription at these servers. */
+    void subscribe(List<String> servers, Supplier<RosterClient> client) {
+        Subscription former;
+        synchronized (this) {
+            former = subscription;
+            if (former != null && former.servers.equals(servers)) {
+                return;
+            }
+            try {
+                subscription = new Subscription(servers, client.get().configs());
+                subscription.thread.start();
+            } catch (SetupException noServer) {
+                first.completeExceptionally(noServer);
+                return;
+            }
+        }
+        if (former != null) {
+            log.warn(
+                    "{} was imported from {}, because roster.server={} was set too late",
+                    this,
+                    former.servers,
+                    servers);
+            former.end();
+        }
+    }
+
+    /** What the environment must have. The first call waits for it. */
+    Optional<Config> read() {
+        Throwable failure = first.handle((done, failed) -> failed).join();
+        synchronized (this) {
+            if (reads++ == 0) {
+                inUse = pending;
+            }
+            if (inUse == null && failure instanceof RuntimeException unread) {
+                throw unread;
+            }
+            return inUse == null ? Optional.empty() : inUse.config();
+        }
+    }
+
+    synchronized int reads() {
+        return reads;
+    }
+
+    /** Removes and returns the last delivery; null if there is no new one. */
+    synchronized @Nullable Delivery take() {
+        Delivery taken = pending;
+        pending = null;
+        return taken;
+    }
+
+    synchronized @Nullable Delivery inUse() {
+        return inUse;
+    }
+
+    /** The next refresh reads this. */
+    synchronized void use(@Nullable Delivery delivery) {
+        inUse = delivery;
+    }
+
+    synchronized void accept() {
+        rejection = null;
+        if (inUse != null) {
+            inUse.acknowledgement().applied();
+        }
+    }
+
+    synchronized void reject(Delivery delivery, String reason) {
+        rejection = "revision " + delivery.config().map(Config::revision).orElse(0L) + " was rejected: " + reason;
+        delivery.acknowledgement().rejected(reason);
+    }
+
+    /** Why the application may not have the server's content. */
+    synchronized Optional<String> problem() {
+        if (rejection != null) {
+            return Optional.of(rejection);
+        }
+        if (subscription == null || inUse == null) {
+            return Optional.of("not read yet");
+        }
+        return subscription
+                .configs
+                .cacheAge(name)
+                .map(age -> "stale: from the local cache, saved " + age.toSeconds() + " s ago");
+    }
+
+    /** Whether a property source has a document of this configuration. */
+    boolean owns(PropertySource<?> source) {
+        return source.getName().equals(toString()) || source.getName().startsWith(this + " (");
+    }
+
+    void unsubscribe() {
+        Subscription ended;
+        synchronized (this) {
+            ended = subscription;
+        }
+        if (ended != null) {
+            ended.end();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return ConfigImport.PREFIX + name;
+    }
+
+    private final class Subscription implements AcknowledgingConfigListener {
+
+        private final List<String> servers;
+        private final Configs configs;
+        private final Thread thread = new Thread(this::subscribeUntilDone, "roster-import");
+
+        Subscription(List<String> servers, Configs configs) {
+            this.servers = servers;
+            this.configs = configs;
+            thread.setDaemon(true);
+        }
+
+        private void subscribeUntilDone() {
+            try {
+                while (!trySubscribe()) {
+                    Thread.sleep(RETRY_MS);
+                }
+            } catch (InterruptedException ended) {
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        private boolean trySubscribe() {
+            try {
+                configs.subscribe(name, this);
+                return true;
+            } catch (RosterException failure) {
+                if (!first.completeExceptionally(failure) && !thread.isInterrupted()) {
+                    log.warn("changes of {} are not received yet: {}", name, failure.getMessage());
+                }
+                return false;
+            }
+        }
+
+        @Override
+        public void onChange(Optional<Config> config, Acknowledgement acknowledgement) {
+            synchronized (ImportedConfig.this) {
+                if (subscription != this) {
+                    return;
+                }
+                pending = new Delivery(config, acknowledgement);
+            }
+            first.complete(null);
+            onDelivery.run();
+        }
+
+        void end() {
+            thread.interrupt();
+            try {
+                configs.unsubscribe(name, this);
+            } catch (RosterException interrupted) {
+                log.debug("the subscription to {} ends with its client", name, interrupted);
+            }
+        }
+    }
+}

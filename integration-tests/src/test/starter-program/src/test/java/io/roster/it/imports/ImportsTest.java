@@ -1,0 +1,311 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.it.imports;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.roster.client.Configs;
+import io.roster.client.RosterClient;
+import io.roster.junit.RosterExtension;
+import io.roster.spring.RosterAutoConfiguration;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.ApplicationRunner;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
+import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.MapPropertySource;
+
+/** Small applications that import configurations from a real server. */
+class ImportsTest {
+
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    @RegisterExtension
+    static final RosterExtension roster = new RosterExtension();
+
+    private final RosterClient operator =
+            RosterClient.builder().servers(roster.address()).timeout(PATIENCE).build();
+    private final Configs configs = operator.configs();
+
+    @ConfigurationProperties("shop")
+    public static class Shop {
+        private final Map<String, String> tags = new HashMap<>();
+        private String banner;
+        private int limit;
+
+        public Map<String, String> getTags() {
+            return tags;
+        }
+
+        public String getBanner() {
+            return banner;
+        }
+
+        public void setBanner(String banner) {
+            this.banner = banner;
+        }
+
+        public int getLimit() {
+            return limit;
+        }
+
+        public void setLimit(int limit) {
+            this.limit = limit;
+        }
+    }
+
+    @ConfigurationProperties("fixed")
+    record Fixed(int size) {}
+
+    static class Pool {
+        @Value("${pool.idle:0}")
+        private int idle;
+
+        private final int size;
+
+        Pool(int size) {
+            if (size < 0) {
+                throw new IllegalArgumentException("negative pool");
+            }
+            this.size = size;
+        }
+
+        public int size() {
+            return size;
+        }
+    }
+
+    @ImportAutoConfiguration({
+        RosterAutoConfiguration.class,
+        RefreshAutoConfiguration.class,
+        ConfigurationPropertiesRebinderAutoConfiguration.class,
+        PropertyPlaceholderAutoConfiguration.class
+    })
+    @EnableConfigurationProperties({Shop.class, Fixed.class})
+    static class Application {
+        @Value("${threads:1}")
+        private int threads;
+
+        @Bean
+        @RefreshScope
+        Pool pool(@Value("${pool.size:1}") int size) {
+            return new Pool(size);
+        }
+    }
+
+    @AfterEach
+    void close() {
+        operator.close();
+    }
+
+    private static SpringApplicationBuilder application() {
+        return new SpringApplicationBuilder(Application.class)
+                .web(WebApplicationType.NONE)
+                .properties("roster.timeout=1m", "spring.main.banner-mode=off", "spring.application.name=shop");
+    }
+
+    private static ConfigurableApplicationContext start(String imports, String... properties) {
+        return application()
+                .properties(properties)
+                .run("--roster.server=" + roster.address(), "--spring.config.import=" + imports);
+    }
+
+    private static String listeners(String name) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("http://" + roster.address() + "/roster.v1.Config/ListListeners"))
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString("{\"key\": {\"dataId\": \"" + name + "\"}}"))
+                .build();
+        return HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body();
+    }
+
+    private void publish(String name, String content, String... reported) {
+        long revision = configs.publish(name, content);
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(listeners(name))
+                        .contains("\"" + revision + "\"")
+                        .contains(reported));
+    }
+
+    @Test
+    void aRejectedContentIsReportedAndChangesNothing() {
+        configs.publish("rejected.yaml", "shop.limit: 8");
+        Map<String, String> reasons = Map.of(
+                "shop.limit: 1O",
+                "shop.limit",
+                "fixed.size: x",
+                "fixed.size",
+                "threads: x",
+                "threads",
+                "pool.idle: x",
+                "pool.idle",
+                "pool.size: -1",
+                "negative pool",
+                "a: [1",
+                "line 4");
+        try (var context = start("roster:rejected.yaml")) {
+            Shop shop = context.getBean(Shop.class);
+            reasons.forEach((mistake, reason) -> {
+                publish("rejected.yaml", "shop.banner: new\nshop.tags.a: b\n---\n" + mistake, "REJECTED", reason);
+
+                assertThat(context.getEnvironment().getProperty("shop.limit"))
+                        .as(mistake)
+                        .isEqualTo("8");
+                assertThat(context.getEnvironment().getProperty("shop.banner"))
+                        .as(mistake)
+                        .isNull();
+                assertThat(shop.getLimit()).as(mistake).isEqualTo(8);
+                assertThat(shop.getBanner()).as(mistake).isNull();
+                assertThat(shop.getTags()).as(mistake).isEmpty();
+                // The actuator's health is DOWN while there are errors.
+                assertThat(context.getBean(ConfigurationPropertiesRebinder.class)
+                                .getErrors())
+                        .isEmpty();
+                assertThat(context.getBean(org.springframework.cloud.context.scope.refresh.RefreshScope.class)
+                                .getErrors())
+                        .isEmpty();
+                assertThat(context.getBean(Pool.class).size()).isEqualTo(1);
+            });
+            assertThat(context.getBean(ContextRefresher.class).refresh()).isEmpty();
+
+            publish("rejected.yaml", "shop.limit: 8", "APPLIED");
+            publish("rejected.yaml", "shop.limit: 9\n---\npool.size: 2", "APPLIED");
+            assertThat(shop.getLimit()).isEqualTo(9);
+            assertThat(context.getBean(Pool.class).size()).isEqualTo(2);
+            publish("rejected.yaml", "shop.limit: 8", "APPLIED");
+            assertThat(context.getBean(Pool.class).size()).isEqualTo(1);
+        }
+        await().atMost(PATIENCE).until(() -> !listeners("rejected.yaml").contains("shop"));
+    }
+
+    @Test
+    void aContentThatFailsTheStartIsNotCached(@TempDir Path cache) throws IOException {
+        String[] arguments = {
+            "--roster.server=" + roster.address(),
+            "--spring.config.import=roster:start.yaml",
+            "--roster.cache.enabled=true",
+            "--roster.cache.directory=" + cache
+        };
+        configs.publish("start.yaml", "shop.limit: 8");
+        application().run(arguments).close();
+        assertThatThrownBy(() -> application().properties("pool.size=-1").run(arguments))
+                .hasRootCauseMessage("negative pool");
+        configs.publish("start.yaml", "shop.limit: 1O");
+        assertThatThrownBy(() -> application().run(arguments)).hasRootCauseInstanceOf(NumberFormatException.class);
+
+        try (Stream<Path> files = Files.walk(cache.resolve("imports"))) {
+            assertThat(files.filter(Files::isRegularFile))
+                    .singleElement()
+                    .satisfies(file -> assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
+                            .contains("limit: 8"));
+        }
+    }
+
+    @Test
+    void aRunnerThatDoesNotReturnHoldsNoChangeBack() {
+        configs.publish("runner.yaml", "shop.limit: 1");
+        ApplicationRunner waiting = arguments -> publish("runner.yaml", "shop.limit: 2", "APPLIED");
+        var brief = new MapPropertySource("brief", Map.of("roster.timeout", "100ms"));
+        try (var context = application()
+                .initializers(starting -> {
+                    starting.getEnvironment().getPropertySources().addFirst(brief);
+                    starting.getBeanFactory().registerSingleton("runner", waiting);
+                })
+                .run("--roster.server=" + roster.address(), "--spring.config.import=roster:runner.yaml")) {
+            assertThat(context.getBean(Shop.class).getLimit()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void theClientLogsTheWarningsOfAPublish(CapturedOutput output) {
+        configs.publish("broken.yaml", "a: [1");
+
+        assertThat(output).containsPattern("broken.yaml was published with a warning: .*line 1");
+    }
+
+    @Test
+    void profilesAreImportedOnRequest() {
+        configs.publish("base.yaml", "a: base\nb: base\nc: base");
+        configs.publish("base-prod.yaml", "b: prod\nc: prod");
+        String profiles = "spring.profiles.active=prod,east";
+        try (var plain = start("roster:base.yaml", profiles);
+                var context = start("roster:base.yaml", profiles, "roster.config.import-profiles=true")) {
+            publish("base-east.yaml", "c: east", "APPLIED");
+
+            assertThat(context.getEnvironment().resolvePlaceholders("${a} ${b} ${c}"))
+                    .isEqualTo("base prod east");
+            assertThat(plain.getEnvironment().getProperty("c")).isEqualTo("base");
+        }
+    }
+
+    @Test
+    void jsonAndXmlAreRead(@TempDir Path folder) throws IOException {
+        configs.publish("a.json", "{\n\t\"j\"\n\t:{\n\t\t\"url\":\"a:\\/b\\\"😀\", \"list\":[1,\t2]}\n}");
+        configs.publish("a.xml", "<x id='7'><!-- no --><name>世界</name><host>a</host><host>b</host></x>");
+        configs.publish(
+                "b.xml",
+                "<!DOCTYPE properties SYSTEM '%s'><properties><entry key='p.q'>r</entry></properties>"
+                        .formatted(folder.resolve("missing.dtd").toUri()));
+        try (var context = start("roster:a.json,roster:a.xml,roster:b.xml")) {
+            assertThat(context.getEnvironment()
+                            .resolvePlaceholders("${j.url} ${j.list[1]} ${x.id} ${x.name} ${x.host[1]} ${p.q}"))
+                    .isEqualTo("a:/b\"😀 2 7 世界 b r");
+
+            URI file = Files.writeString(folder.resolve("private"), "text").toUri();
+            publish("a.xml", "<!DOCTYPE x [<!ENTITY e SYSTEM '" + file + "'>]><x>&e;</x>", "REJECTED");
+        }
+    }
+
+    @Test
+    void aGroupParameterIsRejectedWithTheRightName() {
+        assertThatThrownBy(() -> start("optional:roster:a.yaml?refreshEnabled=true&group=X"))
+                .hasMessageContaining("expected: roster:X/a.yaml");
+    }
+
+    @Test
+    void anOptionalImportFollowsAServerThatIsSetLate() {
+        var late = new MapPropertySource("late", Map.of("roster.server", roster.address()));
+        try (var context = application()
+                .initializers(starting ->
+                        starting.getEnvironment().getPropertySources().addFirst(late))
+                .run("--roster.server=", "--spring.config.import=optional:roster:late.yaml")) {
+            publish("late.yaml", "shop.limit: 3", "APPLIED");
+
+            assertThat(context.getBean(Shop.class).getLimit()).isEqualTo(3);
+        }
+    }
+}
