@@ -16,6 +16,9 @@ import io.roster.server.config.ConfigQuota;
 import io.roster.server.config.ContentStore;
 import io.roster.server.config.GrayRule;
 import io.roster.server.config.HistoryLimits;
+import io.roster.server.config.Ownership;
+import io.roster.server.config.Rollout;
+import io.roster.server.config.Steps;
 import io.roster.server.core.command.DurableCommand.DeclareService;
 import io.roster.server.core.command.DurableCommand.RegisterPersistentInstances;
 import io.roster.server.core.command.DurableCommand.ReplaceOverrides;
@@ -84,6 +87,19 @@ class DurableFuzzTest {
                     CommandMapper.stored(publish("", null), HistoryLimits.DEFAULT),
                     CommandMapper.stored(
                             new ConfigCommand.Batch(List.of(publish("some", SOME), publish("", null))),
+                            HistoryLimits.DEFAULT),
+                    CommandMapper.stored(
+                            new ConfigCommand.Own(CONFIG, new Ownership("files", "ab"), ConfigCommand.Condition.NONE),
+                            HistoryLimits.DEFAULT),
+                    CommandMapper.stored(
+                            new ConfigCommand.StartRollout(
+                                    CONFIG,
+                                    new byte[] {'a'},
+                                    ConfigAttributes.Patch.NONE,
+                                    Steps.of(""),
+                                    Rollout.Progress.NONE.withPause(CHANGE),
+                                    ConfigCommand.Condition.NONE,
+                                    CHANGE),
                             HistoryLimits.DEFAULT))
             .map(command -> command.build().toByteArray())
             .toList();

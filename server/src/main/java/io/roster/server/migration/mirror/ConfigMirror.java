@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Mirrors one configuration with its gray versions. */
 final class ConfigMirror extends Item {
+
+    static final String ROLLOUT_NOT_COPIED = " is not copied: the content of a rollout follows when it is promoted";
     /** The history of a configuration is copied as one entry of the log. */
     private static final int MAX_HISTORY_LENGTH = 1 << 20;
 
@@ -93,7 +95,7 @@ final class ConfigMirror extends Item {
             if (ReleasedRollouts.isRolloutName(gray)) {
                 // A copy would reach clients that no rollout has chosen or watches.
                 if (here != null || there != null) {
-                    differences.add(gray + " is not copied: the content of a rollout follows when it is promoted");
+                    differences.add(gray + ROLLOUT_NOT_COPIED);
                 }
                 settle(view.changes().get(gray));
                 continue;

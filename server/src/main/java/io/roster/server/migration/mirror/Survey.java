@@ -10,6 +10,7 @@ import io.roster.proto.v1.SourceCheck;
 import io.roster.proto.v1.SourceNamespace;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ReleasedRollouts;
 import io.roster.server.core.model.ClusterSettings;
 import io.roster.server.core.model.Copies;
 import io.roster.server.core.model.Instance;
@@ -250,6 +251,10 @@ final class Survey {
         String subject = "configuration " + key;
         try {
             configs.read(key).forEach((gray, there) -> {
+                if (ReleasedRollouts.isRolloutName(gray)) {
+                    add(Kind.KIND_DIFFERENCE, subject, gray + ConfigMirror.ROLLOUT_NOT_COPIED);
+                    return;
+                }
                 String version = subject + (gray.isEmpty() ? "" : ", gray version " + gray);
                 counts.setGrayVersions(counts.getGrayVersions() + (gray.isEmpty() ? 0 : 1));
                 check(version, () -> ConfigMirror.publication(key, gray, there, ConfigCommand.Condition.NONE));
