@@ -17,11 +17,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
@@ -36,7 +33,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass
 @MethodSource("states")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @SuppressWarnings("NullAway.Init") // JUnit calls open first.
 class ReleasedFeaturesTest {
 
@@ -90,10 +86,7 @@ class ReleasedFeaturesTest {
     }
 
     @Test
-    @Order(1)
     void aRolloutGoesOnToItsEnd() throws Exception {
-        // A rollout watches all instances on its listener's host: those of later tests, and this one, which is down.
-        server.client().require("DELETE /nacos/v2/ns/instance?serviceName=db&ip=127.0.0.1&port=5432&ephemeral=false");
         assertThat(rollout("good.yaml")).isEqualTo("STATE_RUNNING");
         try (RosterClient shop = server.connect("public", "a")) {
             shop.configs().subscribe("good.yaml", config -> {});
@@ -107,12 +100,13 @@ class ReleasedFeaturesTest {
     @Test
     void aRolloutCanBeRolledBack() throws Exception {
         try (RosterClient shop = server.connect("public", "a")) {
-            assertThat(content(shop, "bad.yaml")).isEqualTo("pool: 0");
+            shop.configs().subscribe("bad.yaml", config -> {});
+            awaitValue(() -> content(shop, "bad.yaml"), "pool: 0");
 
             call("Config/EndRollout {key:{dataId:'bad.yaml'}}");
 
             assertThat(rollout("bad.yaml")).isEqualTo("STATE_WITHDRAWN");
-            assertThat(content(shop, "bad.yaml")).isEqualTo("pool: 1");
+            awaitValue(() -> content(shop, "bad.yaml"), "pool: 1");
         }
     }
 

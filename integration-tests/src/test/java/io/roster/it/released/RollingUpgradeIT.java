@@ -148,7 +148,7 @@ class RollingUpgradeIT {
 
     private void upgradeCluster(ReleasedState state) throws Exception {
         startPrograms();
-        // The recordings have a source registry since the release that brought drains and rules.
+        // The recordings have a source registry since the release that brought drains, rules and rollouts.
         boolean hasDrains = ReleasedState.with("source.zip").contains(state);
         if (hasDrains) {
             drainAndSetARule();
@@ -166,6 +166,7 @@ class RollingUpgradeIT {
             assertThatItWorks(0, "roster.v1.Drains/Drain {selector:{zone:'y'}}");
             assertThatItWorks(0, "PUT /nacos/v1/ns/service?serviceName=stock&protectThreshold=0.1");
             awaitOnAll("127.0.0.61");
+            rollOutBesideOldServers();
         }
         upgrade(1);
         assertThatEachServerPublishes("two-new");
@@ -195,6 +196,10 @@ class RollingUpgradeIT {
             awaitOnAll("127.0.0.61");
             assertThatItWorks(0, "roster.v1.Drains/Undrain {selector:{zone:'z'}}");
             awaitOnAll("127.0.0.61", "127.0.0.53");
+            // Once it is migrated, the rollout reaches only the listeners that it has chosen.
+            awaitRollout("STATE_RUNNING", "promoted");
+            endRollout(true);
+            awaitRollout("STATE_FINISHED", "migrated");
         }
         assertThatAllHaveTheSameData(ReleasedState.requests("reads.txt"));
         for (int i = 0; i < servers.size(); i++) {
@@ -216,6 +221,48 @@ class RollingUpgradeIT {
         }
         assertThatItWorks(2, "roster.v1.Drains/Drain {selector:{zone:'y'}}");
         assertThatItWorks(2, "roster.v1.Drains/Drain {selector:{zone:'z'}}");
+    }
+
+    /** Old and new servers agree on rollouts. The last one stays running. */
+    private void rollOutBesideOldServers() throws Exception {
+        startRollout(2, "promoted");
+        endRollout(true);
+        awaitRollout("STATE_FINISHED", "promoted");
+        startRollout(0, "aborted");
+        endRollout(false);
+        awaitRollout("STATE_WITHDRAWN", "promoted");
+        assertThat(servers.client(0)
+                        .call(
+                                "roster.v1.Config/Publish {key:{dataId:'pool'},content:'x',gray:'rollout_5:1h',rule:{percent:5}}")
+                        .toString())
+                .contains("that server first");
+        startRollout(0, "migrated");
+    }
+
+    private void startRollout(int server, String content) throws Exception {
+        assertThatItWorks(
+                server,
+                "roster.v1.Config/StartRollout {publish:{key:{dataId:'pool'},content:'" + content
+                        + "'},steps:'100%:1h'}");
+        awaitRollout("STATE_RUNNING", content);
+    }
+
+    private void endRollout(boolean isPromoted) throws Exception {
+        assertThatItWorks(0, "roster.v1.Config/EndRollout {key:{dataId:'pool'},finish:" + isPromoted + '}');
+    }
+
+    private void awaitRollout(String state, String content) {
+        await().atMost(Timeouts.PROCESS).untilAsserted(() -> {
+            for (int i = 0; i < servers.size(); i++) {
+                JsonNode rollout = servers.client(i).require("roster.v1.Config/GetRollout {key:{dataId:'pool'}}");
+                JsonNode config = servers.client(i).require("roster.v1.Config/Get {key:{dataId:'pool'}}");
+                assertThat(List.of(
+                                rollout.path("state").asText(),
+                                config.path("content").asText()))
+                        .as("server %d: %s", i, rollout)
+                        .containsExactly(state, content);
+            }
+        });
     }
 
     private void awaitOnAll(String... addresses) {

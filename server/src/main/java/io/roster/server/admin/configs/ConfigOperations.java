@@ -20,6 +20,7 @@ import io.roster.server.config.GrayVersion;
 import io.roster.server.config.ListenerEndings;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
+import io.roster.server.config.ReleasedRollouts;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.Ack;
@@ -220,7 +221,8 @@ public final class ConfigOperations {
     /** Changes one configuration. The change is recorded in the audit log. */
     public void execute(Caller caller, ConfigKey key, String action, ConfigCommand command, Ack<@Nullable Void> ack) {
         authorize(caller, Role.WRITE, key, action);
-        executeAudited(caller, action, key.toString(), withAttributes(command), Ack.keyed(ack.requestKey(), outcome -> {
+        ConfigCommand plain = ReleasedRollouts.plain(key, withAttributes(command));
+        executeAudited(caller, action, key.toString(), plain, Ack.keyed(ack.requestKey(), outcome -> {
             changes.add(outcome.refusal() == null ? 1 : 0);
             ack.done(outcome);
         }));
@@ -231,21 +233,22 @@ public final class ConfigOperations {
         return Futures.<@Nullable Void>applied(ack -> store.execute(command, ack));
     }
 
-    /** A new gray version has the attributes of its configuration, as far as the command names no others. */
+    /** A new gray version has the attributes of the stable version, own or inherited, unless it names others. */
     private ConfigCommand withAttributes(ConfigCommand command) {
         if (!(command instanceof ConfigCommand.Publish gray) || gray.gray().isEmpty()) {
             return command;
         }
         ConfigEntry entry = all().find(gray.key());
-        ConfigVersion current = entry == null || entry.gray(gray.gray()) != null ? null : entry.current();
-        return current == null
+        return entry != null && entry.gray(gray.gray()) != null
                 ? command
                 : new ConfigCommand.Publish(
                         gray.key(),
                         gray.gray(),
                         gray.rule(),
                         gray.content(),
-                        current.attributes().with(gray.attributes()).asPatch(),
+                        all().stableAttributes(gray.key())
+                                .with(gray.attributes())
+                                .asPatch(),
                         gray.condition(),
                         gray.change());
     }
