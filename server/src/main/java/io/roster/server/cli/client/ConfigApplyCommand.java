@@ -115,8 +115,7 @@ final class ConfigApplyCommand extends ServerCommand {
         try {
             return server.configs().apply(request);
         } catch (StatusRuntimeException failure) {
-            Status.Code code = failure.getStatus().getCode();
-            if (code == Status.Code.UNIMPLEMENTED || code == Status.Code.NOT_FOUND) {
+            if (failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
                 throw new CommandException("the server is too old for config apply; upgrade it, or use config import");
             }
             throw failure;

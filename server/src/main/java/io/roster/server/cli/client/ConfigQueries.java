@@ -169,9 +169,6 @@ final class ConfigQueries {
             }
             if (isPiped) {
                 export.getArchive().writeTo(System.out);
-                if (System.out.checkError()) {
-                    throw new CommandException("cannot write to standard output");
-                }
                 return;
             }
             try (OutputStream zip =

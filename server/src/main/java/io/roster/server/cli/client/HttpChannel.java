@@ -86,7 +86,10 @@ final class HttpChannel extends Channel {
 
     /** Reads the body of an error, which has a code and a message. */
     private static Status refusal(HttpURLConnection http) throws IOException {
-        Status status = Status.UNKNOWN.withDescription("HTTP status " + http.getResponseCode());
+        // An older server has no route for a new call. A missing item has its code in the body.
+        boolean hasNoRoute = http.getResponseCode() == HttpURLConnection.HTTP_NOT_FOUND;
+        Status status = (hasNoRoute ? Status.UNIMPLEMENTED : Status.UNKNOWN)
+                .withDescription("HTTP status " + http.getResponseCode());
         InputStream body = http.getErrorStream();
         if (body == null) {
             return status;

@@ -9,13 +9,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Apply, diff and conditional put, from the command to the Raft log. */
+@Tag("long")
 class ConfigAsCodeTest {
 
     private static ConfigServer server;
@@ -154,6 +157,24 @@ class ConfigAsCodeTest {
             assertThat(apply(0, checkout + "/config/. --json")).contains("\"git.example/shop/deploy:/config\"");
         }
         assertThat(apply(0, "ci/config -g OTHER --prune")).contains("Applied 1 change");
+    }
+
+    @Test
+    void twoAppliesAtOnceNeverLeaveAMixOfBoth() throws IOException {
+        for (String name : List.of("base/a", "base/b", "left/b", "right/a")) {
+            write(name, "0");
+        }
+        write("left/a", "1");
+        write("right/b", "1");
+        for (int round = 0; round < 10; round++) {
+            apply(0, "base --owner shop");
+            String line = "config apply --owner shop " + folder;
+            CompletableFuture<?> left = CompletableFuture.runAsync(() -> server.attempt("admin", line + "/left"));
+            server.attempt("admin", line + "/right");
+            left.join();
+            assertThat(server.run(0, "config get a") + server.run(0, "config get b"))
+                    .isIn("10", "01");
+        }
     }
 
     @Test

@@ -5,6 +5,7 @@ package io.roster.server.cli.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.RosterServer;
+import io.roster.server.cli.CommandProcess.Result;
 import io.roster.server.security.ApiToken;
 import io.roster.server.security.UsersText;
 import io.roster.server.settings.Setting;
@@ -16,7 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A durable server that keeps one version of each configuration, and commands against it. Used by one thread. */
+/** A durable server that keeps one version of each configuration, and commands against it. They may run at once. */
 final class ConfigServer implements AutoCloseable {
 
     private final Path folder;
@@ -64,17 +65,22 @@ final class ConfigServer implements AutoCloseable {
 
     /** Runs a command, checks its exit code, and returns its output followed by its errors. */
     String run(String token, int exitCode, String line) {
+        Result result = attempt(token, line);
+        assertThat(result.exitCode()).as("%s: %s", line, result).isEqualTo(exitCode);
+        return result.out() + result.err();
+    }
+
+    String run(int exitCode, String line) {
+        return run("admin", exitCode, line);
+    }
+
+    Result attempt(String token, String line) {
         List<String> words = arguments(token, line);
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         int actual = ClientCommands.run(
                 String.valueOf(ClientCommands.nameIn(words)), words, new PrintWriter(out), new PrintWriter(err));
-        assertThat(actual).as("%s: %s%s", line, out, err).isEqualTo(exitCode);
-        return out.toString() + err;
-    }
-
-    String run(int exitCode, String line) {
-        return run("admin", exitCode, line);
+        return new Result(actual, out.toString(), err.toString());
     }
 
     /** Returns the revision. */
