@@ -144,10 +144,14 @@ class ImportsTest {
     }
 
     private static String listeners(String name) throws Exception {
+        return call("ListListeners", "{'key': {'dataId': '" + name + "'}}");
+    }
+
+    private static String call(String method, String json) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(
-                        URI.create("http://" + roster.address() + "/roster.v1.Config/ListListeners"))
+                        URI.create("http://" + roster.address() + "/roster.v1.Config/" + method))
                 .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString("{\"key\": {\"dataId\": \"" + name + "\"}}"))
+                .POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')))
                 .build();
         return HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body();
     }
@@ -226,11 +230,39 @@ class ImportsTest {
         configs.publish("start.yaml", "shop.limit: 1O");
         assertThatThrownBy(() -> application().run(arguments)).hasRootCauseInstanceOf(NumberFormatException.class);
 
+        assertCached(cache, "limit: 8");
+    }
+
+    @Test
+    void aRejectedCanaryIsRolledBackAndAnAppliedOneIsNotCached(@TempDir Path cache) throws Exception {
+        String key = "'key': {'dataId': 'canary.yaml'}";
+        String rollout = "{'steps': '100%:10m', 'publish': {" + key + ", 'content': 'shop.limit: ";
+        configs.publish("canary.yaml", "shop.limit: 8");
+        try (var context = application()
+                .run(
+                        "--roster.server=" + roster.address(),
+                        "--spring.config.import=roster:canary.yaml",
+                        "--roster.cache.enabled=true",
+                        "--roster.cache.directory=" + cache)) {
+            assertThat(call("StartRollout", rollout + "1O'}}")).contains("STATE_");
+            await().atMost(PATIENCE)
+                    .untilAsserted(() ->
+                            assertThat(call("GetRollout", "{" + key + "}")).contains("WITHDRAWN", "shop.limit"));
+
+            assertThat(call("StartRollout", rollout + "10'}}")).contains("RUNNING");
+            await().atMost(PATIENCE)
+                    .until(() -> context.getBean(Shop.class).getLimit() == 10
+                            && listeners("canary.yaml").contains("APPLIED"));
+        }
+        assertCached(cache, "limit: 8");
+    }
+
+    private static void assertCached(Path cache, String content) throws IOException {
         try (Stream<Path> files = Files.walk(cache.resolve("imports"))) {
             assertThat(files.filter(Files::isRegularFile))
                     .singleElement()
                     .satisfies(file -> assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
-                            .contains("limit: 8"));
+                            .contains(content));
         }
     }
 
