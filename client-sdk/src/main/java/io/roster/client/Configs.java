@@ -20,7 +20,7 @@ public interface Configs {
 
     /**
      * How long ago a configuration was saved, if the client has last taken it from the {@linkplain
-     * RosterClientBuilder#localCache local cache}; it may be stale then. Empty once a server has sent it. Does not wait.
+     * RosterClientBuilder#localCache local cache}; it may be stale then. Empty once a server has sent it.
      */
     default Optional<Duration> cacheAge(ConfigName name) {
         return Optional.empty();
