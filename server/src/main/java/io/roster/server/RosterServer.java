@@ -3,6 +3,7 @@
 package io.roster.server;
 
 import io.grpc.ServerServiceDefinition;
+import io.roster.server.admin.Admin;
 import io.roster.server.admin.api.Feature;
 import io.roster.server.admin.api.ServerState;
 import io.roster.server.loop.EventLoop;
@@ -85,6 +86,11 @@ public final class RosterServer implements AutoCloseable {
     /** Creates a builder with the default configuration, except that the state is not saved. */
     public static Builder builder() {
         return new Builder();
+    }
+
+    /** For tests of what no call shows. */
+    Admin admin() {
+        return ports.features().context().operator();
     }
 
     /** The main port that was bound: HTTP. */

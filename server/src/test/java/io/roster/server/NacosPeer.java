@@ -5,6 +5,7 @@ package io.roster.server;
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
+import io.grpc.stub.StreamObserver;
 import io.roster.proto.nacos.BiRequestStreamGrpc;
 import io.roster.proto.nacos.Metadata;
 import io.roster.proto.nacos.Payload;
@@ -14,15 +15,20 @@ import io.roster.proto.nacos.RequestGrpc;
 final class NacosPeer {
     private final ManagedChannel channel;
     private final String reportedIp;
+    private final StreamObserver<Payload> stream;
 
     NacosPeer(ManagedChannel channel, String reportedIp) throws InterruptedException {
         this.channel = channel;
         this.reportedIp = reportedIp;
         ReceivedStream<Payload> pushes = new ReceivedStream<>();
-        BiRequestStreamGrpc.newStub(channel)
-                .requestBiStream(pushes)
-                .onNext(payload("ConnectionSetupRequest", "{'abilityTable':{}}"));
+        stream = BiRequestStreamGrpc.newStub(channel).requestBiStream(pushes);
+        stream.onNext(payload("ConnectionSetupRequest", "{'abilityTable':{}}"));
         pushes.next();
+    }
+
+    /** Ends its stream, as the Java client does when it is shut down. */
+    void shutDown() {
+        stream.onCompleted();
     }
 
     String subscribe(String service) {

@@ -25,20 +25,15 @@ import io.roster.proto.xds.AggregatedDiscoveryServiceGrpc;
 import io.roster.proto.xds.DiscoveryRequest;
 import io.roster.proto.xds.DiscoveryResponse;
 import io.roster.proto.xds.Node;
-import io.roster.server.cli.client.ClientCommands;
 import io.roster.server.fixture.Ports;
 import io.roster.server.fixture.TestCertificates;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -249,7 +244,7 @@ class ProxiedClientsTest extends Sites {
                             .getListenersList())
                     .map(each -> List.of(each.getAddress(), each.getReportedIp(), each.getProcess(), each.getGray()))
                     .containsExactlyInAnyOrder(List.of(IN_B, CLIENT, "", "beta"), List.of(IN_B, OTHER, "1-a", ""));
-            assertThat(roster(member, "config", "listeners", "a"))
+            assertThat(member.roster("config", "listeners", "a"))
                     .contains(CLIENT + " via " + IN_B, OTHER + " via " + IN_B);
             assertThat(member.operator()
                             .listClients(ListClientsRequest.newBuilder()
@@ -258,9 +253,9 @@ class ProxiedClientsTest extends Sites {
                             .getClientsList())
                     .map(each -> each.getReportedIp() + " " + each.getProcess())
                     .contains(CLIENT + " ", OTHER + " 1-a", "127.1.0.9 ");
-            assertThat(roster(member, "subscribers", "orders")).contains(CLIENT, OTHER, "127.1.0.9");
-            assertThat(roster(member, "callers", "orders")).contains(CLIENT, OTHER, "127.1.0.9");
-            assertThat(roster(member, "clients")).contains(CLIENT, OTHER, "127.1.0.9");
+            assertThat(member.roster("subscribers", "orders")).contains(CLIENT, OTHER, "127.1.0.9");
+            assertThat(member.roster("callers", "orders")).contains(CLIENT, OTHER, "127.1.0.9");
+            assertThat(member.roster("clients")).contains(CLIENT, OTHER, "127.1.0.9");
             assertThat(PROXY.http(member.port(), "GET /nacos/v1/ns/service/subscribers?serviceName=orders"))
                     .contains(CLIENT, OTHER, "127.1.0.9");
         }
@@ -279,7 +274,7 @@ class ProxiedClientsTest extends Sites {
         Site.eventually(() -> assertThat(addressProblems(site))
                 .map(AddressProblem::getSharedBy)
                 .containsExactly(3));
-        assertThat(roster(site, "addresses"))
+        assertThat(site.roster("addresses"))
                 .hasLineCount(2)
                 .contains("3 instances", IN_B, "proxy")
                 .doesNotContain("=connection");
@@ -315,17 +310,5 @@ class ProxiedClientsTest extends Sites {
                         .addResourceNames("orders")
                         .build());
         return responses.next().getResources(0).getValue().toStringUtf8();
-    }
-
-    /** The output of a command that must succeed. */
-    private static String roster(Site site, String... words) {
-        List<String> arguments = new ArrayList<>(List.of(words));
-        arguments.add("--server=127.0.0.1:" + site.port());
-        StringWriter printed = new StringWriter();
-        PrintWriter out = new PrintWriter(printed);
-        int exitCode =
-                ClientCommands.run(Objects.requireNonNull(ClientCommands.nameIn(arguments)), arguments, out, out);
-        assertThat(exitCode).as("%s", printed).isZero();
-        return printed.toString();
     }
 }

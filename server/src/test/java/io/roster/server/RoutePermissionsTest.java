@@ -220,6 +220,7 @@ class RoutePermissionsTest {
     @Test
     void readersMayOnlyReadAndWritersMayNotOperate() {
         List<String> reads = List.of(
+                "roster.v1.Config/Acknowledge",
                 "roster.v1.Config/Get",
                 "roster.v1.Config/History",
                 "roster.v1.Config/Watch",

@@ -40,16 +40,22 @@ import io.roster.proto.v1.SetServiceRequest;
 import io.roster.proto.v1.SourceCheck;
 import io.roster.proto.v1.StartMoveRequest;
 import io.roster.proto.v1.WatchRequest;
+import io.roster.server.admin.Admin;
+import io.roster.server.cli.client.ClientCommands;
 import io.roster.server.fixture.BearerToken;
 import io.roster.server.loop.Threads;
 import io.roster.server.security.ApiToken;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -132,6 +138,22 @@ final class Site implements AutoCloseable {
     Site as(ApiToken token) {
         channel = BearerToken.of(token, connection);
         return this;
+    }
+
+    /** Runs a command that must succeed, and returns its output. */
+    String roster(String... words) {
+        List<String> arguments = new ArrayList<>(List.of(words));
+        arguments.add("--server=127.0.0.1:" + port());
+        StringWriter printed = new StringWriter();
+        PrintWriter out = new PrintWriter(printed);
+        int exitCode =
+                ClientCommands.run(Objects.requireNonNull(ClientCommands.nameIn(arguments)), arguments, out, out);
+        assertThat(exitCode).as("%s", printed).isZero();
+        return printed.toString();
+    }
+
+    Admin admin() {
+        return server.admin();
     }
 
     int port() {

@@ -1,0 +1,54 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.roster.proto.v1.ConfigGrpc;
+import io.roster.proto.v1.ConfigListener;
+import io.roster.proto.v1.ConfigListener.State;
+import io.roster.proto.v1.ListConfigListenersRequest;
+import io.roster.server.settings.Setting;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Clients report what they have applied, and operators see it. */
+class AcknowledgementsTest extends Sites {
+
+    private static ConfigListener listener(ConfigGrpc.ConfigBlockingStub operator) {
+        return operator.listListeners(ListConfigListenersRequest.newBuilder()
+                        .setKey(Site.config("a"))
+                        .build())
+                .getListeners(0);
+    }
+
+    @Test
+    void aReportCountsForItsRevisionAndOnlyFromTheUserOfTheWatch() throws Exception {
+        SecuredServer server = opened(new SecuredServer(folder, Map.of(Setting.DURABLE, true)));
+        var operator = ConfigGrpc.newBlockingStub(server.as(server.operator));
+        var reader = ConfigGrpc.newBlockingStub(server.as(server.reader));
+        operator.publish(Site.publication("a", "10").build());
+        ReportingWatch watch = new ReportingWatch(server.as(server.reader), "a", 1, 0);
+        long good = watch.await("10");
+        assertThat(listener(operator).getState()).isEqualTo(State.STATE_DELIVERED);
+        reader.acknowledge(watch.report(good, ""));
+        assertThat(listener(operator).getState()).isEqualTo(State.STATE_APPLIED);
+
+        operator.publish(Site.publication("a", "1O").build());
+        long bad = watch.await("1O");
+        assertThatThrownBy(() -> operator.acknowledge(watch.report(bad, ""))).hasMessageStartingWith("NOT_FOUND");
+        assertThatThrownBy(() -> reader.acknowledge(watch.report(bad, "").toBuilder()
+                        .setKey(Site.config("b"))
+                        .build()))
+                .hasMessageStartingWith("NOT_FOUND");
+        assertThat(listener(operator).getState()).isEqualTo(State.STATE_DELIVERED);
+
+        reader.acknowledge(watch.report(bad, "no number:\n" + "x".repeat(10_000)));
+        ConfigListener shown = listener(operator);
+        assertThat(shown.getState()).isEqualTo(State.STATE_REJECTED);
+        assertThat(shown.getCurrent()).isFalse();
+        assertThat(shown.getError()).startsWith("no number: x").hasSize(300);
+        assertThat(shown.getUser()).contains("reader");
+    }
+}
