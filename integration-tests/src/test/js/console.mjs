@@ -284,8 +284,16 @@ const scenarios = {
     await open('config/public/DEFAULT_GROUP/orders.yaml');
     await page.getByRole('textbox', { name: 'Content' }).fill('limit: 6');
     await page.getByText('Publish as a canary rollout').click();
+    await page.getByLabel('Excluded clients').fill('user:batch');
     await click('Start the rollout');
-    await see('no program has it yet');
+    await see('no client that it may reach is listening');
+    await click('Pause');
+    await page.getByRole('button', { name: 'Resume' }).waitFor();
+    await open('configs');
+    await page.getByRole('region', { name: 'Running rollouts' }).getByRole('link', { name: 'orders.yaml' }).click();
+    await click('Resume');
+    await page.getByRole('button', { name: 'Pause' }).waitFor();
+    await page.getByRole('cell', { name: 'batch' }).waitFor();
     await checkAccessibility('a rollout');
     await shot('rollout');
     await confirm('Publish for all', 'Publish for all');

@@ -5,7 +5,7 @@
 import { html, useEffect, useState } from './preact.js';
 import { call, incomplete, useCall } from './api.js';
 import { Action, address, Dialog, Failure, Form, NamespaceField, Pages, Table, useFilter } from './parts.js';
-import { isRollout, Rollout, StartRollout } from './rollout.js';
+import { Rollout, RunningRollouts, StartRollout } from './rollout.js';
 import { clock, count, fromServer, number, t } from './text.js';
 
 const PAGE = 100;
@@ -113,6 +113,7 @@ export function Configs() {
       <div class="row"><button type="button" class="main" onClick=${() => setDialog({ Content: NewConfig })}>${t('New configuration')}</button>
         <button type="button" onClick=${() => setDialog({ Content: Import })}>${t('Import')}</button>
         <${Action} run=${download}>${t('Export')}<//></div></div>
+    <${RunningRollouts} namespace=${selection.namespace} pathOf=${pathOf} />
     <section class="card">
       <div class="row">
         <label>${t('Name prefix')}<input type="search" value=${selection.dataIdPrefix} onInput=${filter.set('name')} /></label>
@@ -203,6 +204,10 @@ function Editor({ id, current }) {
     const { check: result } = await call('Config/Publish', { ...request, checkOnly: true });
     setNote(html`${result.checkedAs && html`<p class="good" role="status">${t('The syntax is valid {0}.', result.checkedAs)}</p>`}<${Checked} check=${result} />`);
   };
+  const onRolloutStarted = async (started) => {
+    await discard();
+    setNote(html`<${Checked} check=${started.check} />`);
+  };
   const publish = (force) => async () => {
     setNote(null);
     setError(null);
@@ -229,7 +234,7 @@ function Editor({ id, current }) {
       <button type="button" class="main" disabled=${isBehind} onClick=${publish(false)}>${t('Publish')}</button>
       ${error?.message.includes('force') && html`<button type="button" onClick=${publish(true)}>${t('Publish anyway')}</button>`}
     </div><${Failure} error=${error} />${note}
-    <${StartRollout} publish=${{ ...request, message }} onStarted=${discard} />
+    <${StartRollout} publish=${{ ...request, message, expectedRevision: base.revision }} onStarted=${onRolloutStarted} />
     <${Gray} published=${request} /></section>`;
 }
 
@@ -342,6 +347,7 @@ function Listeners({ id }) {
 export function Config({ path }) {
   const id = { namespace: path[0], group: path[1], dataId: path[2] };
   const { data, error } = useCall('Config/History', { key: id }, 'tick');
+  const { data: rollout, reload } = useCall('Config/GetRollout', { key: id }, 'tick');
   const newest = (data?.versions ?? []).find((each) => !each.gray);
   const current = newest?.removed ? undefined : newest;
   const remove = async () => {
@@ -353,8 +359,8 @@ export function Config({ path }) {
         question=${t('Listeners are notified of the deletion. The history is kept for a while.')}>${t('Delete')}<//>`}</div>
     <${Failure} error=${error} />
     ${data && html`<${Editor} id=${id} current=${current} />
-      ${data.versions?.some(isRollout) && html`<${Rollout} id=${id} />`}
-      <${Grays} id=${id} grays=${(data.grays ?? []).filter((each) => !isRollout(each))} current=${current} />
+      ${rollout && html`<${Rollout} id=${id} data=${rollout} reload=${reload} />`}
+      <${Grays} id=${id} grays=${(data.grays ?? []).filter((each) => each.revision !== rollout?.revision)} current=${current} />
       <${Listeners} id=${id} />
       <${History} id=${id} versions=${data.versions ?? []} current=${current} />`}`;
 }

@@ -113,14 +113,11 @@ class PrintedOutputTest extends Sites {
 
     @Test
     void canaryRollouts() throws IOException {
-        follow("config-management.md", site -> {
+        follow("rollouts.md", site -> {
             site.publish("orders.yaml", "pool: 10\n");
-            // Of these addresses, only the first is within 5 % for this configuration.
-            for (int host : List.of(8, 11, 12)) {
-                orders(site, host, "a").watches("orders.yaml", BAD);
+            for (int host : List.of(11, 12, 13)) {
+                new ProxiedProgram("orders.yaml", "orders", "127.0.0." + host, BAD).connect(site);
             }
-            Site.eventually(() -> assertThat(String.join("\n", run(PROMPT + "roster config listeners orders.yaml")))
-                    .contains("127.0.0.8", "127.0.0.11", "127.0.0.12"));
             Files.writeString(folder.resolve("good.yaml"), "pool: 20\n");
             Files.writeString(folder.resolve("bad.yaml"), BAD);
             runs("roster rollout start orders.yaml good.yaml");

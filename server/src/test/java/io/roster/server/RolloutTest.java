@@ -7,15 +7,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.proto.v1.ConfigKey;
+import io.roster.proto.v1.DeleteConfigRequest;
 import io.roster.proto.v1.DrainAllRequest;
 import io.roster.proto.v1.EndRolloutRequest;
 import io.roster.proto.v1.GetRolloutRequest;
+import io.roster.proto.v1.GrayRule;
 import io.roster.proto.v1.Instance;
 import io.roster.proto.v1.InstanceSelector;
+import io.roster.proto.v1.ListMembersRequest;
+import io.roster.proto.v1.ListRolloutsRequest;
+import io.roster.proto.v1.PauseRolloutRequest;
+import io.roster.proto.v1.ResumeRolloutRequest;
 import io.roster.proto.v1.Rollout;
+import io.roster.proto.v1.RolloutExclusion;
+import io.roster.proto.v1.RolloutFailure;
 import io.roster.proto.v1.StartRolloutRequest;
 import io.roster.proto.v1.UndrainRequest;
 import io.roster.server.fixture.Ports;
+import io.roster.server.security.ApiToken;
+import io.roster.server.security.UsersText;
+import io.roster.server.settings.Setting;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -68,10 +80,11 @@ class RolloutTest extends Sites {
         Site site = site("one");
         List<Program> programs = programs(site, 20);
 
-        start(site, DEADLY, "5%:1h");
+        start(site, DEADLY, "5%:5s,100%:1h");
 
-        assertThat(awaitEnd(site, Rollout.State.STATE_WITHDRAWN)).contains("programs failed at", "of orders has ended");
-        assertThat(countWith(programs, DEADLY)).isBetween(1L, 3L);
+        assertThat(awaitEnd(site, Rollout.State.STATE_WITHDRAWN)).contains("orders");
+        assertThat(status(site).getOutcome()).isEqualTo(Rollout.Outcome.OUTCOME_ROLLED_BACK);
+        assertThat(countWith(programs, DEADLY)).isOne();
         assertThat(site.history("a").getGraysList()).isEmpty();
         assertThat(site.content("a")).isEqualTo("old");
 
@@ -100,7 +113,7 @@ class RolloutTest extends Sites {
         program.registers(
                 "orders", Instance.newBuilder().setIp(program.host).setPort(80).setHealthy(false));
 
-        assertThat(awaitEnd(site, Rollout.State.STATE_WITHDRAWN)).contains("127.0.1.1:80 of orders is unhealthy");
+        assertThat(awaitEnd(site, Rollout.State.STATE_WITHDRAWN)).contains("unhealthy instance 127.0.1.1:80 of orders");
         program.awaitContent("old");
     }
 
@@ -108,7 +121,7 @@ class RolloutTest extends Sites {
     void itWaitsForAProgramAndGoesOnAfterARestart() throws Exception {
         Site first = site("one");
         start(first, "new", "5%:100ms");
-        eventually(() -> assertThat(status(first).getReason()).isEqualTo("no program has it yet"));
+        eventually(() -> assertThat(status(first).getReason()).isEqualTo("no client that it may reach is listening"));
         assertThatThrownBy(() -> start(first, "other", "")).hasMessageContaining("is running");
         first.close();
 
@@ -141,17 +154,151 @@ class RolloutTest extends Sites {
     }
 
     @Test
-    void aClusterTakesEachStepOnceAndWithoutTheServerThatBegan() {
-        List<Site> cluster = cluster(List.of(Ports.free(), Ports.free(), Ports.free()), Map.of());
-        eventually(() -> cluster.get(0).publish("first", "the log has a leader"));
-        List<Program> programs = programs(cluster.get(1), 10);
-        eventually(() -> assertThat(cluster.get(2).content("a")).isEqualTo("old"));
+    void aRestartKeepsTheChosenClientsAndThePause() throws Exception {
+        Site first = site("one");
+        first.publish("a", "old");
+        List<ProxiedProgram> watches = watches(first, 20);
+        start(first, "new", "10%:1h,100%:1h");
+        eventually(() -> assertThat(status(first).getApplied()).isEqualTo(2));
+        Rollout before = first.configs()
+                .pauseRollout(PauseRolloutRequest.newBuilder().setKey(KEY).build());
+        first.close();
 
-        start(cluster.get(0), "new", "5%:2s,50%:500ms");
-        cluster.get(0).close();
+        Site second = site("one");
+        assertThat(status(second).getPaused()).isTrue();
+        second.configs()
+                .resumeRollout(ResumeRolloutRequest.newBuilder().setKey(KEY).build());
+        // At first the server sees only clients that were not chosen.
+        watches.stream().filter(each -> !each.hasReceived("new")).forEach(each -> each.connect(second));
+        eventually(() -> assertThat(status(second).getPrograms()).isEqualTo(18));
+        watches.stream().filter(each -> each.hasReceived("new")).forEach(each -> each.connect(second));
 
-        programs.forEach(each -> each.awaitContent("new"));
-        awaitEnd(cluster.get(2), Rollout.State.STATE_FINISHED);
-        assertThat(cluster.get(2).history("a").getVersionsList()).hasSize(5);
+        eventually(() -> assertThat(status(second).getHealthyMs()).isPositive());
+        assertThat(status(second).getChosenList()).isEqualTo(before.getChosenList());
+        assertThat(status(second).getFailuresList()).isEmpty();
+        assertThat(watches).filteredOn(each -> each.hasReceived("new")).hasSize(2);
+    }
+
+    @Test
+    void itOutlastsItsLeaderWithTheSameClients() {
+        List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
+        List<Site> cluster = cluster(ports, Map.of());
+        eventually(() -> cluster.get(0).publish("a", "old"));
+        cluster.forEach(each -> each.awaitContent("a", "old"));
+        String address = cluster.get(0)
+                .operator()
+                .listMembers(ListMembersRequest.getDefaultInstance())
+                .getDurableLog()
+                .getLeader();
+        int leader = ports.indexOf(Integer.valueOf(address.substring(address.indexOf(':') + 1)));
+        Site other = cluster.get((leader + 1) % 3);
+        List<ProxiedProgram> watches = watches(other, 10);
+        start(cluster.get(leader), "new", "20%:5s,100%:100ms");
+        eventually(() -> assertThat(status(other).getApplied()).isEqualTo(2));
+        Rollout before = other.configs()
+                .pauseRollout(PauseRolloutRequest.newBuilder().setKey(KEY).build());
+
+        cluster.get(leader).close();
+        eventually(() -> other.publish("b", "there is a new leader"));
+        assertThat(status(other).getChosenList()).isEqualTo(before.getChosenList());
+        assertThat(watches).filteredOn(each -> each.hasReceived("new")).hasSize(2);
+        other.configs()
+                .resumeRollout(ResumeRolloutRequest.newBuilder().setKey(KEY).build());
+
+        awaitEnd(other, Rollout.State.STATE_FINISHED);
+        watches.forEach(each -> each.awaitContent("new"));
+        assertThat(other.contents("a")).containsSubsequence("old", "new").containsOnlyOnce("new");
+    }
+
+    @Test
+    void aRejectionNamesItsClientOnlyToOperatorsOfItsNamespaceAndItsUserCanBeExcluded() throws Exception {
+        ApiToken admin = ApiToken.random();
+        ApiToken parent = ApiToken.random();
+        ApiToken child = ApiToken.random();
+        Path users = new UsersText()
+                .token(admin, "admin", "operate *")
+                .token(parent, "parent", "operate public")
+                .token(child, "payroll", "operate hidden")
+                .in(folder.resolve("users.json"));
+        Site site = site("one", Map.of(Setting.USERS, users)).as(admin);
+        site.inherit("hidden", "public");
+        site.publish("a", "old");
+        ProxiedProgram willing = watches(site, 1).get(0);
+        new ProxiedProgram("hidden/a", "salaries", "127.0.9.9", "new").connect(site.as(child));
+
+        start(site.as(admin), "new", "100%:1h");
+
+        assertThat(awaitEnd(site, Rollout.State.STATE_WITHDRAWN))
+                .contains("salaries", "127.0.9.9", "payroll", "pool is too small");
+        RolloutFailure failure = status(site).getFailures(0);
+        assertThat(failure.getKind()).isEqualTo(RolloutFailure.Kind.KIND_REJECTED);
+        willing.awaitContent("old");
+        assertThat(list(site.as(child))).isEmpty();
+        assertThat(list(site.as(parent))).hasSize(1);
+        assertThat(List.of(status(site), list(site), site.history("a")).toString())
+                .doesNotContain("hidden", "salaries", "127.0.9.9", "payroll", "too small");
+
+        site.as(admin)
+                .configs()
+                .startRollout(StartRolloutRequest.newBuilder()
+                        .setPublish(Site.publication("a", "new"))
+                        .setSteps("100%:100ms")
+                        .addExclusions(RolloutExclusion.newBuilder()
+                                .setUser(failure.getClient().getUser()))
+                        .build());
+        awaitEnd(site, Rollout.State.STATE_FINISHED);
+    }
+
+    @Test
+    void aChildRollsOutWhatItInheritsWithoutItsParent() throws Exception {
+        Site site = site("one");
+        site.inherit("pr", "public");
+        site.publish("a", "old");
+        ProxiedProgram ofParent = watches(site, 1).get(0);
+        ProxiedProgram ofChild = new ProxiedProgram("pr/a", "orders", "127.0.2.1", DEADLY).connect(site);
+
+        site.configs()
+                .startRollout(StartRolloutRequest.newBuilder()
+                        .setPublish(Site.publication("pr/a", "new"))
+                        .setSteps("100%:100ms")
+                        .build());
+
+        ofChild.awaitContent("new");
+        site.awaitContent("pr/a", "new");
+        assertThat(ofParent.hasReceived("new")).isFalse();
+    }
+
+    @Test
+    void noGrayNameOrMessageStartsOrEndsOne() throws Exception {
+        Site site = site("one");
+        site.configs()
+                .publish(Site.publication("b", "new")
+                        .setGray("rollout_5:1h")
+                        .setRule(GrayRule.newBuilder().setPercent(5))
+                        .build());
+        assertThat(list(site)).isEmpty();
+
+        start(site, "new", "5%:1h");
+        assertThatThrownBy(() -> site.configs()
+                        .delete(DeleteConfigRequest.newBuilder()
+                                .setKey(KEY)
+                                .setGray("rollout_5:1h")
+                                .setMessage("finished")
+                                .build()))
+                .hasMessageContaining("FAILED_PRECONDITION");
+        assertThat(status(site).getState()).isEqualTo(Rollout.State.STATE_RUNNING);
+    }
+
+    private static List<ProxiedProgram> watches(Site site, int count) {
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(host -> new ProxiedProgram("a", "orders", "127.0.1." + host, DEADLY).connect(site))
+                .toList();
+    }
+
+    private static List<Rollout> list(Site site) {
+        return site.configs()
+                .listRollouts(
+                        ListRolloutsRequest.newBuilder().setIncludeEnded(true).build())
+                .getRolloutsList();
     }
 }

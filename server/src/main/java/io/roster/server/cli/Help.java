@@ -28,7 +28,7 @@ final class Help {
           unused, addresses, versions     unused services; wrong addresses; clients with known bugs
         Configuration management
           config get|put|edit|list|listeners|history|diff|rollback|delete|import|export
-          rollout start|status|stop|finish     canary rollout with automatic rollback
+          rollout start|status|list|pause|resume|exclude|promote|abort     canary rollouts
         Administration
           status, members, clients        server status; cluster members; connected clients
           namespace list|create|delete,  user list|set|delete,  token list|create|delete

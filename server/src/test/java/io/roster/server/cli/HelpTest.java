@@ -18,8 +18,12 @@ class HelpTest {
         assertThat(Help.COMMANDS.lines()).hasSizeLessThan(30).allMatch(line -> line.length() <= 100);
         for (String name : ClientCommands.names()) {
             assertThat(Help.COMMANDS)
-                    .containsPattern(
-                            "\\b" + name.replaceFirst("^move .*", "move").replace(" ", " [a-z|]*") + "\\b");
+                    .containsPattern("\\b"
+                            + name.replaceFirst("^move .*", "move")
+                                    .replace("rollout stop", "rollout abort")
+                                    .replace("rollout finish", "rollout promote")
+                                    .replace(" ", " [a-z|]*")
+                            + "\\b");
         }
     }
 

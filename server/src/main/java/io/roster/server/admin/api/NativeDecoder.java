@@ -5,6 +5,8 @@ package io.roster.server.admin.api;
 import com.google.common.hash.Hashing;
 import io.roster.proto.v1.AckLevel;
 import io.roster.proto.v1.ServiceRef;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ConfigRules;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
@@ -66,6 +68,16 @@ public final class NativeDecoder {
         limits.checkHeartbeats(decoded);
         limits.checkRules(decoded);
         return isPersistent(instance.hasEphemeral(), instance.getEphemeral()) ? decoded.asPersistent() : decoded;
+    }
+
+    /** Checks and decodes the key of a configuration. */
+    public ConfigKey configKey(io.roster.proto.v1.ConfigKey key) {
+        return within(
+                "key",
+                () -> ConfigRules.key(
+                        limits.namespace(key.getNamespace()),
+                        key.getGroup().isEmpty() ? ServiceName.DEFAULT_GROUP : key.getGroup(),
+                        key.getDataId()));
     }
 
     /** Whether an optional field {@code ephemeral} means persistent instances; its default is true. */

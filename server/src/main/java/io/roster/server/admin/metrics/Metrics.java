@@ -10,6 +10,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.roster.server.admin.Admin;
 import io.roster.server.admin.configs.ConfigStats;
+import io.roster.server.admin.rollout.RolloutStatus;
 import io.roster.server.admin.server.Counters;
 import io.roster.server.client.PauseDetector;
 import io.roster.server.cluster.member.MemberView;
@@ -73,6 +74,7 @@ public final class Metrics {
         changes(all, operator.context().registry().stats());
         server(all);
         configs(all);
+        rollouts(all);
         traffic(all);
         return page(accept, all.and(jvm.scrape()));
     }
@@ -208,6 +210,21 @@ public final class Metrics {
                 .add(stats.changes());
         all.counter("roster_config_reads", "Contents of configurations that this server has read")
                 .add(stats.reads());
+    }
+
+    private void rollouts(Series all) {
+        List<RolloutStatus> running = operator.rollouts().running();
+        long paused = running.stream()
+                .filter(each -> each.rollout().progress().pause() != null)
+                .count();
+        long waiting = running.stream()
+                .filter(each -> each.rollout().progress().pause() == null
+                        && !each.reason().isEmpty())
+                .count();
+        all.gauge("roster_rollouts", "Canary rollouts of the cluster that have not ended")
+                .add(running.size() - paused - waiting, "state", "running")
+                .add(waiting, "state", "waiting")
+                .add(paused, "state", "paused");
     }
 
     private void traffic(Series all) {

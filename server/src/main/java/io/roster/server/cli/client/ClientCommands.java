@@ -74,8 +74,14 @@ public final class ClientCommands {
         ALL.put("config export", ConfigQueries.Export.class);
         ALL.put("rollout start", RolloutCommands.Start.class);
         ALL.put("rollout status", RolloutCommands.Status.class);
-        ALL.put("rollout stop", RolloutCommands.Stop.class);
-        ALL.put("rollout finish", RolloutCommands.Finish.class);
+        ALL.put("rollout list", RolloutCommands.ListAll.class);
+        ALL.put("rollout pause", RolloutCommands.Pause.class);
+        ALL.put("rollout resume", RolloutCommands.Resume.class);
+        ALL.put("rollout exclude", RolloutCommands.Exclude.class);
+        ALL.put("rollout promote", RolloutCommands.Promote.class);
+        ALL.put("rollout finish", RolloutCommands.Promote.class);
+        ALL.put("rollout abort", RolloutCommands.Abort.class);
+        ALL.put("rollout stop", RolloutCommands.Abort.class);
         ALL.put("status", StatusCommand.class);
         ALL.put("members", MembersCommand.class);
         ALL.put("clients", ClientsCommand.class);

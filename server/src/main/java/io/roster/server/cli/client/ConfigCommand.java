@@ -88,13 +88,6 @@ abstract class ConfigCommand extends ServerCommand {
         return type == null || derivesTypes(server) ? request : request.setType(type);
     }
 
-    /** A request for this configuration. A new one has the type that its name ends with. */
-    final PublishConfigRequest.Builder publication(long revision) {
-        PublishConfigRequest.Builder request = PublishConfigRequest.newBuilder().setKey(key());
-        String type = revision == 0 ? ConfigRules.typeOf(name) : null;
-        return type == null ? request : request.setType(type);
-    }
-
     /** An older server would store a new configuration as unchecked text. */
     private boolean derivesTypes(Connection server) {
         return server.configs()

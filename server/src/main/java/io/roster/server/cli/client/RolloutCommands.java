@@ -2,15 +2,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.client;
 
+import io.roster.proto.v1.ConfigKey;
 import io.roster.proto.v1.EndRolloutRequest;
+import io.roster.proto.v1.ExcludeFromRolloutRequest;
 import io.roster.proto.v1.GetRolloutRequest;
+import io.roster.proto.v1.ListRolloutsRequest;
+import io.roster.proto.v1.ListRolloutsResponse;
+import io.roster.proto.v1.PauseRolloutRequest;
+import io.roster.proto.v1.PublishConfigRequest;
+import io.roster.proto.v1.ResumeRolloutRequest;
 import io.roster.proto.v1.Rollout;
+import io.roster.proto.v1.RolloutExclusion;
 import io.roster.proto.v1.StartRolloutRequest;
-import io.roster.server.loop.Threads;
+import io.roster.server.config.Steps;
+import io.roster.server.outcome.RegistryException;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -18,10 +28,17 @@ import picocli.CommandLine.Parameters;
 /** The commands {@code rollout ...}. */
 final class RolloutCommands {
 
-    private static final long POLL_MS = 300;
-    private static final long SILENT_MS = 30 * POLL_MS;
+    private static final String USER_PREFIX = "user:";
 
     private RolloutCommands() {}
+
+    private static RolloutExclusion exclusion(String typed) {
+        return typed.startsWith(USER_PREFIX)
+                ? RolloutExclusion.newBuilder()
+                        .setUser(typed.substring(USER_PREFIX.length()))
+                        .build()
+                : RolloutExclusion.newBuilder().setClient(typed).build();
+    }
 
     /** A command that prints a rollout. */
     private abstract static class Printing extends ConfigCommand {
@@ -32,39 +49,21 @@ final class RolloutCommands {
         }
 
         final void print(Rollout rollout, PrintWriter out) {
-            print(
-                    rollout,
-                    switch (rollout.getState()) {
-                        case STATE_FINISHED -> "Published for all; " + rollout.getReason() + '.';
-                        case STATE_WITHDRAWN -> "Withdrawn: " + rollout.getReason() + '.';
-                        default ->
-                            rollout.getPercent() + " %: " + rollout.getReached() + " of " + rollout.getPrograms()
-                                    + " programs have it, healthy for " + Table.duration(rollout.getHealthyMs())
-                                    + " of " + Table.duration(rollout.getStepMs())
-                                    + (rollout.getReason().isEmpty() ? "" : "; " + rollout.getReason());
-                    },
-                    out);
+            print(rollout, RolloutText.summary(rollout), out);
             out.flush();
         }
 
-        /** Prints each step when a program has it, and the end. */
         final void follow(Connection server, Rollout first, PrintWriter out) throws IOException {
-            Rollout rollout = first;
-            Set<Integer> shown = new HashSet<>();
-            for (int polls = 0; rollout.getState() == Rollout.State.STATE_RUNNING; polls++) {
-                // A rollout that no program gets must not look as if the command hung.
-                if ((rollout.getReached() > 0 && shown.add(rollout.getPercent()))
-                        || (shown.isEmpty() && polls * POLL_MS == SILENT_MS)) {
-                    print(rollout, out);
-                }
-                Threads.sleep(POLL_MS, "following the rollout");
-                rollout = status(server);
+            try (RolloutFollower follower = new RolloutFollower(this, server, key())) {
+                end(follower.follow(first, rollout -> print(rollout, out)), out);
             }
-            end(rollout, out);
         }
 
         final void end(Rollout rollout, PrintWriter out) {
             print(rollout, out);
+            if (!isJson()) {
+                RolloutText.printClients(rollout, out);
+            }
             if (rollout.getState() == Rollout.State.STATE_WITHDRAWN) {
                 throw CommandException.found("the programs have the content of before");
             }
@@ -101,19 +100,66 @@ final class RolloutCommands {
                 description = "Return immediately. The rollout continues, as it does if the command is interrupted.")
         private boolean isDetached;
 
+        @Option(names = "--force", description = ConfigChanges.FORCE)
+        private boolean isForced;
+
+        @Option(
+                names = "--if-revision",
+                paramLabel = "REVISION",
+                description = "Start only if this is the current revision; 0 if the configuration must not exist.")
+        private @Nullable Long expectedRevision;
+
+        @Option(
+                names = "--exclude",
+                paramLabel = "CLIENT",
+                description = "A client to leave out, as in rollout exclude. Repeatable.")
+        private List<String> excluded = new ArrayList<>();
+
         @Override
         void run(Connection server, PrintWriter out) throws IOException {
-            Rollout started = server.configs()
-                    .startRollout(StartRolloutRequest.newBuilder()
-                            .setPublish(publication(revision(server))
-                                    .setContent(readText(file))
-                                    .setMessage(message))
-                            .setSteps(steps)
-                            .build());
+            Rollout started = server.configs().startRollout(request(server));
+            if (started.hasCheck()) {
+                warn(started.getCheck());
+            } else if (!isForced) {
+                invocation.warn(OLDER_CHECK);
+            }
+            if (started.getRevision() == 0) {
+                invocation.warn(
+                        "a server of an older version runs this rollout: it may exceed its shares and miss failures");
+            }
             if (isDetached) {
                 print(started, "Started at " + started.getPercent() + " %.", out);
             } else {
                 follow(server, started, out);
+            }
+        }
+
+        private StartRolloutRequest request(Connection server) throws IOException {
+            if (expectedRevision != null && expectedRevision < 0) {
+                throw invocation.wrong("--if-revision: " + expectedRevision + " (expected: 0 or more)");
+            }
+            PublishConfigRequest.Builder publish =
+                    publication(server, isForced).setContent(readText(file)).setMessage(message);
+            if (expectedRevision != null) {
+                publish.setExpectedRevision(expectedRevision);
+            } else if (!excluded.isEmpty()) {
+                // An older server would ignore the exclusions, but it rejects this field.
+                publish.setExpectedRevision(revision(server));
+            }
+            return StartRolloutRequest.newBuilder()
+                    .setPublish(publish)
+                    .setSteps(canonicalSteps())
+                    .addAllExclusions(
+                            excluded.stream().map(RolloutCommands::exclusion).toList())
+                    .build();
+        }
+
+        /** Older servers read only this form. The server reports malformed steps. */
+        private String canonicalSteps() {
+            try {
+                return steps.isEmpty() ? steps : Steps.of(steps).text();
+            } catch (RegistryException malformed) {
+                return steps;
             }
         }
     }
@@ -137,7 +183,7 @@ final class RolloutCommands {
     }
 
     @Command(description = "Rolls back the current canary rollout: all applications get the previous content.")
-    static final class Stop extends Printing {
+    static final class Abort extends Printing {
 
         @Override
         void run(Connection server, PrintWriter out) {
@@ -150,7 +196,7 @@ final class RolloutCommands {
     }
 
     @Command(description = "Promotes the current canary rollout to all applications immediately.")
-    static final class Finish extends Printing {
+    static final class Promote extends Printing {
 
         @Override
         void run(Connection server, PrintWriter out) {
@@ -161,6 +207,92 @@ final class RolloutCommands {
                                     .setFinish(true)
                                     .build()),
                     out);
+        }
+    }
+
+    @Command(description = "Keeps the current canary rollout at its step. Failures still roll it back.")
+    static final class Pause extends Printing {
+
+        @Override
+        void run(Connection server, PrintWriter out) {
+            print(
+                    server.configs()
+                            .pauseRollout(PauseRolloutRequest.newBuilder()
+                                    .setKey(key())
+                                    .build()),
+                    out);
+        }
+    }
+
+    @Command(description = "Continues a paused canary rollout.")
+    static final class Resume extends Printing {
+
+        @Override
+        void run(Connection server, PrintWriter out) {
+            print(
+                    server.configs()
+                            .resumeRollout(ResumeRolloutRequest.newBuilder()
+                                    .setKey(key())
+                                    .build()),
+                    out);
+        }
+    }
+
+    @Command(
+            description = "Takes clients out of the current canary rollout. They get the previous content until it "
+                    + "is promoted.")
+    static final class Exclude extends Printing {
+
+        @Parameters(
+                index = "1",
+                paramLabel = "CLIENT",
+                description = "A client ID from rollout status, or user:NAME for all clients of a user.")
+        private String client = "";
+
+        @Override
+        void run(Connection server, PrintWriter out) {
+            ExcludeFromRolloutRequest request = ExcludeFromRolloutRequest.newBuilder()
+                    .setKey(key())
+                    .setExclusion(exclusion(client))
+                    .build();
+            end(server.configs().excludeFromRollout(request), out);
+        }
+    }
+
+    @Command(description = "Lists the running canary rollouts.")
+    static final class ListAll extends ServerCommand {
+
+        @Option(
+                names = {"-n", "--namespace"},
+                paramLabel = "NAME",
+                description = "Only this namespace. Default: all.")
+        private String namespace = "";
+
+        @Option(names = "--all", description = "Also list the latest ended rollout of each configuration.")
+        private boolean includesEnded;
+
+        @Override
+        void run(Connection server, PrintWriter out) {
+            ListRolloutsRequest.Builder request =
+                    ListRolloutsRequest.newBuilder().setNamespace(namespace).setIncludeEnded(includesEnded);
+            ListRolloutsResponse.Builder all = ListRolloutsResponse.newBuilder();
+            Table table = new Table("NAMESPACE", "GROUP", "CONFIG", "STATE", "STATUS");
+            ListRolloutsResponse page;
+            do {
+                page = server.configs().listRollouts(request.build());
+                for (Rollout each : page.getRolloutsList()) {
+                    ConfigKey key = each.getKey();
+                    table.row(
+                            key.getNamespace(),
+                            key.getGroup(),
+                            key.getDataId(),
+                            RolloutText.state(each),
+                            RolloutText.summary(each));
+                    all.addRollouts(each);
+                    request.setAfter(key);
+                }
+            } while (page.getMore());
+            print(all, table, out);
         }
     }
 }

@@ -36,7 +36,10 @@ class TranslationTest {
             "AddressProblem",
             "ClientVersions",
             "Rollouts",
-            "RolloutWatch",
+            "RolloutTexts",
+            "RolloutEncoder",
+            "Canary",
+            "Judge",
             "Survey");
 
     /** A word that is no part of a name such as {@code token-key} or {@code durable=true}. */

@@ -55,7 +55,7 @@ final class Acknowledgements {
     }
 
     CompletableFuture<Void> acknowledge(AcknowledgeConfigRequest request, Caller caller) {
-        ConfigKey key = ConfigCalls.key(request.getKey(), decoder);
+        ConfigKey key = decoder.configKey(request.getKey());
         configs.authorize(caller, Role.READ, key, "Config.Acknowledge");
         if (request.getWatchId() == 0) {
             throw RegistryException.invalid("watch_id", 0, "that of the watch");

@@ -20,6 +20,7 @@ import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.admin.configs.ConfigApply;
 import io.roster.server.admin.configs.ConfigChecks;
 import io.roster.server.admin.configs.ConfigOperations;
+import io.roster.server.admin.rollout.RolloutCalls;
 import io.roster.server.admin.rollout.Rollouts;
 import io.roster.server.client.ClientHosts;
 import io.roster.server.config.ConfigChange;
@@ -30,7 +31,6 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
-import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
@@ -84,7 +84,12 @@ public final class ConfigCalls {
             return new ConfigApply(configs, checks).apply(caller, namespace, request);
         });
         new ConfigTransferCalls(configs, context.decoder()).addTo(methods);
-        new RolloutCalls(context, rollouts).addTo(methods);
+        new RolloutCalls(
+                        context.shared().admin(),
+                        configs,
+                        context.shared().operator().configChecks(),
+                        rollouts)
+                .addTo(methods);
         Acknowledgements acknowledgements = new Acknowledgements(context);
         methods.empty(ConfigGrpc.getAcknowledgeMethod(), acknowledgements::acknowledge);
         return methods.service()
@@ -92,16 +97,6 @@ public final class ConfigCalls {
                         OutboundMarshaller.of(ConfigGrpc.getWatchMethod()),
                         (call, headers) -> new ConfigWatchStream(context, acknowledgements, call).open())
                 .build();
-    }
-
-    /** Checks and decodes a key. */
-    static ConfigKey key(io.roster.proto.v1.ConfigKey key, NativeDecoder decoder) {
-        return NativeDecoder.within(
-                "key",
-                () -> ConfigRules.key(
-                        decoder.limits().namespace(key.getNamespace()),
-                        key.getGroup().isEmpty() ? ServiceName.DEFAULT_GROUP : key.getGroup(),
-                        key.getDataId()));
     }
 
     /** Checks and decodes the client of a read or a watch. */
@@ -116,7 +111,7 @@ public final class ConfigCalls {
     }
 
     private CompletableFuture<Configuration> get(GetConfigRequest request, Caller caller) {
-        ConfigKey key = key(request.getKey(), decoder);
+        ConfigKey key = decoder.configKey(request.getKey());
         configs.authorize(caller, Role.READ, key, "Config.Get");
         ConfigVersion version;
         if (request.getRevision() != 0) {
@@ -137,7 +132,7 @@ public final class ConfigCalls {
     }
 
     private CompletableFuture<PublishConfigResponse> publish(PublishConfigRequest request, Caller caller) {
-        ConfigKey key = key(request.getKey(), decoder);
+        ConfigKey key = decoder.configKey(request.getKey());
         configs.authorize(caller, Role.WRITE, key, PUBLISH);
         if (request.getGray().isEmpty() && request.hasRule()) {
             throw RegistryException.invalid("gray", "", "a name for the gray version");
@@ -195,7 +190,7 @@ public final class ConfigCalls {
     }
 
     private CompletableFuture<DeleteConfigResponse> delete(DeleteConfigRequest request, Caller caller) {
-        ConfigKey key = key(request.getKey(), decoder);
+        ConfigKey key = decoder.configKey(request.getKey());
         Long expected = request.hasExpectedRevision() ? (Long) request.getExpectedRevision() : null;
         ConfigCommand command = new ConfigCommand.Remove(
                 key,
@@ -208,7 +203,7 @@ public final class ConfigCalls {
     }
 
     private CompletableFuture<PublishConfigResponse> rollBack(RollbackConfigRequest request, Caller caller) {
-        ConfigKey key = key(request.getKey(), decoder);
+        ConfigKey key = decoder.configKey(request.getKey());
         Long expected = request.hasExpectedRevision() ? (Long) request.getExpectedRevision() : null;
         ConfigCommand command = new ConfigCommand.Rollback(
                 key, request.getToRevision(), condition(expected), change(caller, request.getMessage()));
@@ -217,7 +212,7 @@ public final class ConfigCalls {
     }
 
     private ConfigHistoryResponse history(ConfigHistoryRequest request, Caller caller) {
-        ConfigKey key = key(request.getKey(), decoder);
+        ConfigKey key = decoder.configKey(request.getKey());
         ConfigEntry entry = configs.find(caller, key, "Config.History");
         ConfigHistoryResponse.Builder response = ConfigHistoryResponse.newBuilder();
         if (entry != null) {

@@ -32,7 +32,7 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
 
     void addTo(UnaryMethods methods) {
         methods.slow(ConfigGrpc.getListListenersMethod(), configs.searches(), (request, caller) -> {
-            ConfigKey key = ConfigCalls.key(request.getKey(), decoder);
+            ConfigKey key = decoder.configKey(request.getKey());
             configs.authorize(caller, Role.OPERATE, key, "Config.ListListeners");
             GrayRule rule = request.hasRule() ? ConfigCalls.rule("tried", request.getRule()) : null;
             return configs.listening(key)

@@ -1,0 +1,174 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.rollout;
+
+import static io.roster.server.config.Rollout.MAX_EXCLUSIONS;
+
+import io.roster.proto.v1.ConfigGrpc;
+import io.roster.proto.v1.ListRolloutsRequest;
+import io.roster.proto.v1.ListRolloutsResponse;
+import io.roster.proto.v1.PublishConfigRequest;
+import io.roster.proto.v1.Rollout;
+import io.roster.proto.v1.RolloutExclusion;
+import io.roster.proto.v1.StartRolloutRequest;
+import io.roster.server.admin.api.AdminContext;
+import io.roster.server.admin.api.NativeDecoder;
+import io.roster.server.admin.api.UnaryMethods;
+import io.roster.server.admin.configs.ConfigChecks;
+import io.roster.server.admin.configs.ConfigOperations;
+import io.roster.server.config.ConfigChange;
+import io.roster.server.config.ConfigCommand;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ConfigRules;
+import io.roster.server.config.Rollout.Exclusion;
+import io.roster.server.config.Steps;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.Caller;
+import io.roster.server.security.Role;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/** The calls of the Config service about rollouts. Thread: any. */
+public record RolloutCalls(AdminContext context, ConfigOperations configs, ConfigChecks checks, Rollouts rollouts) {
+
+    /** With the longest reasons, a page stays below gRPC's default limit of 4 MiB. */
+    private static final int PAGE_SIZE = 200;
+
+    private static final int MAX_USER_LENGTH = 256;
+    private static final Pattern CLIENT_ID = Pattern.compile("[0-9a-f]{16}");
+
+    public void addTo(UnaryMethods methods) {
+        Executor threads = context.waiting();
+        methods.later(ConfigGrpc.getStartRolloutMethod(), this::start);
+        methods.waiting(
+                ConfigGrpc.getGetRolloutMethod(),
+                configs.searches(),
+                (request, caller) -> encoder(
+                                caller, rollouts.status(authorize(caller, request.getKey(), "Config.GetRollout")))
+                        .details()
+                        .build());
+        methods.waiting(ConfigGrpc.getListRolloutsMethod(), configs.searches(), this::list);
+        methods.waiting(
+                ConfigGrpc.getEndRolloutMethod(),
+                threads,
+                (request, caller) -> change(
+                        caller,
+                        request.getKey(),
+                        "Config.EndRollout",
+                        request.getFinish() ? rollouts::promote : rollouts::abort));
+        methods.waiting(
+                ConfigGrpc.getPauseRolloutMethod(),
+                threads,
+                (request, caller) -> change(caller, request.getKey(), "Config.PauseRollout", rollouts::pause));
+        methods.waiting(
+                ConfigGrpc.getResumeRolloutMethod(),
+                threads,
+                (request, caller) -> change(
+                        caller, request.getKey(), "Config.ResumeRollout", (operator, key) -> rollouts.resume(key)));
+        methods.waiting(
+                ConfigGrpc.getExcludeFromRolloutMethod(),
+                threads,
+                (request, caller) -> change(
+                        caller,
+                        request.getKey(),
+                        "Config.ExcludeFromRollout",
+                        (operator, key) -> rollouts.exclude(key, exclusion(request.getExclusion()))));
+    }
+
+    private CompletableFuture<Rollout> start(StartRolloutRequest request, Caller caller) {
+        PublishConfigRequest given = request.getPublish();
+        ConfigKey key = authorize(caller, given.getKey(), "Config.StartRollout");
+        if (!given.getGray().isEmpty() || given.hasRule() || given.getCheckOnly()) {
+            throw RegistryException.invalid("publish", "a field for other publications", "no gray, rule or check_only");
+        }
+        if (request.getExclusionsCount() > MAX_EXCLUSIONS) {
+            throw RegistryException.invalid("exclusions", request.getExclusionsCount(), "at most " + MAX_EXCLUSIONS);
+        }
+        List<Exclusion> exclusions = request.getExclusionsList().stream()
+                .map(RolloutCalls::exclusion)
+                .distinct()
+                .toList();
+        Steps steps = Steps.of(request.getSteps());
+        ConfigChange change = configs.change(caller, ConfigRules.message(given.getMessage()));
+        var condition = new ConfigCommand.Condition(
+                given.hasExpectedRevision() ? (Long) given.getExpectedRevision() : null, null);
+        return checks.accept(caller, key, given)
+                .thenApplyAsync(
+                        accepted -> {
+                            var publish = new ConfigCommand.Publish(
+                                    key, "", null, accepted.content(), accepted.attributes(), condition, change);
+                            return encoder(caller, rollouts.start(caller, publish, steps, exclusions))
+                                    .details()
+                                    .setCheck(accepted.check())
+                                    .build();
+                        },
+                        context.waiting());
+    }
+
+    private ListRolloutsResponse list(ListRolloutsRequest request, Caller caller) {
+        Predicate<ConfigKey> wanted = configs.readable(caller).and(key -> mayOperate(caller, key.namespace(), key));
+        if (!request.getNamespace().isEmpty()) {
+            String namespace = context.decoder().limits().namespace(request.getNamespace());
+            configs.authorizeSome(caller, Role.OPERATE, namespace, "Config.ListRollouts");
+            wanted = wanted.and(key -> key.namespace().equals(namespace));
+        }
+        if (request.hasAfter()) {
+            ConfigKey after = context.decoder().configKey(request.getAfter());
+            wanted = wanted.and(key -> key.compareTo(after) > 0);
+        }
+        List<RolloutStatus> found = request.getIncludeEnded() ? rollouts.list(wanted) : running(wanted);
+        ListRolloutsResponse.Builder response =
+                ListRolloutsResponse.newBuilder().setMore(found.size() > PAGE_SIZE);
+        found.stream()
+                .limit(PAGE_SIZE)
+                .forEach(each -> response.addRollouts(encoder(caller, each).summary()));
+        return response.build();
+    }
+
+    private List<RolloutStatus> running(Predicate<ConfigKey> wanted) {
+        return rollouts.running().stream()
+                .filter(each -> wanted.test(each.key()))
+                .toList();
+    }
+
+    private Rollout change(
+            Caller caller,
+            io.roster.proto.v1.ConfigKey given,
+            String action,
+            BiFunction<Caller, ConfigKey, RolloutStatus> operation) {
+        ConfigKey key = authorize(caller, given, action);
+        RolloutStatus changed = operation.apply(caller, key);
+        context.access().auditOperation(caller, action, key.toString(), "OK");
+        return encoder(caller, changed).details().build();
+    }
+
+    private ConfigKey authorize(Caller caller, io.roster.proto.v1.ConfigKey given, String action) {
+        ConfigKey key = context.decoder().configKey(given);
+        configs.authorize(caller, Role.OPERATE, key, action);
+        return key;
+    }
+
+    private RolloutEncoder encoder(Caller caller, RolloutStatus status) {
+        return new RolloutEncoder(status, client -> mayOperate(caller, client.namespace(), status.key()));
+    }
+
+    private boolean mayOperate(Caller caller, String namespace, ConfigKey key) {
+        return context.access().mayConfig(caller, Role.OPERATE, namespace, key.group() + '/' + key.dataId());
+    }
+
+    private static Exclusion exclusion(RolloutExclusion given) {
+        if (!given.getUser().isEmpty()) {
+            return new Exclusion(
+                    Exclusion.Kind.USER, NativeDecoder.label("exclusion.user", given.getUser(), MAX_USER_LENGTH));
+        }
+        if (!CLIENT_ID.matcher(given.getClient()).matches()) {
+            throw RegistryException.invalid(
+                    "exclusion", given.getClient(), "a client ID of 16 hexadecimal digits, or a user");
+        }
+        return new Exclusion(Exclusion.Kind.CLIENT, given.getClient());
+    }
+}

@@ -1,0 +1,108 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.rollout;
+
+import io.roster.proto.v1.Rollout;
+import io.roster.proto.v1.RolloutClient;
+import io.roster.proto.v1.RolloutExclusion;
+import io.roster.proto.v1.RolloutFailure;
+import io.roster.server.config.ClientIdentity;
+import io.roster.server.config.Rollout.Exclusion;
+import io.roster.server.config.Rollout.Failure;
+import io.roster.server.config.Rollout.Outcome;
+import io.roster.server.config.Rollout.Place;
+import io.roster.server.config.Rollout.Progress;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Encodes a rollout for one caller.
+ *
+ * @param isVisible whether the caller may see a client, which may be of a namespace that inherits the configuration
+ */
+record RolloutEncoder(RolloutStatus status, Predicate<ClientIdentity> isVisible) {
+
+    private static final int MAX_CLIENTS = 100;
+
+    /** Without the lists of clients. */
+    Rollout.Builder summary() {
+        Rollout.Builder message = Rollout.newBuilder()
+                .setSteps(status.rollout().steps().text())
+                .setRevision(status.isReleasedForm() ? 0 : status.rollout().revision())
+                .setReason(reason());
+        message.getKeyBuilder()
+                .setNamespace(status.key().namespace())
+                .setGroup(status.key().group())
+                .setDataId(status.key().dataId());
+        Outcome outcome = status.rollout().outcome();
+        if (outcome != null) {
+            return message.setState(
+                            outcome.kind() == Outcome.Kind.PROMOTED
+                                    ? Rollout.State.STATE_FINISHED
+                                    : Rollout.State.STATE_WITHDRAWN)
+                    .setOutcome(Rollout.Outcome.valueOf("OUTCOME_" + outcome.kind()));
+        }
+        return message.setState(Rollout.State.STATE_RUNNING)
+                .setPercent(status.rollout().step().percent())
+                .setStepMs(status.rollout().step().timeMs())
+                .setQuota(progress().quota())
+                .setPaused(progress().pause() != null)
+                .setPrograms(status.listening())
+                .setReached(status.delivered())
+                .setApplied(status.applied())
+                .setHealthyMs(status.healthyMs());
+    }
+
+    Rollout.Builder details() {
+        Rollout.Builder message = summary();
+        progress().places().stream()
+                .filter(place -> isVisible.test(place.client()))
+                .limit(MAX_CLIENTS)
+                .forEach(place -> message.addChosen(client(place.client(), place.application())));
+        List<Failure> failures = progress().failures().stream()
+                .filter(failure -> isVisible.test(failure.client()))
+                .toList();
+        for (Failure failure : failures.subList(Math.max(0, failures.size() - MAX_CLIENTS), failures.size())) {
+            message.addFailuresBuilder()
+                    .setClient(client(failure.client(), failure.application()))
+                    .setKind(RolloutFailure.Kind.valueOf("KIND_" + failure.kind()))
+                    .setDetail(failure.detail());
+        }
+        for (Exclusion each : progress().exclusions()) {
+            RolloutExclusion.Builder exclusion = RolloutExclusion.newBuilder();
+            message.addExclusions(
+                    each.kind() == Exclusion.Kind.USER
+                            ? exclusion.setUser(each.value())
+                            : exclusion.setClient(each.value()));
+        }
+        return message;
+    }
+
+    /** The full reason may name any chosen or failed client. The message for the history names none. */
+    private String reason() {
+        Stream<ClientIdentity> clients = Stream.concat(
+                progress().places().stream().map(Place::client),
+                progress().failures().stream().map(Failure::client));
+        if (status.reason().isEmpty() || clients.allMatch(isVisible)) {
+            return status.reason();
+        }
+        Outcome outcome = status.rollout().outcome();
+        String running = progress().pause() == null ? "waiting" : "paused";
+        return (outcome == null ? running : outcome.change().message())
+                + "; details need permission for an inheriting namespace";
+    }
+
+    private Progress progress() {
+        return status.rollout().progress();
+    }
+
+    private static RolloutClient.Builder client(ClientIdentity client, String application) {
+        return RolloutClient.newBuilder()
+                .setId(client.id())
+                .setNamespace(client.namespace())
+                .setUser(client.user())
+                .setApp(application)
+                .setAddress(client.address());
+    }
+}
