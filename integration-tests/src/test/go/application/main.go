@@ -17,6 +17,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+	_ "unsafe"
 
 	"github.com/nacos-group/nacos-sdk-go/v2/clients"
 	"github.com/nacos-group/nacos-sdk-go/v2/clients/naming_client"
@@ -35,10 +36,16 @@ var (
 	httpClient = http.Client{Timeout: timeout, Transport: &http.Transport{DisableKeepAlives: true}}
 )
 
+// The address that the client reports as its own. It finds none on loopback, and has no setting for it.
+//
+//go:linkname localIP github.com/nacos-group/nacos-sdk-go/v2/util.localIP
+var localIP string
+
 func main() {
 	registry, namespace, password := os.Args[1], os.Args[2], os.Args[3]
 	name, service, zone, address := os.Args[4], os.Args[5], os.Args[6], os.Args[7]
 	var rounds, served atomic.Int64
+	localIP, _ = split(address)
 
 	listener := must(net.Listen("tcp", address))
 	go func() {

@@ -57,6 +57,7 @@ record NamespaceState(Map<String, List<?>> facts) {
         facts.put("drains", server.list("Drains/ListDrains", "{scope: " + scope + '}', "drains"));
         facts.put("namespace", only(namespace, "/id", server.list("Operator/ListNamespaces", "{}", "namespaces")));
         facts.put("configurations", server.list("Config/List", scope, "configs"));
+        facts.put("rollouts", server.list("Config/ListRollouts", scope, "rollouts"));
         return facts;
     }
 

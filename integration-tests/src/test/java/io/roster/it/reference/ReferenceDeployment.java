@@ -112,6 +112,13 @@ final class ReferenceDeployment {
 
     /** Runs a command through the HTTP proxy as the user admin, who may operate all namespaces. */
     CommandResult tryRoster(String... arguments) throws InterruptedException {
+        try (RosterProcess command = startRoster(arguments)) {
+            return new CommandResult(command.exitCode(), String.join("\n", command.output()));
+        }
+    }
+
+    /** The same without waiting for its end. The caller closes it. */
+    RosterProcess startRoster(String... arguments) {
         Map<String, String> environment = Map.of(
                 "ROSTER_SERVER",
                 api().url(),
@@ -121,9 +128,7 @@ final class ReferenceDeployment {
                 Servers.PASSWORD,
                 "XDG_CONFIG_HOME",
                 folder.toString());
-        try (RosterProcess command = RosterProcess.run(environment, arguments)) {
-            return new CommandResult(command.exitCode(), String.join("\n", command.output()));
-        }
+        return RosterProcess.run(environment, arguments);
     }
 
     /** Starts the servers that are down, and fails if {@code prod} has changed, even briefly, or one of its calls has failed. */

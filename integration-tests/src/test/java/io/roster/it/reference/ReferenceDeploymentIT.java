@@ -25,6 +25,9 @@ class ReferenceDeploymentIT {
     class ProdCheck extends ProdCheckScenarios {}
 
     @Nested
+    class Rollouts extends RolloutScenarios {}
+
+    @Nested
     class ServerFailures extends ServerScenarios {}
 
     @Test
