@@ -177,6 +177,7 @@ class RoutePermissionsTest {
             "roster.v1.Config/Export",
             "roster.v1.Config/List",
             "roster.v1.Config/ListQuotas",
+            "roster.v1.Config/ListRollouts",
             "roster.v1.Registry/Connect",
             "roster.v1.Registry/ListServices",
             "roster.v1.Registry/Search");

@@ -57,7 +57,7 @@ record RolloutEncoder(RolloutStatus status, Predicate<ClientIdentity> isVisible)
     Rollout.Builder details() {
         Rollout.Builder message = summary();
         progress().places().stream()
-                .filter(place -> isVisible.test(place.client()))
+                .filter(place -> isVisible.test(place.client()) && !progress().excludes(place.client()))
                 .limit(MAX_CLIENTS)
                 .forEach(place -> message.addChosen(client(place.client(), place.application())));
         List<Failure> failures = progress().failures().stream()
