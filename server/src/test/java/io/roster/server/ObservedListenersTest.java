@@ -74,8 +74,8 @@ class ObservedListenersTest extends Sites {
         Rollout running =
                 Objects.requireNonNull(configs.all().rollingOut().get(0).runningRollout());
         List<Rollout.Place> places = Stream.of(clients)
-                .map(each ->
-                        new Rollout.Place(each, 1, "", List.of(), List.of(), 0, Rollout.Presence.PRESENT, true, 0, 0))
+                .map(each -> new Rollout.Place(
+                        each, 1, "", List.of(), List.of(), 0, Rollout.Presence.PRESENT, true, 0, 0, ""))
                 .toList();
         configs.execute(new ConfigCommand.UpdateRollout(
                         KEY, running, running.progress().withStep(0, 1).withPlaces(places), null))

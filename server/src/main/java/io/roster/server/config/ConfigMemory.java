@@ -93,7 +93,7 @@ final class ConfigMemory {
     static long of(Rollout.Progress progress) {
         long bytes = ROLLOUT;
         for (Rollout.Place place : progress.places()) {
-            bytes += of(place.client()) + of(place.application());
+            bytes += of(place.client()) + of(place.application()) + of(place.successorAddress());
             for (String each : Iterables.concat(place.services(), place.sessions())) {
                 bytes += of(each);
             }

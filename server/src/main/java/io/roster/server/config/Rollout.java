@@ -98,6 +98,7 @@ public record Rollout(
      * @param sessions the IDs of its connections or its process
      * @param isAlone whether its application has no other process at its address; then a new process there is its
      *     successor, and gets the version while the place is vacant
+     * @param successorAddress where a new client waits to take the vacant place; empty if none does
      */
     public record Place(
             ClientIdentity client,
@@ -109,7 +110,8 @@ public record Rollout(
             Presence presence,
             boolean isAlone,
             int crashes,
-            int restarts) {
+            int restarts,
+            String successorAddress) {
 
         public Place {
             services = List.copyOf(services);

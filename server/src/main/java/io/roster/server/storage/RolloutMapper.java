@@ -163,6 +163,7 @@ final class RolloutMapper {
                 .setAlone(place.isAlone())
                 .setCrashes(place.crashes())
                 .setRestarts(place.restarts())
+                .setSuccessorAddress(place.successorAddress())
                 .build();
     }
 
@@ -177,7 +178,8 @@ final class RolloutMapper {
                 StoredMapper.constant(Rollout.Presence.class, stored.getPresence()),
                 stored.getAlone(),
                 stored.getCrashes(),
-                stored.getRestarts());
+                stored.getRestarts(),
+                stored.getSuccessorAddress());
     }
 
     private static Rollout.Failure failure(StoredFailure stored) {

@@ -108,6 +108,7 @@ public final class VersionTable {
             Map.entry("roster.storage.v1.StoredPlace.alone", 3),
             Map.entry("roster.storage.v1.StoredPlace.crashes", 3),
             Map.entry("roster.storage.v1.StoredPlace.restarts", 3),
+            Map.entry("roster.storage.v1.StoredPlace.successor_address", 3),
             Map.entry("roster.storage.v1.StoredFailure.client", 3),
             Map.entry("roster.storage.v1.StoredFailure.application", 3),
             Map.entry("roster.storage.v1.StoredFailure.kind", 3),

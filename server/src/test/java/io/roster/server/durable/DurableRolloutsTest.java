@@ -409,7 +409,8 @@ class DurableRolloutsTest {
                 presence,
                 true,
                 2,
-                3);
+                3,
+                "127.0.0.9");
     }
 
     private static Progress places(Place... places) {

@@ -123,7 +123,12 @@ record Canary(Place place, Condition condition, String detail, long conditionMs,
 
     /** Whether it is in or just after an orderly restart. */
     boolean isRestarting() {
-        return place.crashes() == 0 && (condition == Condition.STOPPED || place.restarts() > 0);
+        return place.crashes() == 0
+                && switch (condition) {
+                    case STOPPED -> true;
+                    case HEALTHY, PENDING, NOT_READY -> place.restarts() > 0;
+                    default -> false;
+                };
     }
 
     Failure failure(Failure.Kind kind, String text) {

@@ -141,7 +141,8 @@ record CanarySelection(Steps steps, long revision, Fleet fleet, Departures depar
                 Presence.PRESENT,
                 isAlone(group),
                 0,
-                0);
+                0,
+                "");
     }
 
     static int size(List<Place> places) {

@@ -30,6 +30,8 @@ final class Departures {
     /** For each interval, when the clients whose connections broke were chosen; 0 for those without the content. */
     private final Map<Long, Set<Long>> broken = new HashMap<>();
 
+    private final Set<Application> deployed = new HashSet<>();
+
     Departures(Observation seen, Progress progress, long revision) {
         Map<ClientIdentity, Long> chosenMs = new HashMap<>();
         progress.places().forEach(place -> chosenMs.put(place.client(), place.chosenMs()));
@@ -37,6 +39,9 @@ final class Departures {
             byAddress
                     .computeIfAbsent(ending.client().withoutProcess(), first -> new ArrayList<>())
                     .add(ending);
+            if (ending.kind() == End.ORDERLY && ending.delivery().revision() != revision) {
+                deployed.add(Application.reportedBy(ending.client()));
+            }
             boolean isKnown =
                     chosenMs.containsKey(ending.client()) || ending.delivery().revision() != revision;
             if (ending.kind() == End.BROKEN && isKnown) {
@@ -44,6 +49,11 @@ final class Departures {
                         .add(chosenMs.getOrDefault(ending.client(), 0L));
             }
         }
+    }
+
+    /** Whether clients of the same application have lately stopped in order, without having the content. */
+    boolean isBeingDeployed(ClientIdentity client) {
+        return deployed.contains(Application.reportedBy(client));
     }
 
     /** The latest ending of one of a client's sessions, or null. */

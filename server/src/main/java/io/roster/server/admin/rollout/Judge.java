@@ -10,12 +10,14 @@ import io.roster.server.config.Rollout;
 import io.roster.server.config.Rollout.Failure;
 import io.roster.server.config.Rollout.Outcome;
 import io.roster.server.config.Rollout.Place;
+import io.roster.server.config.Rollout.Presence;
 import io.roster.server.config.Rollout.Progress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +84,7 @@ final class Judge {
     private void followCanaries(Verdict.Timers timers, long elapsedMs) {
         boolean isComplete = isViewComplete();
         Succession succession = new Succession(rollout, fleet, departures);
+        Set<Application> reconnecting = reconnecting();
         for (Place stored : rollout.progress().places()) {
             Canary before = timers.of(rollout, stored.client());
             if (isComplete && !isPaused() && isReleased(stored, before)) {
@@ -90,16 +93,18 @@ final class Judge {
             boolean hasRecovered =
                     before != null && before.hasPassed(stepMs) && before.place().equals(stored);
             // A missing client may still be listening on a silent member.
-            boolean isGone = seen.silent().isEmpty() || (isComplete && stored.presence() != Rollout.Presence.UNKNOWN);
+            boolean isGone = seen.silent().isEmpty() || (isComplete && stored.presence() != Presence.UNKNOWN);
+            boolean awaitsOthers = stored.isVacant() && reconnecting.contains(Application.reportedBy(stored.client()));
+            long countedMs = isComplete && !awaitsOthers ? elapsedMs : 0;
             long vacantMs =
-                    isGone && before != null && before.place().isVacant() ? before.conditionMs() + elapsedMs : 0;
+                    isGone && before != null && before.place().isVacant() ? before.conditionMs() + countedMs : 0;
             Place place = succession.follow(stored, vacantMs);
             if (hasRecovered && place.equals(stored)) {
                 place = Succession.recovered(place);
             }
             Canary canary = Canary.of(place, fleet.find(place.client()), rollout, nowMs);
             if (before != null) {
-                canary = canary.after(before, isComplete ? elapsedMs : 0, stepMs, isPaused());
+                canary = canary.after(before, countedMs, stepMs, isPaused());
             }
             boolean isTimed = isComplete && !isOutOfReach(place);
             canaries.put(place.client(), isTimed ? canary : canary.withTimers(0, canary.healthyMs()));
@@ -107,6 +112,16 @@ final class Judge {
                 record(canary.failure(Failure.Kind.CRASHED, "crashed and was restarted"));
             }
         }
+    }
+
+    /** The applications with unchosen clients that have just lost their connections. A successor may be among these. */
+    private Set<Application> reconnecting() {
+        return seen.endings().stream()
+                .filter(each -> each.kind() != End.ORDERLY && nowMs - each.atMs() < timeouts.reconnectMs())
+                .filter(each -> each.delivery().revision() != rollout.revision()
+                        && fleet.atAddressOf(each.client()).isEmpty())
+                .map(each -> Application.reportedBy(each.client()))
+                .collect(Collectors.toSet());
     }
 
     /** A member that stays silent is taken to be down once its clients have had the time to reconnect. */

@@ -10,9 +10,12 @@ import io.roster.server.config.Rollout.Place;
 import io.roster.server.config.Rollout.Presence;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Follows the chosen clients through reconnects and restarts. Serves one check, on one thread. */
@@ -25,6 +28,9 @@ final class Succession {
     private final Fleet fleet;
     private final Departures departures;
     private final Set<ClientIdentity> taken = new HashSet<>();
+
+    /** For each application, the unchosen clients that no vacant place has claimed in this check. */
+    private final Map<Application, List<ClientGroup>> unclaimed = new HashMap<>();
 
     Succession(Rollout rollout, Fleet fleet, Departures departures) {
         this.rollout = rollout;
@@ -53,6 +59,15 @@ final class Succession {
         ClientGroup successor = atSameAddress(place);
         if (successor == null) {
             successor = atOtherAddress(place, ending, vacantMs);
+            if (successor != null && vacantMs < Timeouts.of(rollout.step()).reconnectMs()) {
+                // The client may still return with the content. After a reconnect, the successor would not look new.
+                return with(
+                        place,
+                        left,
+                        place.crashes(),
+                        place.restarts(),
+                        successor.client().address());
+            }
         }
         if (successor == null) {
             return vacated(place, left);
@@ -75,24 +90,32 @@ final class Succession {
     /** Only a new client succeeds: otherwise a bad content would go through the application, one client at a time. */
     private @Nullable ClientGroup atOtherAddress(Place place, @Nullable Ending ending, long vacantMs) {
         Timeouts timeouts = Timeouts.of(rollout.step());
-        if (vacantMs < timeouts.reconnectMs()) {
-            // The client may return with the content.
-            return null;
-        }
-        List<ClientGroup> free = fleet.of(Application.of(place)).stream()
-                .filter(group -> !taken.contains(group.client()))
-                .toList();
+        List<ClientGroup> free = unclaimed.computeIfAbsent(
+                Application.of(place),
+                application -> fleet.of(application).stream()
+                        .filter(group -> !taken.contains(group.client()))
+                        .collect(Collectors.toCollection(ArrayList::new)));
         if (free.size() == 1 && fleet.of(Application.of(place)).size() > 1 && !rollout.isLastStep()) {
             return null;
         }
-        boolean isLastChance =
-                place.presence() == Presence.STOPPED && place.restarts() == 0 && vacantMs >= timeouts.restartMs();
-        return free.stream()
+        // Before an orderly stop counts as a failure, a client of uncertain age may succeed: once, or in a deployment.
+        boolean isLastChance = place.presence() == Presence.STOPPED
+                && vacantMs >= timeouts.restartMs()
+                && (place.restarts() == 0 || departures.isBeingDeployed(place.client()));
+        ClientGroup successor = free.stream()
+                .filter(group -> isNew(group, place) || (isLastChance && mayReplace(group, ending)))
                 .filter(group -> group.client().user().equals(place.client().user()) && group.size() <= place.size())
-                .filter(group -> (!group.isResumed() && group.sinceMs() > place.chosenMs())
-                        || (isLastChance && mayReplace(group, ending)))
-                .max(Comparator.comparingLong(ClientGroup::sinceMs))
+                .filter(group -> !taken.contains(group.client()))
+                .max(Comparator.<ClientGroup, Boolean>comparing(group -> isNew(group, place))
+                        .thenComparingLong(ClientGroup::sinceMs))
                 .orElse(null);
+        free.remove(successor);
+        return successor;
+    }
+
+    private static boolean isNew(ClientGroup group, Place place) {
+        return group.sinceMs() > place.chosenMs()
+                && (!group.isResumed() || group.client().address().equals(place.successorAddress()));
     }
 
     /** A deployment may have started the replacement before the choice, and reconnects and polls hide a client's age. */
@@ -106,7 +129,7 @@ final class Succession {
     private Place occupied(Place place, ClientGroup group, Presence left) {
         if (group.size() > place.size()) {
             // The old connection may not be closed yet. Its ending will tell a crash from a reconnect.
-            return with(place, Presence.PRESENT, place.crashes(), place.restarts());
+            return with(place, Presence.PRESENT, place.crashes(), place.restarts(), "");
         }
         boolean isSameClient = group.client().equals(place.client());
         int started = (int) group.listeners().stream()
@@ -129,19 +152,20 @@ final class Succession {
                 Presence.PRESENT,
                 isAlone,
                 place.crashes() + (left == Presence.BROKEN ? started : 0),
-                place.restarts() + (left == Presence.BROKEN ? 0 : started));
+                place.restarts() + (left == Presence.BROKEN ? 0 : started),
+                "");
     }
 
     private static Place vacated(Place place, Presence left) {
-        return with(place, left, place.crashes(), place.restarts());
+        return with(place, left, place.crashes(), place.restarts(), place.successorAddress());
     }
 
     /** After a whole step in good health, earlier crashes and restarts are no part of a loop. */
     static Place recovered(Place place) {
-        return with(place, place.presence(), 0, 0);
+        return with(place, place.presence(), 0, 0, "");
     }
 
-    private static Place with(Place place, Presence presence, int crashes, int restarts) {
+    private static Place with(Place place, Presence presence, int crashes, int restarts, String successorAddress) {
         return new Place(
                 place.client(),
                 place.size(),
@@ -152,6 +176,7 @@ final class Succession {
                 presence,
                 place.isAlone(),
                 crashes,
-                restarts);
+                restarts,
+                successorAddress);
     }
 }

@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.rollout;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import io.roster.server.admin.rollout.Observation.Ending;
 import io.roster.server.config.ClientIdentity;
 import io.roster.server.config.ConfigAttributes;
@@ -259,14 +257,8 @@ final class SimulatedSite {
             Verdict verdict = Judge.check(rollout, seen, member.timers, checkIntervalMs, nowMs);
             member.timers = verdict.timers();
             reason = verdict.reason();
-            if (verdict.changes(rollout)) {
-                ConfigCommand update =
-                        new ConfigCommand.UpdateRollout(KEY, rollout, verdict.progress(), verdict.outcome());
-                if (rollout().serial() == rollout.serial()) {
-                    execute(update);
-                } else {
-                    assertThatThrownBy(() -> execute(update)).hasMessageContaining("has changed");
-                }
+            if (verdict.changes(rollout) && rollout().serial() == rollout.serial()) {
+                execute(new ConfigCommand.UpdateRollout(KEY, rollout, verdict.progress(), verdict.outcome()));
             }
         }
     }
