@@ -94,7 +94,8 @@ final class ServiceNames {
             log.warn("cannot list the services: {}", failure.getMessage());
         }
         hasFailed = true;
-        update(names().stream());
+        // Earlier names may be from the local cache, which must not outlast a denial.
+        update(Responses.isTimeout(failure) ? names().stream() : Stream.empty());
     }
 
     private synchronized void update(Stream<String> listed) {
