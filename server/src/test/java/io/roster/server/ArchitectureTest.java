@@ -30,7 +30,7 @@ class ArchitectureTest {
             List.of(".cluster.."),
             List.of(".durable..", ".storage", ".snapshot"),
             List.of(".transport..", ".security.."),
-            List.of(".core..", ".client", ".push", ".health..", ".config"),
+            List.of(".core..", ".client", ".push", ".health..", ".config.."),
             List.of(".loop", ".files", ".outcome", ".text"));
 
     private static final JavaClasses SERVER = new ClassFileImporter()

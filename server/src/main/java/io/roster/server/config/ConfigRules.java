@@ -80,7 +80,7 @@ public final class ConfigRules {
     }
 
     /** Checks the name of a group. */
-    static void group(String group) {
+    public static void group(String group) {
         name("group", group, MAX_GROUP);
     }
 

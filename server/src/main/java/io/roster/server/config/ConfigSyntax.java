@@ -38,7 +38,7 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  * Checks whether a content is written as its type says: JSON, YAML, TOML, XML or properties. Other types have no syntax. Stateless;
  * thread: any that may work for long, because a content can have 10 MiB.
  */
-final class ConfigSyntax {
+public final class ConfigSyntax {
 
     /** Keys come from clients, so the factory does not remember them. */
     private static final JsonFactory JSON = JsonFactory.builder()
@@ -148,7 +148,7 @@ final class ConfigSyntax {
      *
      * @return throws a {@link YamlEngineException} at the first mistake
      */
-    static Iterator<Event> yamlEvents(String content) {
+    public static Iterator<Event> yamlEvents(String content) {
         LoadSettings settings = LoadSettings.builder()
                 .setCodePointLimit(ConfigRules.MAX_CONTENT_BYTES)
                 .setBufferSize(Math.max(1_024, content.length() / MAX_YAML_READS))
@@ -164,14 +164,14 @@ final class ConfigSyntax {
     }
 
     /** Describes a mistake in YAML. */
-    static String problem(YamlEngineException mistake) {
+    public static String problem(YamlEngineException mistake) {
         return mistake instanceof MarkedYamlEngineException marked
                 ? at(marked.getProblemMark(), marked.getProblem())
                 : at(1, 1, mistake.getMessage());
     }
 
     /** Describes a part of a YAML text that is not as expected. */
-    static String at(Event event, String problem) {
+    public static String at(Event event, String problem) {
         return at(event.getStartMark(), problem);
     }
 

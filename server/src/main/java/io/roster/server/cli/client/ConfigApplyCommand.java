@@ -8,7 +8,7 @@ import io.roster.proto.v1.AppliedConfig;
 import io.roster.proto.v1.AppliedConfig.Effect;
 import io.roster.proto.v1.ApplyConfigsRequest;
 import io.roster.proto.v1.ApplyConfigsResponse;
-import io.roster.server.config.ConfigArchive;
+import io.roster.server.config.archive.ConfigArchive;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@
 package io.roster.server.cli.client;
 
 import com.google.protobuf.ByteString;
-import io.roster.server.config.ConfigArchive;
 import io.roster.server.config.ConfigRules;
+import io.roster.server.config.archive.ConfigArchive;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.RegistryException;
 import java.io.IOException;

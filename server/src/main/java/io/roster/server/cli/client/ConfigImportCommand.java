@@ -7,7 +7,7 @@ import io.roster.proto.v1.ExistingConfigs;
 import io.roster.proto.v1.ImportConfigsRequest;
 import io.roster.proto.v1.ImportConfigsResponse;
 import io.roster.proto.v1.ImportedConfig;
-import io.roster.server.config.ConfigArchive;
+import io.roster.server.config.archive.ConfigArchive;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;

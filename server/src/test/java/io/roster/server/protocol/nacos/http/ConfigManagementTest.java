@@ -5,7 +5,7 @@ package io.roster.server.protocol.nacos.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.roster.server.config.ConfigArchive;
+import io.roster.server.config.archive.ConfigArchive;
 import io.roster.server.fixture.Archives;
 import io.roster.server.settings.Setting;
 import java.net.URLEncoder;

@@ -1,6 +1,6 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-package io.roster.server.config;
+package io.roster.server.config.archive;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

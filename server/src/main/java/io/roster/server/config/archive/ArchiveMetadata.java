@@ -1,7 +1,9 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-package io.roster.server.config;
+package io.roster.server.config.archive;
 
+import io.roster.server.config.ConfigAttributes;
+import io.roster.server.config.ConfigSyntax;
 import io.roster.server.outcome.RegistryException;
 import java.util.HashMap;
 import java.util.Iterator;

@@ -1,8 +1,10 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-package io.roster.server.config;
+package io.roster.server.config.archive;
 
 import com.google.common.base.Utf8;
+import io.roster.server.config.ConfigAttributes;
+import io.roster.server.config.ConfigRules;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.text.Text;
 import java.nio.charset.StandardCharsets;

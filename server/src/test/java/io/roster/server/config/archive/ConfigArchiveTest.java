@@ -1,11 +1,12 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-package io.roster.server.config;
+package io.roster.server.config.archive;
 
 import static io.roster.server.fixture.Archives.zip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.roster.server.config.ConfigAttributes;
 import io.roster.server.outcome.RegistryException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,8 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-package io.roster.server.config;
+package io.roster.server.config.archive;
 
+import io.roster.server.config.ConfigRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-package io.roster.server.config;
+package io.roster.server.config.archive;
 
 import com.google.common.base.Utf8;
 import io.roster.server.outcome.RegistryException;

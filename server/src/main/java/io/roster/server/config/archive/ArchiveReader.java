@@ -1,10 +1,12 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-package io.roster.server.config;
+package io.roster.server.config.archive;
 
-import static io.roster.server.config.ConfigArchive.invalid;
+import static io.roster.server.config.archive.ConfigArchive.invalid;
 
 import com.google.common.base.Utf8;
+import io.roster.server.config.ConfigAttributes;
+import io.roster.server.config.ConfigRules;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

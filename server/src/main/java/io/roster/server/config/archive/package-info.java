@@ -1,0 +1,7 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+/** The formats of imports and exports: zip files and MySQL dumps. */
+@NullMarked
+package io.roster.server.config.archive;
+
+import org.jspecify.annotations.NullMarked;
