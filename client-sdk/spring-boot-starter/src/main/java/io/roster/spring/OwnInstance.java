@@ -55,6 +55,10 @@ final class OwnInstance implements SmartLifecycle, ApplicationListener<Availabil
     private final OwnDescription description;
     private final Observer observer;
 
+    /** Completes at the readiness timeout; the first readiness state cancels it. */
+    private final CompletableFuture<Void> overdue = new CompletableFuture<>();
+
+    private boolean hasState;
     private boolean isRunning;
     private boolean isReady;
     private boolean isWanted;
@@ -72,6 +76,10 @@ final class OwnInstance implements SmartLifecycle, ApplicationListener<Availabil
             OwnDescription description,
             Observer observer,
             ApplicationContext context) {
+        if (properties.readinessTimeout().isNegative()) {
+            throw new SetupException(
+                    "roster.instance.readiness-timeout: " + properties.readinessTimeout() + " (expected: >= 0)");
+        }
         this.client = client;
         this.properties = properties;
         this.description = description;
@@ -90,6 +98,13 @@ final class OwnInstance implements SmartLifecycle, ApplicationListener<Availabil
         synchronized (this) {
             isRunning = true;
             registered = null;
+            if (!isReady) {
+                // The timer's thread must not wait, and listeners need the application's class loader.
+                Thread late = new Thread(this::onReadinessTimeout, "roster-registration");
+                var unused = overdue.completeOnTimeout(
+                                null, properties.readinessTimeout().toMillis(), TimeUnit.MILLISECONDS)
+                        .thenRun(late::start);
+            }
             if (isWanted && !isReady && description.port() != null) {
                 log.info("{} is registered once it is ready (roster.instance.follow-readiness)", description.service());
             }
@@ -104,6 +119,8 @@ final class OwnInstance implements SmartLifecycle, ApplicationListener<Availabil
             return;
         }
         synchronized (this) {
+            hasState = true;
+            overdue.cancel(false);
             isReady = event.getState() == ReadinessState.ACCEPTING_TRAFFIC;
         }
         if (!begin()) {
@@ -167,6 +184,26 @@ final class OwnInstance implements SmartLifecycle, ApplicationListener<Availabil
     @Override
     public synchronized boolean isRunning() {
         return isRunning;
+    }
+
+    /** Spring never reports an application as ready whose runner does not return, although it serves requests. */
+    private void onReadinessTimeout() {
+        synchronized (this) {
+            if (hasState) {
+                return;
+            }
+            isReady = true;
+            if (isDue()) {
+                log.warn(
+                        "{} has no readiness state after roster.instance.readiness-timeout; registering it anyway",
+                        description.name());
+            }
+        }
+        try {
+            begin();
+        } catch (RuntimeException failure) {
+            log.error("cannot register {}", description.name(), failure);
+        }
     }
 
     /** Makes the first registration if it is due, and returns whether it was. A rejection fails the start. */

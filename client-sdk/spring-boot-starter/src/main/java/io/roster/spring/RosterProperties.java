@@ -41,6 +41,7 @@ record RosterProperties(
      * @param stopDelay how long it still answers after it has deregistered
      * @param networkInterface the network interface whose address it registers
      * @param followReadiness whether it gets calls only while Spring says that it is ready
+     * @param readinessTimeout how long it waits for its first readiness state before it registers without one
      */
     record Own(
             @DefaultValue("true") boolean register,
@@ -52,7 +53,8 @@ record RosterProperties(
             @DefaultValue Map<String, String> metadata,
             @DefaultValue("1s") Duration stopDelay,
             @Nullable String networkInterface,
-            @DefaultValue("true") boolean followReadiness) {}
+            @DefaultValue("true") boolean followReadiness,
+            @DefaultValue("60s") Duration readinessTimeout) {}
 
     /**
      * Those that begin with {@code roster.cache}.

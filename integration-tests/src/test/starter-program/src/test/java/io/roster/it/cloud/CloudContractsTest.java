@@ -25,6 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
@@ -97,6 +98,31 @@ class CloudContractsTest {
             context.start();
             awaitInstances(name, 1);
         }
+    }
+
+    @Test
+    void aRunnerThatDoesNotReturnDelaysTheRegistrationOnlyUntilTheTimeout(CapturedOutput output) {
+        application("looping", "roster.instance.readiness-timeout=100ms")
+                .initializers(bean(ApplicationRunner.class, unused -> awaitInstances("looping", 1)))
+                .run()
+                .close();
+
+        assertThat(output).contains("looping has no readiness state after roster.instance.readiness-timeout");
+    }
+
+    @Test
+    void anApplicationThatRefusesTrafficStaysUnlistedAfterTheTimeout() {
+        ApplicationRunner warmUp = unused -> await().during(Duration.ofMillis(300))
+                .atMost(TIMEOUT)
+                .until(() -> operator.getAllInstances("refusing").isEmpty());
+        application("refusing", "roster.instance.readiness-timeout=0")
+                .initializers(
+                        bean(ApplicationRunner.class, warmUp),
+                        (GenericApplicationContext context) -> context.registerBean(
+                                SmartInitializingSingleton.class,
+                                () -> () -> AvailabilityChangeEvent.publish(context, ReadinessState.REFUSING_TRAFFIC)))
+                .run()
+                .close();
     }
 
     @Test
