@@ -44,11 +44,9 @@ class RolloutScenarios {
         try (RosterProcess command = start(site, BAD, "25%:1h,100%:1h")) {
             List<Application> canaries = awaitCanaries(test, BAD);
             killAndRestartServer(site);
-            Wait.untilAsserted("a step that goes on", () -> {
-                JsonNode rollout = status(site);
-                assertThat(rollout.path("healthyMs").asLong()).as("%s", rollout).isPositive();
-                assertThat(rollout.path("reason").asText()).isEmpty();
-            });
+            long healthyMs = status(site).path("healthyMs").asLong();
+            Wait.until(
+                    "a step that goes on", () -> status(site).path("healthyMs").asLong() > healthyMs + 1_000);
 
             // As under a supervisor, the application crashes, gets the content again, and crashes again.
             Application crashing = canaries.stream()
