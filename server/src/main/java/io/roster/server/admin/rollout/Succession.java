@@ -29,6 +29,9 @@ final class Succession {
     private final Departures departures;
     private final Set<ClientIdentity> taken = new HashSet<>();
 
+    /** The addresses at which successors wait for vacant places. */
+    private final Set<String> waiting = new HashSet<>();
+
     /** For each application, the unchosen clients that no vacant place has claimed in this check. */
     private final Map<Application, List<ClientGroup>> unclaimed = new HashMap<>();
 
@@ -36,7 +39,10 @@ final class Succession {
         this.rollout = rollout;
         this.fleet = fleet;
         this.departures = departures;
-        rollout.progress().places().forEach(place -> taken.add(place.client()));
+        for (Place place : rollout.progress().places()) {
+            taken.add(place.client());
+            waiting.add(place.successorAddress());
+        }
     }
 
     /**
@@ -107,15 +113,17 @@ final class Succession {
                 .filter(group -> group.client().user().equals(place.client().user()) && group.size() <= place.size())
                 .filter(group -> !taken.contains(group.client()))
                 .max(Comparator.<ClientGroup, Boolean>comparing(group -> isNew(group, place))
+                        .thenComparing(group -> group.client().address().equals(place.successorAddress()))
+                        .thenComparing(group -> !waiting.contains(group.client().address()))
                         .thenComparingLong(ClientGroup::sinceMs))
                 .orElse(null);
         free.remove(successor);
         return successor;
     }
 
-    private static boolean isNew(ClientGroup group, Place place) {
+    private boolean isNew(ClientGroup group, Place place) {
         return group.sinceMs() > place.chosenMs()
-                && (!group.isResumed() || group.client().address().equals(place.successorAddress()));
+                && (!group.isResumed() || waiting.contains(group.client().address()));
     }
 
     /** A deployment may have started the replacement before the choice, and reconnects and polls hide a client's age. */
