@@ -56,6 +56,14 @@ final class Departures {
         return deployed.contains(Application.reportedBy(client));
     }
 
+    /** Whether an earlier session of a client shows that its process started after a time. */
+    boolean startedAfter(ClientIdentity client, long atMs) {
+        return atAddressOf(client).stream()
+                .filter(each -> each.client().equals(client))
+                .map(Ending::session)
+                .anyMatch(session -> !session.isResumed() && session.sinceMs() > atMs);
+    }
+
     /** The latest ending of one of a client's sessions, or null. */
     @Nullable
     Ending last(ClientIdentity client, List<String> sessions) {

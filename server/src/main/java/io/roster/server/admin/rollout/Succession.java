@@ -123,7 +123,9 @@ final class Succession {
 
     private boolean isNew(ClientGroup group, Place place) {
         return group.sinceMs() > place.chosenMs()
-                && (!group.isResumed() || waiting.contains(group.client().address()));
+                && (!group.isResumed()
+                        || departures.startedAfter(group.client(), place.chosenMs())
+                        || waiting.contains(group.client().address()));
     }
 
     /** A deployment may have started the replacement before the choice, and reconnects and polls hide a client's age. */
