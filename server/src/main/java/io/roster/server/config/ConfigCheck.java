@@ -46,6 +46,22 @@ public final class ConfigCheck {
      */
     public record Result(ConfigAttributes.Patch attributes, String checkedAs, String problem, List<String> warnings) {
 
+        /** The same with only the place of each finding, since a parser quotes the content. */
+        public Result withoutContent() {
+            return new Result(
+                    attributes,
+                    checkedAs,
+                    problem.isEmpty() || checkedAs.isEmpty()
+                            ? problem
+                            : ConfigSyntax.placeIn(problem) + "not valid " + checkedAs,
+                    warnings.stream().map(Result::unquoted).toList());
+        }
+
+        private static String unquoted(String warning) {
+            String place = ConfigSyntax.placeIn(warning);
+            return place.isEmpty() ? warning : place + "some applications cannot read this";
+        }
+
         /**
          * Throws INVALID_ARGUMENT if there is a problem.
          *

@@ -92,6 +92,27 @@ final class ConfigQuotas {
                 }
             }
         });
+        checkGrowth(growth);
+    }
+
+    /** The same for a dry run of commands that each publish or remove another configuration. */
+    void checkPlanned(Map<ConfigKey, ConfigEntry> before, List<ConfigCommand> commands) {
+        Map<ConfigKey, Integer> growth = new HashMap<>();
+        for (ConfigCommand command : commands) {
+            if (command instanceof ConfigCommand.Publish publish) {
+                for (ConfigKey scope : scopes(publish.key())) {
+                    growth.merge(scope, 1 - present(before.get(publish.key())), Integer::sum);
+                    checkLength(quotas.get(scope), publish.key(), publish.content().length);
+                }
+            } else if (command instanceof ConfigCommand.Remove remove) {
+                scopes(remove.key())
+                        .forEach(scope -> growth.merge(scope, -present(before.get(remove.key())), Integer::sum));
+            }
+        }
+        checkGrowth(growth);
+    }
+
+    private void checkGrowth(Map<ConfigKey, Integer> growth) {
         growth.forEach((scope, number) -> {
             ConfigQuota quota = quotas.get(scope);
             int count = counts.getOrDefault(scope, 0);
@@ -117,13 +138,17 @@ final class ConfigQuotas {
             if (version.revision() <= since) {
                 break;
             }
-            if (!version.isRemoval() && version.digest().length() > quota.contentBytes()) {
-                throw RegistryException.exhausted("the content of " + entry.key() + " has "
-                                + version.digest().length()
-                                + " bytes (expected: at most " + quota.contentBytes() + ", the quota of "
-                                + quota.owner() + ")")
-                        .within("content");
+            if (!version.isRemoval()) {
+                checkLength(quota, entry.key(), version.digest().length());
             }
+        }
+    }
+
+    private static void checkLength(@Nullable ConfigQuota quota, ConfigKey key, long bytes) {
+        if (quota != null && quota.contentBytes() > 0 && bytes > quota.contentBytes()) {
+            throw RegistryException.exhausted("the content of " + key + " has " + bytes + " bytes (expected: at most "
+                            + quota.contentBytes() + ", the quota of " + quota.owner() + ")")
+                    .within("content");
         }
     }
 

@@ -351,6 +351,11 @@ public final class ConfigState {
         return quotas.count(namespace, group);
     }
 
+    /** For a dry run: throws RESOURCE_EXHAUSTED if a quota would reject this batch. */
+    public void checkQuotas(List<ConfigCommand> batch) {
+        quotas.checkPlanned(entries, batch);
+    }
+
     /** The quotas that operators have set, sorted by namespace and group. */
     public Collection<ConfigQuota> quotas() {
         return quotas.all();

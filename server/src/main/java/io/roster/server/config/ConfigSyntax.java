@@ -104,6 +104,11 @@ public final class ConfigSyntax {
         return "line " + line + ", column " + column + ": " + Text.shown(text);
     }
 
+    /** The line and column with which a finding begins; empty if it has none. */
+    static String placeIn(String finding) {
+        return finding.startsWith("line ") ? finding.substring(0, finding.indexOf(": ") + 2) : "";
+    }
+
     private static String at(JsonProcessingException mistake) {
         JsonLocation location = mistake.getLocation();
         return location == null

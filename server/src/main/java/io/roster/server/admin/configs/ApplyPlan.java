@@ -169,7 +169,8 @@ final class ApplyPlan {
 
     private ConfigAttributes.Patch checkSyntax(ConfigKey key, byte[] content, AppliedConfig.Builder effect) {
         ConfigCheck check = checks.ofFile(key, content, ConfigAttributes.Patch.NONE, true);
-        ConfigCheck.Result result = request.getForce() ? check.skip() : check.run();
+        ConfigCheck.Result found = request.getForce() ? check.skip() : check.run();
+        ConfigCheck.Result result = request.getWithPreviousContents() ? found : found.withoutContent();
         effect.setCheckedAs(result.checkedAs()).addAllWarnings(result.warnings());
         if (!result.problem().isEmpty()) {
             effect.setConflict(Conflict.CONFLICT_SYNTAX).setProblem(result.problem());

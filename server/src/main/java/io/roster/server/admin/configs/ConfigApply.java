@@ -62,6 +62,9 @@ public record ConfigApply(ConfigOperations configs, ConfigChecks checks) {
         orphans.forEach(plan::addOrphan);
         response.addAllConfigs(plan.effects()).setRejected(plan.hasConflict());
         List<ConfigCommand> commands = plan.commands();
+        if (request.getCheckOnly() && !plan.hasConflict()) {
+            configs.all().checkQuotas(commands);
+        }
         if (request.getCheckOnly() || plan.hasConflict() || commands.isEmpty()) {
             return CompletableFuture.completedFuture(response.build());
         }

@@ -35,7 +35,7 @@ final class ConfigApplyCommand extends ServerCommand {
             names = {"-g", "--group"},
             paramLabel = "NAME",
             description = "Put all files in this group. Default: the file's subdirectory, else DEFAULT_GROUP.")
-    private String group = "";
+    private String groupOption = "";
 
     @Option(
             names = "--dry-run",
@@ -72,7 +72,7 @@ final class ConfigApplyCommand extends ServerCommand {
 
     @Override
     void run(Connection server, PrintWriter out) throws IOException {
-        ConfigDirectory files = ConfigDirectory.read(directory, group);
+        ConfigDirectory files = ConfigDirectory.read(directory, group());
         files.leftOut().forEach(each -> invocation.warn("skipped " + each));
         if (files.metadata() != null) {
             invocation.warn("skipped " + ConfigArchive.METADATA + " (only roster config import reads attributes)");
@@ -92,10 +92,15 @@ final class ConfigApplyCommand extends ServerCommand {
         conclude(result, out);
     }
 
+    /** The variable ROSTER_GROUP must not merge the directory's groups. */
+    private String group() {
+        return invocation.has("--group") ? groupOption : "";
+    }
+
     private ApplyConfigsRequest request(ConfigDirectory files) throws IOException {
         ApplyConfigsRequest.Builder request = ApplyConfigsRequest.newBuilder()
                 .setNamespace(namespace.name)
-                .setOwner(owner == null ? DirectoryOwner.of(directory, group) : owner)
+                .setOwner(owner == null ? DirectoryOwner.of(directory, group()) : owner)
                 .setCheckOnly(isDryRun)
                 .setPrune(prunes)
                 .setOverwrite(overwrites)

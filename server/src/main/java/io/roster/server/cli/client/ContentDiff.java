@@ -37,6 +37,10 @@ record ContentDiff(String oldName, String oldContent, String newName, String new
         List<String> before = oldContent.lines().toList();
         List<String> lines = new ArrayList<>(UnifiedDiffUtils.generateUnifiedDiff(
                 oldName, newName, before, patch(before, newContent.lines().toList()), CONTEXT_LINES));
+        // The library starts an empty side at line 1, but the unified format at 0.
+        if (oldContent.isEmpty() || newContent.isEmpty()) {
+            lines.replaceAll(line -> line.startsWith("@@") ? line.replaceFirst("(?<=[-+])1,0 ", "0,0 ") : line);
+        }
         if (!oldContent.isEmpty() && !newContent.isEmpty()) {
             note("Line endings", ContentDiff::lineEndings, lines);
             note("Newline at the end", text -> text.endsWith("\n") || text.endsWith("\r") ? "yes" : "no", lines);

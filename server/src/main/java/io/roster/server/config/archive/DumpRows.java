@@ -4,6 +4,7 @@ package io.roster.server.config.archive;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,6 +28,7 @@ final class DumpRows {
     private final SqlTokens tokens;
     private final List<Map<String, String>> rows = new ArrayList<>();
     private final Set<String> relatedTables = new TreeSet<>();
+    private final Set<String> ids = new HashSet<>();
     private List<String> declaredColumns = List.of();
 
     DumpRows(byte[] dump) {
@@ -46,6 +48,8 @@ final class DumpRows {
                 if (table().equals(TABLE) && !rows.isEmpty()) {
                     throw tokens.invalid("a statement deletes rows of " + TABLE, "a dump made after it has run");
                 }
+            } else if (tokens.is("ROLLBACK") && !rows.isEmpty()) {
+                throw tokens.invalid("a transaction is rolled back", "a dump made after it has run");
             } else if (tokens.is("standard_conforming_strings")) {
                 throw tokens.invalid("a PostgreSQL dump", "a MySQL dump");
             } else {
@@ -103,7 +107,13 @@ final class DumpRows {
             if (rows.size() == ConfigArchive.MAX_ENTRIES) {
                 throw tokens.invalid("too many rows", "at most " + ConfigArchive.MAX_ENTRIES);
             }
-            rows.add(row(columns));
+            Map<String, String> row = row(columns);
+            // MySQL replaces the id 0 by the next free one.
+            String id = row.getOrDefault("id", "0");
+            if (!id.equals("0") && !ids.add(id)) {
+                throw tokens.invalid("two rows have the same id", "the dump of one database");
+            }
+            rows.add(row);
         } while (tokens.accept(","));
         if (tokens.kind() != SqlTokens.Kind.END) {
             tokens.expect(";");

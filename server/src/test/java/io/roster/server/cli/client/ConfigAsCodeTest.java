@@ -69,10 +69,25 @@ class ConfigAsCodeTest {
         assertThat(apply(1, "one")).containsPattern("z.json .*--force");
         call("SetQuota {'namespace':'%s','configs':2}");
         assertThat(apply(1, "one --force")).contains("exhausted");
+        assertThat(apply(1, "one --force --dry-run")).contains("exhausted");
+        assertThat(server.run(1, "config import --force --dry-run --existing replace " + folder.resolve("one")))
+                .contains("exhausted");
         assertThat(all()).isEqualTo(before);
 
         Files.delete(folder.resolve("one/PAY/b.yaml"));
+        assertThat(apply(3, "one --force --prune --dry-run")).contains("@@ -0,0 +1,1 @@", "@@ -1,1 +0,0 @@");
         assertThat(apply(0, "one --force --prune")).contains("Applied 3 changes");
+    }
+
+    @Test
+    void withoutDiffsNoErrorQuotesASecret() throws IOException {
+        write("one/a.yaml", "password: *SECRET");
+        write("one/b.yaml", "password: !SECRET x");
+        write("one/c.json", "{\"password\": SECRET}");
+
+        assertThat(apply(1, "one --no-diff") + apply(1, "one --no-diff --json"))
+                .contains("line 1, column 11")
+                .doesNotContain("SECRET");
     }
 
     @Test

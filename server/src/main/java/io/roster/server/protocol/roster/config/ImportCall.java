@@ -45,6 +45,9 @@ record ImportCall(ConfigOperations configs, ConfigChecks checks, NativeDecoder d
             response.addConfigs(
                     checked(request, content.items().get(i), plan.effects().get(i)));
         }
+        if (request.getCheckOnly() && request.getStrict() && !plan.isRefused()) {
+            configs.all().checkQuotas(plan.commands());
+        }
         return request.getCheckOnly()
                 ? CompletableFuture.completedFuture(response.build())
                 : configs.transfers()
