@@ -173,7 +173,7 @@ class ConfigInputTest {
     @Test
     void aDryRunExitsLikeTheImport() throws IOException {
         Path export =
-                archive("G/dry.yaml", BROKEN, ".metadata.yml", "metadata: [{group: G, dataId: dry.yaml, type: text}]");
+                archive("G/dry.yaml", BROKEN, ".metadata.yml", "metadata: [{group: G, dataId: dry.yaml, type: yaml}]");
         assertThat(run(1, "config import --dry-run " + export)).containsPattern("dry.yaml +rejected +line 1");
         run(1, "config import " + export);
         run(0, "config import --dry-run --force " + export);

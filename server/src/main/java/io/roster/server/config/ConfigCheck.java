@@ -139,7 +139,12 @@ public final class ConfigCheck {
 
     /** Whether a syntax error is more than a warning. */
     public boolean rejectsSyntaxErrors() {
-        return isStrict || (ConfigSyntax.isKnown(declaredType()) && (source == Source.AUTHOR || given.type() != null));
+        boolean isDeclared = ConfigSyntax.isKnown(declaredType());
+        if (source == Source.FILE && given.type() != null) {
+            // An export must import again, also with a content that was stored as unchecked text.
+            return isDeclared;
+        }
+        return isStrict || (isDeclared && source == Source.AUTHOR);
     }
 
     private List<String> typeWarnings() {

@@ -351,6 +351,14 @@ public final class ConfigState {
         return quotas.count(namespace, group);
     }
 
+    /** A deleted namespace keeps no owners, so that an apply to a new one of that name starts afresh. */
+    public synchronized void forgetOwners(String namespace) {
+        ofNamespace(namespace).stream()
+                .filter(entry -> entry.ownership() != null)
+                .toList()
+                .forEach(entry -> put(entry.withOwnership(null)));
+    }
+
     /** For a dry run: throws RESOURCE_EXHAUSTED if a quota would reject this batch. */
     public void checkQuotas(List<ConfigCommand> batch) {
         quotas.checkPlanned(entries, batch);

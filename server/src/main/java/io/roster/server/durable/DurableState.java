@@ -121,6 +121,7 @@ final class DurableState {
             if (namespaces.remove(command.id()) == null) {
                 throw noNamespace(command.id());
             }
+            configs.forgetOwners(command.id());
             configs.use(new Lineage(namespaces.values()));
         }
     }

@@ -24,6 +24,9 @@ public final class Durations {
     private static final Pattern NUMBER = Pattern.compile("\\+?[0-9]{1,18}");
     private static final Pattern CANONICAL = Pattern.compile("[0-9]{1,9}(ms|s|m|h|d)");
 
+    /** Case does not matter otherwise, but this could mean months as well as minutes. */
+    private static final Pattern MONTHS = Pattern.compile("[0-9.]+ *M");
+
     /** The largest comes first, and its first name is the canonical one. */
     private static final List<Unit> UNITS = List.of(
             new Unit(86_400_000, List.of("d", "day", "days")),
@@ -39,7 +42,9 @@ public final class Durations {
     /** The milliseconds of {@code 90s}, {@code 1m30s}, {@code 1.5 MIN} or {@code PT90S}, or {@link #INVALID}. */
     public static long millis(String typed) {
         String text = typed.strip().toLowerCase(Locale.ROOT);
-        if (text.isEmpty() || text.length() > MAX_LENGTH) {
+        if (text.isEmpty()
+                || text.length() > MAX_LENGTH
+                || MONTHS.matcher(typed.strip()).matches()) {
             return INVALID;
         }
         try {

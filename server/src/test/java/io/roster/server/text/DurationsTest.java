@@ -39,6 +39,7 @@ class DurationsTest {
                 "1s1m",
                 "1s1s",
                 "1mo",
+                "1M",
                 "0.5ms",
                 "1,5s",
                 "99999999999999999d"

@@ -82,6 +82,12 @@ final class ConfigApplyCommand extends ServerCommand {
         Table table = new Table("GROUP", "CONFIG", "EFFECT", "PROBLEM");
         for (AppliedConfig each : result.getConfigsList()) {
             each.getWarningsList().forEach(warning -> invocation.warn(name(each) + ": " + warning));
+            if (!isForced
+                    && each.getCheckedAs().isEmpty()
+                    && isChange(each)
+                    && each.getEffect() != Effect.EFFECT_DELETE) {
+                invocation.warn(name(each) + ": the syntax was not checked");
+            }
             table.row(
                     each.getKey().getGroup(), each.getKey().getDataId(), Table.words(each.getEffect()), problem(each));
         }

@@ -80,6 +80,26 @@ class ConfigAsCodeTest {
     }
 
     @Test
+    void aRecreatedNamespaceHasNoOwners() throws IOException {
+        write("one/plain", "a");
+        for (int round = 0; round < 2; round++) {
+            server.run(0, "namespace create " + server.namespace());
+            assertThat(apply(0, "one")).contains("plain: the syntax was not checked", "Applied 1 change");
+            server.run(0, "config delete plain");
+            call("DeleteNamespace {'id':'%s'}");
+        }
+    }
+
+    @Test
+    void anExportWithUncheckedTextImportsAgain() throws IOException {
+        server.put("a.json --type text", "{/* comment */}");
+        server.run(0, "config export " + folder.resolve("all.zip"));
+        server.nextNamespace();
+
+        assertThat(server.run(0, "config import " + folder.resolve("all.zip"))).contains("not valid json");
+    }
+
+    @Test
     void withoutDiffsNoErrorQuotesASecret() throws IOException {
         write("one/a.yaml", "password: *SECRET");
         write("one/b.yaml", "password: !SECRET x");
