@@ -269,6 +269,22 @@ class RolloutTest extends Sites {
     }
 
     @Test
+    void aChosenClientThatStopsInheritingIsNotWaitedFor() throws Exception {
+        Site site = site("one");
+        site.inherit("pr", "public");
+        site.publish("a", "old");
+        watches(site, 1);
+        new ProxiedProgram("pr/a", "orders", "127.0.2.1", DEADLY).connect(site);
+        start(site, "new", "100%:1h");
+        eventually(() -> assertThat(status(site).getApplied()).isEqualTo(2));
+
+        site.publish("pr/a", "own");
+
+        eventually(() -> assertThat(status(site).getChosenList()).hasSize(1));
+        assertThat(status(site).getFailuresList()).isEmpty();
+    }
+
+    @Test
     void noGrayNameOrMessageStartsOrEndsOne() throws Exception {
         Site site = site("one");
         site.configs()

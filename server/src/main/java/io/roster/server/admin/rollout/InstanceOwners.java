@@ -53,6 +53,12 @@ final class InstanceOwners {
     }
 
     private static boolean mayOwn(ClientIdentity listener, ObservedInstance instance) {
+        // An SDK client and a Nacos listener are rarely one process. Only the same name suggests it.
+        if (listener.process().isEmpty()
+                && !instance.getClientProcess().isEmpty()
+                && !listener.app().equals(instance.getClientApp())) {
+            return false;
+        }
         return listener.namespace()
                         .equals(StoredMapper.name(instance.getService()).namespace())
                 && agree(listener.user(), instance.getClientUser())

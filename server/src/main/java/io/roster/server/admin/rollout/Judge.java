@@ -147,7 +147,9 @@ final class Judge {
     }
 
     private boolean isOutOfReach(Place place) {
-        return rollout.progress().excludes(place.client()) || fleet.isOutOfReach(place.client());
+        return rollout.progress().excludes(place.client())
+                || fleet.isOutOfReach(place.client())
+                || !seen.namespaces().contains(place.client().namespace());
     }
 
     private Verdict decide() {

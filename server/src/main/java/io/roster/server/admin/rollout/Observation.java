@@ -7,17 +7,24 @@ import io.roster.server.config.Delivery;
 import io.roster.server.config.ListenerSession;
 import io.roster.server.core.model.ServiceName;
 import java.util.List;
+import java.util.Set;
 
 /**
  * What all members know about the listeners of a configuration, in its namespace and in those that inherit it. All
  * times are on the wall clocks of the members. Immutable.
  *
+ * @param namespaces those that use the configuration now
  * @param listeners each session once
  * @param endings those of the last ten minutes of a running rollout, the oldest first
  * @param silent the members that did not answer, are stopping or have just started; their clients may be missing
  * @param starting those of the silent members that did answer, but are starting or stopping
  */
-public record Observation(List<Listener> listeners, List<Ending> endings, List<String> silent, List<String> starting) {
+public record Observation(
+        Set<String> namespaces,
+        List<Listener> listeners,
+        List<Ending> endings,
+        List<String> silent,
+        List<String> starting) {
 
     /**
      * A client that listens.

@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Joins the answers of the members to one {@link Observation}. Used by one thread at a time. */
@@ -108,6 +109,9 @@ final class ObservationBuilder {
         Map<ClientIdentity, List<Observation.Instance>> instances =
                 Maps.toMap(clients, client -> instances(registered.get(client)));
         return new Observation(
+                Stream.concat(Stream.of(key), state.heirs(key))
+                        .map(ConfigKey::namespace)
+                        .collect(Collectors.toSet()),
                 listeners.values().stream()
                         .map(each -> new Listener(
                                 each.client(),

@@ -265,6 +265,7 @@ final class SimulatedSite {
 
     private Observation observe() {
         return new Observation(
+                Set.of(KEY.namespace()),
                 clients.stream()
                         .filter(client -> client.session != null)
                         .map(SimulatedClient::listener)

@@ -1,0 +1,34 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.rollout;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.proto.cluster.v1.ObservedInstance;
+import io.roster.server.config.ClientIdentity;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.storage.StoredMapper;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class InstanceOwnersTest {
+
+    @ParameterizedTest
+    @CsvSource({"'','',true", "'',sdk-process,false", "orders,sdk-process,true"})
+    void aNacosListenerOwnsTheInstanceOfAnSdkClientOnlyByName(String app, String process, boolean isOwned) {
+        ClientIdentity listener = new ClientIdentity("public", "", app, "127.0.0.5", "");
+        ObservedInstance instance = ObservedInstance.newBuilder()
+                .setService(StoredMapper.name(new ServiceName("public", "g", "orders")))
+                .setIp("127.0.0.5")
+                .setClientApp("orders")
+                .setClientProcess(process)
+                .build();
+
+        assertThat(new InstanceOwners(Set.of(listener))
+                        .group(Stream.of(instance))
+                        .containsKey(listener))
+                .isEqualTo(isOwned);
+    }
+}
