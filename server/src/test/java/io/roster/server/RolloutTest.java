@@ -305,6 +305,20 @@ class RolloutTest extends Sites {
         assertThat(status(site).getState()).isEqualTo(Rollout.State.STATE_RUNNING);
     }
 
+    @Test
+    void aRepeatedStartHasNoSecondEffect() throws Exception {
+        Site site = site("one");
+        StartRolloutRequest request = StartRolloutRequest.newBuilder()
+                .setPublish(Site.publication("a", "new").setRequestKey(7))
+                .build();
+        long revision = site.configs().startRollout(request).getRevision();
+        assertThat(site.configs().startRollout(request).getRevision()).isEqualTo(revision);
+
+        site.configs().endRollout(EndRolloutRequest.newBuilder().setKey(KEY).build());
+
+        assertThat(site.configs().startRollout(request).getOutcome()).isEqualTo(Rollout.Outcome.OUTCOME_ABORTED);
+    }
+
     private static List<ProxiedProgram> watches(Site site, int count) {
         return IntStream.rangeClosed(1, count)
                 .mapToObj(host -> new ProxiedProgram("a", "orders", "127.0.1." + host, DEADLY).connect(site))

@@ -27,6 +27,7 @@ final class ValidValues {
             Map.entry("a-long-secret", "password oldPassword newPassword"),
             Map.entry("127.0.0.1", "ip addresses caller"),
             Map.entry("1", "port pageNo pageSize protocolVersion timeoutMs nid ids count"),
+            Map.entry("0123456789abcdef", "client"),
             Map.entry("DEFAULT", "clusterName"),
             Map.entry("INFO", "level logLevel"),
             Map.entry("true", "healthy enabled subscribe"),

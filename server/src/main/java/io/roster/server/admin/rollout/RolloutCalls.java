@@ -96,12 +96,13 @@ public record RolloutCalls(AdminContext context, ConfigOperations configs, Confi
         ConfigChange change = configs.change(caller, ConfigRules.message(given.getMessage()));
         var condition = new ConfigCommand.Condition(
                 given.hasExpectedRevision() ? (Long) given.getExpectedRevision() : null, null);
+        long requestKey = NativeDecoder.requestKey(given.getRequestKey(), key.toString());
         return checks.accept(caller, key, given)
                 .thenApplyAsync(
                         accepted -> {
                             var publish = new ConfigCommand.Publish(
                                     key, "", null, accepted.content(), accepted.attributes(), condition, change);
-                            return encoder(caller, rollouts.start(caller, publish, steps, exclusions))
+                            return encoder(caller, rollouts.start(caller, publish, steps, exclusions, requestKey))
                                     .details()
                                     .setCheck(accepted.check())
                                     .build();

@@ -15,6 +15,7 @@ import io.roster.server.config.Rollout.Exclusion;
 import io.roster.server.config.Rollout.Outcome;
 import io.roster.server.config.Rollout.Progress;
 import io.roster.server.config.Steps;
+import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
@@ -56,7 +57,8 @@ public final class Rollouts implements AutoCloseable {
      *
      * @param publish the checked content, without a gray version
      */
-    public RolloutStatus start(Caller caller, ConfigCommand.Publish publish, Steps steps, List<Exclusion> excluded) {
+    public RolloutStatus start(
+            Caller caller, ConfigCommand.Publish publish, Steps steps, List<Exclusion> excluded, long requestKey) {
         ConfigKey key = publish.key();
         Observation seen = observer.observe(key).join();
         Progress first =
@@ -64,7 +66,8 @@ public final class Rollouts implements AutoCloseable {
         var start = new ConfigCommand.StartRollout(
                 key, publish.content(), publish.attributes(), steps, first, publish.condition(), publish.change());
         try {
-            Futures.<@Nullable Void>applied(ack -> configs.execute(caller, key, START, start, ack))
+            Futures.<@Nullable Void>applied(
+                            ack -> configs.execute(caller, key, START, start, Ack.keyed(requestKey, ack)))
                     .join();
         } catch (CompletionException failure) {
             ConfigEntry entry = configs.all().find(key);

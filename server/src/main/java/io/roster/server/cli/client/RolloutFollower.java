@@ -43,13 +43,14 @@ final class RolloutFollower implements AutoCloseable {
         this.request = GetRolloutRequest.newBuilder().setKey(key).build();
     }
 
-    /** Shows each step when a client has the content, and each lasting reason to wait. Returns the ended rollout. */
+    /** Shows each step when its clients have the content, and each lasting reason to wait. Returns the end. */
     Rollout follow(Rollout first, Consumer<Rollout> show) throws IOException {
         Rollout rollout = first;
         int shownPercent = 0;
         int pollsWithReason = 0;
         while (rollout.getState() == Rollout.State.STATE_RUNNING) {
-            if (rollout.getReached() > 0 && rollout.getPercent() > shownPercent) {
+            boolean isDelivered = rollout.getReached() >= Math.max(1, rollout.getQuota()) || rollout.getHealthyMs() > 0;
+            if (isDelivered && rollout.getPercent() > shownPercent) {
                 shownPercent = rollout.getPercent();
                 show.accept(rollout);
             } else if (pollsWithReason == POLLS_BEFORE_REASON) {
