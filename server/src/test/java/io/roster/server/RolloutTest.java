@@ -319,6 +319,26 @@ class RolloutTest extends Sites {
         assertThat(site.configs().startRollout(request).getOutcome()).isEqualTo(Rollout.Outcome.OUTCOME_ABORTED);
     }
 
+    @Test
+    void anOrderlyRestartHoldsTheStepAndTheSuccessorContinuesIt() throws Exception {
+        Site site = site("one");
+        Program program = programs(site, 1).get(0);
+        start(site, "new", "100%:1h");
+        program.awaitContent("new");
+
+        program.deregisters("orders").join();
+        program.close();
+        eventually(() -> assertThat(status(site).getReason()).contains("has stopped"));
+        opened(new Program(site, program.host, "orders"))
+                .registers("orders", 80, "a")
+                .watches("a", DEADLY)
+                .awaitContent("new");
+
+        eventually(() -> assertThat(status(site).getReason()).contains("has restarted"));
+        assertThat(status(site).getState()).isEqualTo(Rollout.State.STATE_RUNNING);
+        assertThat(status(site).getFailuresList()).isEmpty();
+    }
+
     private static List<ProxiedProgram> watches(Site site, int count) {
         return IntStream.rangeClosed(1, count)
                 .mapToObj(host -> new ProxiedProgram("a", "orders", "127.0.1." + host, DEADLY).connect(site))
