@@ -15,6 +15,7 @@ import io.roster.proto.v1.DeleteConfigRequest;
 import io.roster.proto.v1.PublishConfigRequest;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -109,7 +110,12 @@ final class ClientConfigs implements Configs {
 
         @Override
         protected void answerFromCache(Runnable then) {
-            cache.load(name, this, saved -> answer().complete(ConfigMessages.config(saved)), then);
+            cache.load(
+                    name,
+                    this,
+                    saved -> answer().complete(ConfigMessages.config(
+                            Objects.requireNonNullElse(subscriptions.appliedCanary(name), saved))),
+                    then);
         }
 
         @Override

@@ -205,6 +205,50 @@ class LocalCacheIT {
         }
     }
 
+    @Test
+    void aReadDuringAnOutageAgreesWithTheSubscription() throws Exception {
+        start(Map.of());
+        fill(open(client()));
+        stop();
+        Configs configs = impatient(client()).configs();
+        BlockingQueue<Optional<Config>> seen = new LinkedBlockingQueue<>();
+        configs.subscribe(NAME, seen::add);
+        start(Map.of());
+        publishCanary();
+        await().atMost(Timeouts.EVENT)
+                .until(() -> seen.stream()
+                        .flatMap(Optional::stream)
+                        .anyMatch(each -> each.content().equals("canary")));
+
+        Objects.requireNonNull(server).close();
+
+        await().atMost(Timeouts.EVENT)
+                .ignoreExceptions()
+                .untilAsserted(
+                        () -> assertThat(configs.get(NAME).map(Config::content)).contains("canary"));
+    }
+
+    @Test
+    void aTokenThatIsRevokedDuringASessionDeletesAllItsValues() throws Exception {
+        String users = """
+    {"tokens": [{"name": "%s", "sha256": "%s", "grants": [{"role": "write", "namespace": "public"}]}]}
+    """;
+        ApiToken token = ApiToken.random();
+        Path file = Files.writeString(folder.resolve("users.json"), users.formatted("old", token.sha256()));
+        start(Map.of(Setting.USERS, file));
+        RosterClient client = open(client().token(token.secret()));
+        fill(client);
+        client.deregisterInstance("orders", "127.0.0.1", 80);
+
+        Files.writeString(file, users.formatted("newer", ApiToken.random().sha256()));
+
+        await().atMost(Timeouts.EVENT)
+                .untilAsserted(() -> assertThatThrownBy(() -> client.configs().get(ConfigName.of("other")))
+                        .hasMessageStartingWith("UNAUTHENTICATED"));
+        stop();
+        assertNothingCached(client().token(token.secret()));
+    }
+
     private void publishCanary() {
         ManagedChannel channel = Grpc.newChannelBuilder("127.0.0.1:" + port, InsecureChannelCredentials.create())
                 .build();

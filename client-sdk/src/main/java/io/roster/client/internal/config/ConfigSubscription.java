@@ -200,6 +200,14 @@ final class ConfigSubscription {
         onOutcome();
     }
 
+    /** The last version from a server if the listeners have applied it, else null. */
+    @Nullable
+    Configuration applied() {
+        return latest == null || isFromCache || isDenied || !"".equals(error(ConfigMessages.config(latest)))
+                ? null
+                : latest;
+    }
+
     /** Uses a version from the local cache until a server responds. */
     void restore(Configuration saved) {
         isFromCache = true;

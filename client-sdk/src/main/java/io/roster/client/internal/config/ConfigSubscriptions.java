@@ -10,6 +10,7 @@ import io.roster.client.internal.loop.EventLoop;
 import io.roster.client.internal.session.Call;
 import io.roster.client.internal.session.Calls;
 import io.roster.client.internal.session.Session;
+import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.Reply;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -71,6 +72,13 @@ public final class ConfigSubscriptions {
 
     public boolean isSubscribed(ConfigName name) {
         return all.containsKey(name);
+    }
+
+    /** The canary version that a subscription runs on, or null. The local cache never has it. */
+    public @Nullable Configuration appliedCanary(ConfigName name) {
+        ConfigSubscription subscription = all.get(name);
+        Configuration applied = subscription == null ? null : subscription.applied();
+        return applied == null || applied.getGray().isEmpty() ? null : applied;
     }
 
     /** A call that needs no request of its own. */

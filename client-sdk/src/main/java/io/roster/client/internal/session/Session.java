@@ -198,7 +198,7 @@ public final class Session {
         assert loop.inLoop();
         CallOptions options = server.getCallOptions().withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS);
         ClientCalls.asyncUnaryCall(
-                channel.newCall(method, options), request, new LoopObserver<>(loop, onResponse, onFailure));
+                channel.newCall(method, options), request, new LoopObserver<>(onResponse, onFailure));
     }
 
     /**
@@ -211,21 +211,38 @@ public final class Session {
             MethodDescriptor<Q, R> method, Q request, Consumer<R> onResponse, Consumer<Status> onEnd) {
         assert loop.inLoop();
         ClientCall<Q, R> call = channel.newCall(method, server.getCallOptions());
-        ClientCalls.asyncServerStreamingCall(call, request, new LoopObserver<>(loop, onResponse, onEnd));
+        ClientCalls.asyncServerStreamingCall(call, request, new LoopObserver<>(onResponse, onEnd));
         return () -> call.cancel("not needed any more", null);
     }
 
     /** Passes responses to the loop. */
-    private record LoopObserver<R>(EventLoop loop, Consumer<R> onResponse, Consumer<Status> onEnd)
-            implements StreamObserver<R> {
+    private final class LoopObserver<R> implements StreamObserver<R> {
+
+        private final Consumer<R> onResponse;
+        private final Consumer<Status> onEnd;
+
+        /** gRPC serializes the callbacks that use it. */
+        private boolean wasAccepted;
+
+        LoopObserver(Consumer<R> onResponse, Consumer<Status> onEnd) {
+            this.onResponse = onResponse;
+            this.onEnd = onEnd;
+        }
+
         @Override
         public void onNext(R response) {
+            wasAccepted = true;
             loop.execute(() -> onResponse.accept(response));
         }
 
         @Override
         public void onError(Throwable failure) {
-            loop.execute(() -> onEnd.accept(Status.fromThrowable(failure)));
+            Status status = Status.fromThrowable(failure);
+            // An accepted stream also ends like this when its login expires. The next attempt shows if access is gone.
+            if (!wasAccepted && status.getCode() == Status.Code.UNAUTHENTICATED) {
+                loop.execute(owner::onDenied);
+            }
+            loop.execute(() -> onEnd.accept(status));
         }
 
         @Override
@@ -316,6 +333,9 @@ public final class Session {
     }
 
     private void onReply(Reply reply) {
+        if (reply.getCode() == Reply.Code.CODE_UNAUTHENTICATED) {
+            owner.onDenied();
+        }
         // A long list comes in several replies; the request is unanswered until the last one.
         Consumer<Reply> onReply = reply.getSnapshot().getMore()
                 ? unanswered.get(reply.getRequestId())
