@@ -644,7 +644,7 @@ export const phrases = [
   [/has no instance of (\S+) any more/, '不再有 $1 的实例'],
   [/has the unhealthy instance (\S+) of ([^\s,]+)/, '在 $2 中的实例 $1 不健康'],
   [/, which leaves (\S+) without a healthy instance/, '，导致 $1 没有健康实例'],
-  [/crashed and was restarted/, '崩溃后已重启'],
+  [/crashed, and a new process took its place/, '崩溃后已由新进程接替'],
   [/rejected revision (\d+): /, '拒绝了版本 $1：'],
   [/is in a crash loop: it crashed (\d+) times/, '反复崩溃：已崩溃 $1 次'],
   [/is in a crash loop: it restarted (\d+) times/, '反复崩溃：已重启 $1 次'],

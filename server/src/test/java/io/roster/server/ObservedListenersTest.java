@@ -169,7 +169,7 @@ class ObservedListenersTest extends Sites {
         ask(neighbor, "registerInstance", "b", HOST);
         assertThat(only(site).instances())
                 .containsExactly(new Observation.Instance(
-                        new ServiceName("public", "g", "orders"), HOST + ":80", "orders", true));
+                        new ServiceName("public", "g", "orders"), HOST + ":80", "orders", true, false));
 
         Peer.Grpc second = connect(site);
         listen(new NacosPeer(second.channel(), OTHER), "old");

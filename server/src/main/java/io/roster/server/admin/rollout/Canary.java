@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * @param detail the condition in words, to follow the client's name
  * @param conditionMs how long the condition has lasted
  * @param healthyMs how long its present process has been healthy with the content in this step
+ * @param isDrained whether all its instances were drained when it last had any
  */
-record Canary(Place place, Condition condition, String detail, long conditionMs, long healthyMs) {
+record Canary(Place place, Condition condition, String detail, long conditionMs, long healthyMs, boolean isDrained) {
 
     enum Condition {
         HEALTHY,
@@ -35,7 +36,7 @@ record Canary(Place place, Condition condition, String detail, long conditionMs,
     }
 
     private Canary(Place place, Condition condition, String detail) {
-        this(place, condition, detail, 0, 0);
+        this(place, condition, detail, 0, 0, false);
     }
 
     /** The present condition, with timers at zero. */
@@ -104,7 +105,20 @@ record Canary(Place place, Condition condition, String detail, long conditionMs,
     }
 
     Canary withTimers(long lastedMs, long wasHealthyMs) {
-        return new Canary(place, condition, detail, lastedMs, wasHealthyMs);
+        return new Canary(place, condition, detail, lastedMs, wasHealthyMs, isDrained);
+    }
+
+    Canary withDrains(@Nullable ClientGroup group, @Nullable Canary before) {
+        boolean wasDrained = before != null && before.isDrained;
+        boolean drained = (group == null || group.instances().findAny().isEmpty())
+                ? wasDrained
+                : group.instances().allMatch(Instance::isDrained);
+        return new Canary(place, condition, detail, conditionMs, healthyMs, drained);
+    }
+
+    /** An operator has drained it before it left, so its end says nothing about the content. */
+    boolean isRetired() {
+        return isDrained && place.isVacant();
     }
 
     boolean hasPassed(long stepMs) {
@@ -113,6 +127,9 @@ record Canary(Place place, Condition condition, String detail, long conditionMs,
 
     /** Whether its problem has lasted too long. A lack of evidence never has. */
     boolean isOverdue(Timeouts timeouts) {
+        if (isRetired()) {
+            return false;
+        }
         return switch (condition) {
             case UNHEALTHY -> conditionMs >= timeouts.unhealthyMs();
             case BROKEN -> conditionMs >= timeouts.reconnectMs();

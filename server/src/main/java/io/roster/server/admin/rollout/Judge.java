@@ -102,14 +102,15 @@ final class Judge {
             if (hasRecovered && place.equals(stored)) {
                 place = Succession.recovered(place);
             }
-            Canary canary = Canary.of(place, fleet.find(place.client()), rollout, nowMs);
+            ClientGroup group = fleet.find(place.client());
+            Canary canary = Canary.of(place, group, rollout, nowMs).withDrains(group, before);
             if (before != null) {
                 canary = canary.after(before, countedMs, stepMs, isPaused());
             }
             boolean isTimed = isComplete && !isOutOfReach(place);
             canaries.put(place.client(), isTimed ? canary : canary.withTimers(0, canary.healthyMs()));
             if (place.crashes() > stored.crashes() && !hasFailed(canary)) {
-                record(canary.failure(Failure.Kind.CRASHED, "crashed and was restarted"));
+                record(canary.failure(Failure.Kind.CRASHED, "crashed, and a new process took its place"));
             }
         }
     }
@@ -143,7 +144,8 @@ final class Judge {
         boolean staysCrowded = before != null
                 && before.condition() == Canary.Condition.CROWDED
                 && before.conditionMs() >= timeouts.reconnectMs();
-        return isOutOfReach(place) || leftBefore || staysCrowded;
+        boolean staysRetired = before != null && before.isRetired() && before.conditionMs() >= timeouts.restartMs();
+        return isOutOfReach(place) || leftBefore || staysCrowded || staysRetired;
     }
 
     private boolean isOutOfReach(Place place) {

@@ -104,6 +104,7 @@ record LocalEvidence(AdminContext context, ConfigOperations configs) {
                             .setApplication(
                                     ClientInfo.isAppName(client.app()) ? client.app() : Text.shown(claim.application()))
                             .setHealthy(claim.instance().isHealthy() && !claim.isTimedOut() && !claim.isFailing())
+                            .setDrained(service.isDrained(claim))
                             .build());
                 }
             }

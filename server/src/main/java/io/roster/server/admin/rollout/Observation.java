@@ -46,7 +46,8 @@ public record Observation(
      * @param application the name that its client has sent, else the one from the registration
      * @param isHealthy its own health, without drains and overrides
      */
-    public record Instance(ServiceName service, String address, String application, boolean isHealthy) {}
+    public record Instance(
+            ServiceName service, String address, String application, boolean isHealthy, boolean isDrained) {}
 
     /**
      * A listener has stopped. Its session may have continued on another connection.

@@ -183,7 +183,8 @@ final class ObservationBuilder {
                         StoredMapper.name(each.getService()),
                         Text.address(each.getIp(), each.getPort()),
                         each.getApplication(),
-                        each.getHealthy()))
+                        each.getHealthy(),
+                        each.getDrained()))
                 .distinct()
                 .sorted(Comparator.comparing(Observation.Instance::application)
                         .thenComparing(Observation.Instance::address))

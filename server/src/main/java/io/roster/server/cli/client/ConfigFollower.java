@@ -43,6 +43,10 @@ final class ConfigFollower {
     private long afterRevision;
 
     private @Nullable Configuration delivered;
+
+    /** The last accepted version that was not a canary. */
+    private @Nullable Configuration stable;
+
     private String error = "";
 
     /** Where the contents go. */
@@ -150,6 +154,13 @@ final class ConfigFollower {
     }
 
     private void deliver(@Nullable Configuration config) throws IOException {
+        if (config == null
+                && stable != null
+                && delivered != null
+                && !delivered.getGray().isEmpty()) {
+            // A canary of a deleted configuration was rolled back.
+            deliver(stable);
+        }
         if (config == null) {
             warnings.accept("configuration " + key.getDataId() + " does not exist; "
                     + (delivered == null ? "waiting for it" : "keeping its last content"));
@@ -164,6 +175,9 @@ final class ConfigFollower {
             }
         }
         delivered = config;
+        if (error.isEmpty() && config.getGray().isEmpty()) {
+            stable = config;
+        }
     }
 
     /** Tells a rollout that this end is no crash. */

@@ -71,6 +71,10 @@ public final class ScannedService {
         return service.controls().overrideOf(claim);
     }
 
+    public boolean isDrained(Registration claim) {
+        return !service.drainsOf(claim).isEmpty();
+    }
+
     /** Its facts, without those of the parent. */
     public ServiceFacts facts() {
         return service.facts();

@@ -138,6 +138,17 @@ class JudgeTest {
     }
 
     @Test
+    void aClientThatWasDrainedAndStoppedIsReplaced() {
+        SimulatedClient chosen = start(CART, 3, "34%:1m,100%:1m");
+        chosen.isDrained = true;
+        site.advance(5_000);
+
+        site.stop(chosen, End.ORDERLY);
+
+        assertThat(end(Outcome.Kind.PROMOTED)).contains("2 of 2").doesNotContain("tolerated");
+    }
+
+    @Test
     void theOutcomeNamesToleratedFailuresAndAScaleDown() {
         SimulatedClient lost = start(WEB, 10, "100%:1m");
         site.stop(lost, End.BROKEN);

@@ -58,6 +58,7 @@ final class SimulatedClient {
     long receivedMs;
     boolean hasNewContent;
     boolean isHealthy = true;
+    boolean isDrained;
     boolean isRegistered;
     Delivery.State state = Delivery.State.DELIVERED;
 
@@ -91,7 +92,8 @@ final class SimulatedClient {
                 new ServiceName(SimulatedSite.KEY.namespace(), ServiceName.DEFAULT_GROUP, kind.name()),
                 address + ":80",
                 client.app(),
-                isHealthy);
+                isHealthy,
+                isDrained);
         return new Listener(
                 identity(),
                 Objects.requireNonNull(session),

@@ -90,6 +90,11 @@ class ConfigFollowTest {
         assertThat(server.run(3, "rollout start site --steps 100%:1m " + server.file("bad\n")))
                 .contains("the command exited with 1");
         eventually(() -> text("runs").equals("good\nbad\ngood\n"));
+
+        server.run(0, "config delete site");
+        eventually(() -> text("err").contains("keeping its last content"));
+        server.run(3, "rollout start site --steps 100%:1m " + server.file("worse\n"));
+        eventually(() -> text("runs").endsWith("worse\ngood\n"));
     }
 
     @Test
