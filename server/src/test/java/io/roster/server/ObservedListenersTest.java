@@ -18,12 +18,12 @@ import io.roster.server.admin.rollout.Observation;
 import io.roster.server.admin.rollout.Observation.Ending;
 import io.roster.server.admin.rollout.Observation.Listener;
 import io.roster.server.admin.rollout.Observer;
-import io.roster.server.config.ClientIdentity;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ContentDigest;
 import io.roster.server.config.Delivery;
+import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.ListenerSession.End;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.Rollout;
@@ -69,7 +69,7 @@ class ObservedListenersTest extends Sites {
                 .join();
     }
 
-    private static void choose(Site site, ClientIdentity... clients) {
+    private static void choose(Site site, ListenerIdentity... clients) {
         ConfigOperations configs = site.admin().configs();
         Rollout running =
                 Objects.requireNonNull(configs.all().rollingOut().get(0).runningRollout());
@@ -187,7 +187,7 @@ class ObservedListenersTest extends Sites {
         Peer.Grpc first = connect(site);
         long position =
                 new ReportingWatch(first.channel(), "a", 1, 0).nextEvent().getRevision();
-        ClientIdentity client = only(site).client();
+        ListenerIdentity client = only(site).client();
         crash(first);
         awaitEndings(site, End.BROKEN);
         choose(site, client);

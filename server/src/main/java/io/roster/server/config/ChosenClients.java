@@ -12,10 +12,10 @@ final class ChosenClients extends AbstractList<Rollout.Place> {
 
     private final List<Rollout.Place> places;
     private final Set<Rollout.Exclusion> exclusions;
-    private final Set<ClientIdentity> clients = new HashSet<>();
+    private final Set<ListenerIdentity> clients = new HashSet<>();
 
     /** The places that a successor may take, without their processes. */
-    private final Set<ClientIdentity> vacant = new HashSet<>();
+    private final Set<ListenerIdentity> vacant = new HashSet<>();
 
     ChosenClients(List<Rollout.Place> places, List<Rollout.Exclusion> exclusions) {
         this.places = List.copyOf(places);
@@ -31,12 +31,12 @@ final class ChosenClients extends AbstractList<Rollout.Place> {
         }
     }
 
-    boolean includes(ClientIdentity client) {
+    boolean includes(ListenerIdentity client) {
         return clients.contains(client)
                 || (!client.process().isEmpty() && vacant.contains(client.withoutProcess()) && !excludes(client));
     }
 
-    boolean excludes(ClientIdentity client) {
+    boolean excludes(ListenerIdentity client) {
         return !exclusions.isEmpty()
                 && (exclusions.contains(new Rollout.Exclusion(Rollout.Exclusion.Kind.USER, client.user()))
                         || exclusions.contains(new Rollout.Exclusion(Rollout.Exclusion.Kind.CLIENT, client.id())));

@@ -16,7 +16,7 @@ import java.util.Map;
 public record ConfigClient(String user, String app, ClientHosts hosts, String process, Map<String, String> labels) {
 
     /** Its identity when it reads a configuration in a namespace. */
-    public ClientIdentity identity(String namespace) {
-        return new ClientIdentity(namespace, user, ClientInfo.isAppName(app) ? app : "", hosts.own(), process);
+    public ListenerIdentity identity(String namespace) {
+        return new ListenerIdentity(namespace, user, ClientInfo.isAppName(app) ? app : "", hosts.own(), process);
     }
 }

@@ -117,7 +117,7 @@ public record ConfigEntry(
         if (running != null) {
             digest += digest("#" + running.serial(), running.version());
             for (Rollout.Place place : running.progress().places()) {
-                ClientIdentity client = place.client();
+                ListenerIdentity client = place.client();
                 digest += Digest.mix(Objects.hash(
                         running.revision(),
                         client.namespace(),

@@ -107,7 +107,7 @@ final class ConfigMemory {
         return bytes;
     }
 
-    private static long of(ClientIdentity client) {
+    private static long of(ListenerIdentity client) {
         return CLIENT + CHARACTER * client.length();
     }
 

@@ -30,7 +30,7 @@ public final class ListenerEndings {
      * @param delivery what it had at the end
      */
     public record Ending(
-            ClientIdentity client, ListenerSession session, Delivery delivery, ListenerSession.End kind, long atMs) {}
+            ListenerIdentity client, ListenerSession session, Delivery delivery, ListenerSession.End kind, long atMs) {}
 
     /** The chosen clients have their own queue, so that the others cannot displace them. */
     private record QueueKey(ConfigKey key, long rollout, boolean isChosen) {}
@@ -47,7 +47,7 @@ public final class ListenerEndings {
             Rollout rollout = running(owner);
             if (rollout != null) {
                 ListeningClient listener = description.get();
-                ClientIdentity client = listener.client().identity(key.namespace());
+                ListenerIdentity client = listener.client().identity(key.namespace());
                 add(
                         new QueueKey(
                                 owner, rollout.revision(), rollout.progress().reaches(client)),

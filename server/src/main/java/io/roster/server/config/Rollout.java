@@ -56,11 +56,11 @@ public record Rollout(
         }
 
         /** Whether a client gets the version of the rollout. */
-        public boolean reaches(ClientIdentity client) {
+        public boolean reaches(ListenerIdentity client) {
             return chosen().includes(client);
         }
 
-        public boolean excludes(ClientIdentity client) {
+        public boolean excludes(ListenerIdentity client) {
             return chosen().excludes(client);
         }
 
@@ -101,7 +101,7 @@ public record Rollout(
      * @param successorAddress where a new client waits to take the vacant place; empty if none does
      */
     public record Place(
-            ClientIdentity client,
+            ListenerIdentity client,
             int size,
             String application,
             List<String> services,
@@ -132,7 +132,7 @@ public record Rollout(
     }
 
     /** What happened to a chosen client. */
-    public record Failure(ClientIdentity client, String application, Failure.Kind kind, String detail) {
+    public record Failure(ListenerIdentity client, String application, Failure.Kind kind, String detail) {
 
         /** The names are stored. */
         public enum Kind {
@@ -151,7 +151,7 @@ public record Rollout(
     /**
      * Clients that the rollout must not reach.
      *
-     * @param value a {@link ClientIdentity#id} or the name of a user
+     * @param value a {@link ListenerIdentity#id} or the name of a user
      */
     public record Exclusion(Exclusion.Kind kind, String value) {
 

@@ -12,9 +12,9 @@ import io.roster.proto.storage.v1.StoredRollout;
 import io.roster.proto.storage.v1.StoredRolloutMigration;
 import io.roster.proto.storage.v1.StoredRolloutStart;
 import io.roster.proto.storage.v1.StoredRolloutUpdate;
-import io.roster.server.config.ClientIdentity;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigVersion;
+import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.Rollout;
 import io.roster.server.config.Steps;
 import java.util.List;
@@ -195,7 +195,7 @@ final class RolloutMapper {
                 StoredMapper.constant(Rollout.Exclusion.Kind.class, stored.getKind()), stored.getValue());
     }
 
-    private static StoredIdentity stored(ClientIdentity client) {
+    private static StoredIdentity stored(ListenerIdentity client) {
         return StoredIdentity.newBuilder()
                 .setNamespace(client.namespace())
                 .setUser(client.user())
@@ -205,8 +205,8 @@ final class RolloutMapper {
                 .build();
     }
 
-    private static ClientIdentity identity(StoredIdentity stored) {
-        return new ClientIdentity(
+    private static ListenerIdentity identity(StoredIdentity stored) {
+        return new ListenerIdentity(
                 stored.getNamespace(), stored.getUser(), stored.getApp(), stored.getAddress(), stored.getProcess());
     }
 

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.rollout;
 
-import io.roster.server.config.ClientIdentity;
+import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.Rollout.Failure;
 import io.roster.server.config.Rollout.Place;
 
@@ -14,7 +14,7 @@ import io.roster.server.config.Rollout.Place;
 record Application(String namespace, String name) {
 
     /** For a client whose instances are not known. */
-    static Application reportedBy(ClientIdentity client) {
+    static Application reportedBy(ListenerIdentity client) {
         return new Application(client.namespace(), client.app());
     }
 

@@ -4,7 +4,7 @@ package io.roster.server.admin.rollout;
 
 import io.roster.server.admin.rollout.Observation.Instance;
 import io.roster.server.admin.rollout.Observation.Listener;
-import io.roster.server.config.ClientIdentity;
+import io.roster.server.config.ListenerIdentity;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The listeners with one identity: usually one. A rollout reaches all of them or none. */
-record ClientGroup(ClientIdentity client, List<Listener> listeners) {
+record ClientGroup(ListenerIdentity client, List<Listener> listeners) {
 
     /** Places are stored, and one application can register thousands of services. */
     private static final int MAX_SERVICES = 16;

@@ -3,7 +3,7 @@
 package io.roster.server.admin.rollout;
 
 import io.roster.server.admin.rollout.Observation.Ending;
-import io.roster.server.config.ClientIdentity;
+import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.ListenerSession;
 import io.roster.server.config.ListenerSession.End;
 import io.roster.server.config.Rollout.Presence;
@@ -25,7 +25,7 @@ final class Departures {
     private static final long INTERVAL_MS = 1_000;
 
     /** By identity without the process; the oldest first. */
-    private final Map<ClientIdentity, List<Ending>> byAddress = new HashMap<>();
+    private final Map<ListenerIdentity, List<Ending>> byAddress = new HashMap<>();
 
     /** For each interval, when the clients whose connections broke were chosen; 0 for those without the content. */
     private final Map<Long, Set<Long>> broken = new HashMap<>();
@@ -33,7 +33,7 @@ final class Departures {
     private final Set<Application> deployed = new HashSet<>();
 
     Departures(Observation seen, Progress progress, long revision) {
-        Map<ClientIdentity, Long> chosenMs = new HashMap<>();
+        Map<ListenerIdentity, Long> chosenMs = new HashMap<>();
         progress.places().forEach(place -> chosenMs.put(place.client(), place.chosenMs()));
         for (Ending ending : seen.endings()) {
             byAddress
@@ -52,12 +52,12 @@ final class Departures {
     }
 
     /** Whether clients of the same application have lately stopped in order, without having the content. */
-    boolean isBeingDeployed(ClientIdentity client) {
+    boolean isBeingDeployed(ListenerIdentity client) {
         return deployed.contains(Application.reportedBy(client));
     }
 
     /** Whether an earlier session of a client shows that its process started after a time. */
-    boolean startedAfter(ClientIdentity client, long atMs) {
+    boolean startedAfter(ListenerIdentity client, long atMs) {
         return atAddressOf(client).stream()
                 .filter(each -> each.client().equals(client))
                 .map(Ending::session)
@@ -66,14 +66,14 @@ final class Departures {
 
     /** The latest ending of one of a client's sessions, or null. */
     @Nullable
-    Ending last(ClientIdentity client, List<String> sessions) {
+    Ending last(ListenerIdentity client, List<String> sessions) {
         return atAddressOf(client).stream()
                 .filter(each -> sessions.contains(each.session().id()))
                 .reduce((older, newer) -> newer)
                 .orElse(null);
     }
 
-    private List<Ending> atAddressOf(ClientIdentity client) {
+    private List<Ending> atAddressOf(ListenerIdentity client) {
         return byAddress.getOrDefault(client.withoutProcess(), List.of());
     }
 
@@ -105,7 +105,7 @@ final class Departures {
      * @param present what listens there now
      * @param revisions selects the crashes by the revision that the process had
      */
-    int crashes(ClientIdentity client, @Nullable ClientGroup present, LongPredicate revisions) {
+    int crashes(ListenerIdentity client, @Nullable ClientGroup present, LongPredicate revisions) {
         List<Ending> endings = atAddressOf(client);
         ListenerSession next =
                 present == null ? null : present.listeners().get(0).session();
@@ -125,7 +125,7 @@ final class Departures {
     }
 
     /** Whether a session with a new ID is a new process, and not only a new connection. */
-    static boolean isNewProcess(ClientIdentity client, ListenerSession session) {
+    static boolean isNewProcess(ListenerIdentity client, ListenerSession session) {
         return !client.process().isEmpty() || !session.isResumed();
     }
 }

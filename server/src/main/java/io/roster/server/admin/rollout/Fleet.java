@@ -3,7 +3,7 @@
 package io.roster.server.admin.rollout;
 
 import io.roster.server.admin.rollout.Observation.Listener;
-import io.roster.server.config.ClientIdentity;
+import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.Rollout.Progress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,17 +20,17 @@ final class Fleet {
     private final List<Listener> listeners;
 
     /** Those that the rollout may reach. */
-    private final Map<ClientIdentity, ClientGroup> groups = new LinkedHashMap<>();
+    private final Map<ListenerIdentity, ClientGroup> groups = new LinkedHashMap<>();
 
     private final Map<Application, List<ClientGroup>> applications = new LinkedHashMap<>();
 
     /** All clients, by their identities without the process. */
-    private final Map<ClientIdentity, Set<ClientIdentity>> addresses = new HashMap<>();
+    private final Map<ListenerIdentity, Set<ListenerIdentity>> addresses = new HashMap<>();
 
     Fleet(Observation seen, Progress progress) {
         listeners = seen.listeners();
         for (Listener listener : listeners) {
-            ClientIdentity client = listener.client();
+            ListenerIdentity client = listener.client();
             addresses
                     .computeIfAbsent(client.withoutProcess(), first -> new HashSet<>())
                     .add(client);
@@ -53,7 +53,7 @@ final class Fleet {
     }
 
     @Nullable
-    ClientGroup find(ClientIdentity client) {
+    ClientGroup find(ListenerIdentity client) {
         return groups.get(client);
     }
 
@@ -66,12 +66,12 @@ final class Fleet {
     }
 
     /** The listening processes of a client's user and application at its address. */
-    Set<ClientIdentity> atAddressOf(ClientIdentity client) {
+    Set<ListenerIdentity> atAddressOf(ListenerIdentity client) {
         return addresses.getOrDefault(client.withoutProcess(), Set.of());
     }
 
     /** Whether a client listens, but gets another version whatever the rollout does. */
-    boolean isOutOfReach(ClientIdentity client) {
+    boolean isOutOfReach(ListenerIdentity client) {
         return !groups.containsKey(client) && atAddressOf(client).contains(client);
     }
 

@@ -7,7 +7,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
 import io.roster.proto.cluster.v1.ObservedInstance;
-import io.roster.server.config.ClientIdentity;
+import io.roster.server.config.ListenerIdentity;
 import io.roster.server.storage.StoredMapper;
 import java.util.List;
 import java.util.Set;
@@ -20,13 +20,13 @@ import java.util.stream.Stream;
  */
 final class InstanceOwners {
 
-    private final ListMultimap<String, ClientIdentity> byProcess;
-    private final ListMultimap<String, ClientIdentity> byAddress;
+    private final ListMultimap<String, ListenerIdentity> byProcess;
+    private final ListMultimap<String, ListenerIdentity> byAddress;
 
-    InstanceOwners(Set<ClientIdentity> listeners) {
+    InstanceOwners(Set<ListenerIdentity> listeners) {
         byProcess = Multimaps.index(
-                Iterables.filter(listeners, each -> !each.process().isEmpty()), ClientIdentity::process);
-        byAddress = Multimaps.index(listeners, ClientIdentity::address);
+                Iterables.filter(listeners, each -> !each.process().isEmpty()), ListenerIdentity::process);
+        byAddress = Multimaps.index(listeners, ListenerIdentity::address);
     }
 
     Set<String> processes() {
@@ -37,22 +37,22 @@ final class InstanceOwners {
         return byAddress.keySet();
     }
 
-    ListMultimap<ClientIdentity, ObservedInstance> group(Stream<ObservedInstance> instances) {
-        ListMultimap<ClientIdentity, ObservedInstance> owned = ArrayListMultimap.create();
+    ListMultimap<ListenerIdentity, ObservedInstance> group(Stream<ObservedInstance> instances) {
+        ListMultimap<ListenerIdentity, ObservedInstance> owned = ArrayListMultimap.create();
         instances.forEach(instance -> candidates(instance).stream()
                 .filter(listener -> mayOwn(listener, instance))
                 .forEach(listener -> owned.put(listener, instance)));
         return owned;
     }
 
-    private List<ClientIdentity> candidates(ObservedInstance instance) {
+    private List<ListenerIdentity> candidates(ObservedInstance instance) {
         if (byProcess.containsKey(instance.getClientProcess())) {
             return byProcess.get(instance.getClientProcess());
         }
         return byAddress.get(byAddress.containsKey(instance.getIp()) ? instance.getIp() : instance.getClientAddress());
     }
 
-    private static boolean mayOwn(ClientIdentity listener, ObservedInstance instance) {
+    private static boolean mayOwn(ListenerIdentity listener, ObservedInstance instance) {
         // An SDK client and a Nacos listener are rarely one process. Only the same name suggests it.
         if (listener.process().isEmpty()
                 && !instance.getClientProcess().isEmpty()

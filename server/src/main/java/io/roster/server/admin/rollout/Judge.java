@@ -3,8 +3,8 @@
 package io.roster.server.admin.rollout;
 
 import io.roster.server.admin.rollout.Observation.Ending;
-import io.roster.server.config.ClientIdentity;
 import io.roster.server.config.Delivery;
+import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.ListenerSession.End;
 import io.roster.server.config.Rollout;
 import io.roster.server.config.Rollout.Failure;
@@ -46,10 +46,10 @@ final class Judge {
     private final Fleet fleet;
     private final Departures departures;
     private final RolloutTexts texts;
-    private final Map<ClientIdentity, Canary> canaries = new LinkedHashMap<>();
+    private final Map<ListenerIdentity, Canary> canaries = new LinkedHashMap<>();
 
     /** The worst failure of each client. */
-    private final Map<ClientIdentity, Failure> failures = new LinkedHashMap<>();
+    private final Map<ListenerIdentity, Failure> failures = new LinkedHashMap<>();
 
     private Judge(Rollout rollout, Observation seen, long silentMs, long nowMs) {
         this.rollout = rollout;
@@ -189,7 +189,7 @@ final class Judge {
                 .findFirst();
     }
 
-    private Optional<Failure> rejection(ClientIdentity client, Delivery delivery) {
+    private Optional<Failure> rejection(ListenerIdentity client, Delivery delivery) {
         return delivery.state() == Delivery.State.REJECTED
                         && delivery.revision() == rollout.revision()
                         && rollout.progress().reaches(client)

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.rollout;
 
-import io.roster.server.config.ClientIdentity;
 import io.roster.server.config.Delivery;
+import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.ListenerSession;
 import io.roster.server.core.model.ServiceName;
 import java.util.List;
@@ -33,7 +33,7 @@ public record Observation(
      * @param instances what it has registered in its namespace
      */
     public record Listener(
-            ClientIdentity client,
+            ListenerIdentity client,
             ListenerSession session,
             boolean isEligible,
             Delivery delivery,
@@ -56,5 +56,5 @@ public record Observation(
      * @param kind ORDERLY also if its connection broke shortly after it had deregistered its instances
      */
     public record Ending(
-            ClientIdentity client, ListenerSession session, Delivery delivery, ListenerSession.End kind, long atMs) {}
+            ListenerIdentity client, ListenerSession session, Delivery delivery, ListenerSession.End kind, long atMs) {}
 }

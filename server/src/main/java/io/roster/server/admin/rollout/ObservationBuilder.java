@@ -13,13 +13,13 @@ import io.roster.server.admin.rollout.Observation.Ending;
 import io.roster.server.admin.rollout.Observation.Listener;
 import io.roster.server.cluster.ask.ListenerMapper;
 import io.roster.server.cluster.member.Answers;
-import io.roster.server.config.ClientIdentity;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigState;
 import io.roster.server.config.Delivery;
 import io.roster.server.config.GrayVersion;
 import io.roster.server.config.ListenerEndings;
+import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.ListenerSession;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ReleasedRollouts;
@@ -55,10 +55,10 @@ final class ObservationBuilder {
     private final List<Ending> endings = new ArrayList<>();
     private final Set<String> silent = new TreeSet<>();
     private final Set<String> starting = new TreeSet<>();
-    private final Set<ClientIdentity> clients = new HashSet<>();
+    private final Set<ListenerIdentity> clients = new HashSet<>();
     private final InstanceOwners owners;
 
-    private record SessionKey(ClientIdentity client, String id) {}
+    private record SessionKey(ListenerIdentity client, String id) {}
 
     ObservationBuilder(ConfigState state, ConfigKey key, Answers<ObservedListeners> answers, long nowMs) {
         this.state = state;
@@ -89,7 +89,7 @@ final class ObservationBuilder {
     ObserveInstancesRequest request() {
         ObserveInstancesRequest.Builder request = ObserveInstancesRequest.newBuilder()
                 .addAllNamespaces(clients.stream()
-                        .map(ClientIdentity::namespace)
+                        .map(ListenerIdentity::namespace)
                         .distinct()
                         .toList())
                 .addAllAddresses(owners.addresses())
@@ -106,7 +106,7 @@ final class ObservationBuilder {
         var registered = owners.group(answers.values().stream().flatMap(each -> each.getRegisteredList().stream()));
         var deregistered = owners.group(answers.values().stream().flatMap(each -> each.getDeregisteredList().stream()));
         // Clients with one identity share their list: there may be thousands behind a proxy.
-        Map<ClientIdentity, List<Observation.Instance>> instances =
+        Map<ListenerIdentity, List<Observation.Instance>> instances =
                 Maps.toMap(clients, client -> instances(registered.get(client)));
         return new Observation(
                 Stream.concat(Stream.of(key), state.heirs(key))
@@ -141,7 +141,7 @@ final class ObservationBuilder {
     }
 
     private void addListener(String namespace, ListeningClient listener) {
-        ClientIdentity client = listener.client().identity(namespace);
+        ListenerIdentity client = listener.client().identity(namespace);
         ListenerSession session = sessions.of(client, listener.session());
         boolean isEligible = isEligible(state.resolve(key.in(namespace), listener.client()));
         listeners.merge(

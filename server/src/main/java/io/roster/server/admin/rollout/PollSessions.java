@@ -4,8 +4,8 @@ package io.roster.server.admin.rollout;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
-import io.roster.server.config.ClientIdentity;
 import io.roster.server.config.ListenerEndings;
+import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.ListenerSession;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,8 +16,8 @@ import java.util.Map;
  */
 final class PollSessions {
 
-    private final Map<ClientIdentity, Long> lastBrokenMs = new HashMap<>();
-    private final Multiset<ClientIdentity> polling = HashMultiset.create();
+    private final Map<ListenerIdentity, Long> lastBrokenMs = new HashMap<>();
+    private final Multiset<ListenerIdentity> polling = HashMultiset.create();
 
     /** The session that has ended. Call this for all endings first, from the oldest on. */
     ListenerSession of(ListenerEndings.Ending ending) {
@@ -30,12 +30,12 @@ final class PollSessions {
     }
 
     /** The session of a present listener. Polls with the same identity count as several clients. */
-    ListenerSession of(ClientIdentity client, ListenerSession reported) {
+    ListenerSession of(ListenerIdentity client, ListenerSession reported) {
         return reported.id().isEmpty() ? session(client, reported, polling.add(client, 1)) : reported;
     }
 
     /** Equal clients cannot be told apart, so all endings count for the first one. */
-    private ListenerSession session(ClientIdentity client, ListenerSession reported, int index) {
+    private ListenerSession session(ListenerIdentity client, ListenerSession reported, int index) {
         Long brokenMs = index == 0 ? lastBrokenMs.get(client) : null;
         long sinceMs = brokenMs == null ? 0 : brokenMs + 1;
         return new ListenerSession(

@@ -6,7 +6,7 @@ import io.roster.proto.v1.Rollout;
 import io.roster.proto.v1.RolloutClient;
 import io.roster.proto.v1.RolloutExclusion;
 import io.roster.proto.v1.RolloutFailure;
-import io.roster.server.config.ClientIdentity;
+import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.Rollout.Exclusion;
 import io.roster.server.config.Rollout.Failure;
 import io.roster.server.config.Rollout.Outcome;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  *
  * @param isVisible whether the caller may see a client, which may be of a namespace that inherits the configuration
  */
-record RolloutEncoder(RolloutStatus status, Predicate<ClientIdentity> isVisible) {
+record RolloutEncoder(RolloutStatus status, Predicate<ListenerIdentity> isVisible) {
 
     private static final int MAX_CLIENTS = 100;
 
@@ -81,7 +81,7 @@ record RolloutEncoder(RolloutStatus status, Predicate<ClientIdentity> isVisible)
 
     /** The full reason may name any chosen or failed client. The message for the history names none. */
     private String reason() {
-        Stream<ClientIdentity> clients = Stream.concat(
+        Stream<ListenerIdentity> clients = Stream.concat(
                 progress().places().stream().map(Place::client),
                 progress().failures().stream().map(Failure::client));
         if (status.reason().isEmpty() || clients.allMatch(isVisible)) {
@@ -97,7 +97,7 @@ record RolloutEncoder(RolloutStatus status, Predicate<ClientIdentity> isVisible)
         return status.rollout().progress();
     }
 
-    private static RolloutClient.Builder client(ClientIdentity client, String application) {
+    private static RolloutClient.Builder client(ListenerIdentity client, String application) {
         return RolloutClient.newBuilder()
                 .setId(client.id())
                 .setNamespace(client.namespace())

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.rollout;
 
-import io.roster.server.config.ClientIdentity;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.Delivery;
+import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.Rollout;
 import io.roster.server.config.Rollout.Failure;
 import io.roster.server.config.Rollout.Outcome;
@@ -120,7 +120,7 @@ record RolloutTexts(Rollout rollout) {
                 kind, text, new ConfigChange(rollout.version().change().author(), "", message, nowMs));
     }
 
-    private static String about(ClientIdentity client, String detail) {
+    private static String about(ListenerIdentity client, String detail) {
         return client + " (client " + client.id() + (client.user().isEmpty() ? "" : ", user " + client.user()) + ") "
                 + detail;
     }

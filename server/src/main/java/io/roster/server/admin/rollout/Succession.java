@@ -4,7 +4,7 @@ package io.roster.server.admin.rollout;
 
 import io.roster.server.admin.rollout.Observation.Ending;
 import io.roster.server.admin.rollout.Observation.Listener;
-import io.roster.server.config.ClientIdentity;
+import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.Rollout;
 import io.roster.server.config.Rollout.Place;
 import io.roster.server.config.Rollout.Presence;
@@ -27,7 +27,7 @@ final class Succession {
     private final Rollout rollout;
     private final Fleet fleet;
     private final Departures departures;
-    private final Set<ClientIdentity> taken = new HashSet<>();
+    private final Set<ListenerIdentity> taken = new HashSet<>();
 
     /** The addresses at which successors wait for vacant places. */
     private final Set<String> waiting = new HashSet<>();

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.rollout;
 
-import io.roster.server.config.ClientIdentity;
+import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.Rollout;
 import io.roster.server.config.Rollout.Outcome;
 import io.roster.server.config.Rollout.Progress;
@@ -25,13 +25,13 @@ record Verdict(Progress progress, @Nullable Outcome outcome, String reason, long
      *
      * @param silentMs for how long exactly these members have been silent
      */
-    record Timers(long revision, int step, Map<ClientIdentity, Canary> canaries, List<String> silent, long silentMs) {
+    record Timers(long revision, int step, Map<ListenerIdentity, Canary> canaries, List<String> silent, long silentMs) {
 
         static final Timers NONE = new Timers(0, 0, Map.of(), List.of(), 0);
 
         /** The previous check of a chosen client, or null. Each step measures its health anew. */
         @Nullable
-        Canary of(Rollout rollout, ClientIdentity client) {
+        Canary of(Rollout rollout, ListenerIdentity client) {
             Canary canary = revision == rollout.revision() ? canaries.get(client) : null;
             return canary == null || step == rollout.progress().step()
                     ? canary

@@ -7,10 +7,10 @@ import com.google.protobuf.Parser;
 import io.roster.proto.cluster.v1.DeliveryState;
 import io.roster.proto.cluster.v1.ObservedListeners;
 import io.roster.server.client.ClientHosts;
-import io.roster.server.config.ClientIdentity;
 import io.roster.server.config.ConfigClient;
 import io.roster.server.config.Delivery;
 import io.roster.server.config.ListenerEndings;
+import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.ListenerSession;
 import io.roster.server.config.ListeningClient;
 import java.io.UncheckedIOException;
@@ -38,7 +38,7 @@ public final class ListenerMapper {
     }
 
     public static ObservedListeners.Ending message(ListenerEndings.Ending ending) {
-        ClientIdentity client = ending.client();
+        ListenerIdentity client = ending.client();
         return ObservedListeners.Ending.newBuilder()
                 .setListener(ObservedListeners.Listener.newBuilder()
                         .setNamespace(client.namespace())

@@ -5,7 +5,7 @@ package io.roster.server.admin.rollout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.proto.cluster.v1.ObservedInstance;
-import io.roster.server.config.ClientIdentity;
+import io.roster.server.config.ListenerIdentity;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.storage.StoredMapper;
 import java.util.Set;
@@ -18,7 +18,7 @@ class InstanceOwnersTest {
     @ParameterizedTest
     @CsvSource({"'','',true", "'',sdk-process,false", "orders,sdk-process,true"})
     void aNacosListenerOwnsTheInstanceOfAnSdkClientOnlyByName(String app, String process, boolean isOwned) {
-        ClientIdentity listener = new ClientIdentity("public", "", app, "127.0.0.5", "");
+        ListenerIdentity listener = new ListenerIdentity("public", "", app, "127.0.0.5", "");
         ObservedInstance instance = ObservedInstance.newBuilder()
                 .setService(StoredMapper.name(new ServiceName("public", "g", "orders")))
                 .setIp("127.0.0.5")

@@ -5,9 +5,9 @@ package io.roster.server.admin.rollout;
 import io.roster.server.admin.rollout.Observation.Instance;
 import io.roster.server.admin.rollout.Observation.Listener;
 import io.roster.server.client.ClientHosts;
-import io.roster.server.config.ClientIdentity;
 import io.roster.server.config.ConfigClient;
 import io.roster.server.config.Delivery;
+import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.ListenerSession;
 import io.roster.server.core.model.ServiceName;
 import java.util.List;
@@ -79,7 +79,7 @@ final class SimulatedClient {
         return kind.library() == Library.SDK;
     }
 
-    ClientIdentity identity() {
+    ListenerIdentity identity() {
         return client.identity(SimulatedSite.KEY.namespace());
     }
 

@@ -3,7 +3,6 @@
 package io.roster.server.admin.rollout;
 
 import io.roster.server.admin.rollout.Observation.Ending;
-import io.roster.server.config.ClientIdentity;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigCommand;
@@ -14,6 +13,7 @@ import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ContentStore;
 import io.roster.server.config.Delivery;
 import io.roster.server.config.HistoryLimits;
+import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.ListenerSession;
 import io.roster.server.config.ListenerSession.End;
 import io.roster.server.config.Rollout;
@@ -153,7 +153,7 @@ final class SimulatedSite {
                 KEY, rollout(), update.apply(rollout().progress()), null));
     }
 
-    void exclude(ClientIdentity client) {
+    void exclude(ListenerIdentity client) {
         List<Exclusion> exclusions = new ArrayList<>(rollout().progress().exclusions());
         exclusions.add(new Exclusion(Exclusion.Kind.CLIENT, client.id()));
         update(progress -> progress.withExclusions(exclusions));

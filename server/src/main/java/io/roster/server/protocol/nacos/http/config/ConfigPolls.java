@@ -6,9 +6,9 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.client.ClientHosts;
-import io.roster.server.config.ClientIdentity;
 import io.roster.server.config.ConfigClient;
 import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.ListenerSession;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
@@ -49,7 +49,7 @@ final class ConfigPolls {
      * The clients that have read the version of a rollout since their last broken poll. A new process reads before it
      * polls; one that reconnects does not.
      */
-    private final Cache<ClientIdentity, Boolean> readers = CacheBuilder.newBuilder()
+    private final Cache<ListenerIdentity, Boolean> readers = CacheBuilder.newBuilder()
             .maximumSize(Rollout.MAX_PLACES)
             .expireAfterWrite(Duration.ofMinutes(10))
             .build();
@@ -65,7 +65,7 @@ final class ConfigPolls {
     }
 
     /** A client has read the version of a rollout. */
-    void onRead(ClientIdentity client) {
+    void onRead(ListenerIdentity client) {
         readers.put(client, true);
     }
 

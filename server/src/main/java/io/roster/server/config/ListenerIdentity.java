@@ -15,7 +15,7 @@ import java.nio.charset.StandardCharsets;
  * @param address its own IP address if it reports one, else the trusted one
  * @param process the ID that its process reports, or empty
  */
-public record ClientIdentity(String namespace, String user, String app, String address, String process) {
+public record ListenerIdentity(String namespace, String user, String app, String address, String process) {
 
     private static final int ID_LENGTH = 16;
 
@@ -28,8 +28,8 @@ public record ClientIdentity(String namespace, String user, String app, String a
     }
 
     /** What stays the same when the client restarts at its address. */
-    public ClientIdentity withoutProcess() {
-        return new ClientIdentity(namespace, user, app, address, "");
+    public ListenerIdentity withoutProcess() {
+        return new ListenerIdentity(namespace, user, app, address, "");
     }
 
     /** The number of its characters. */
