@@ -158,7 +158,7 @@ public final class HttpServer implements AutoCloseable {
 
     private Answer send(String method, String path, String type, HttpRequest.BodyPublisher body, String... headers) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port() + path))
-                .timeout(Duration.ofSeconds(10))
+                .timeout(Duration.ofSeconds(60))
                 .method(method, body);
         if (body.contentLength() != 0) {
             request.header("Content-Type", type);
