@@ -122,7 +122,11 @@ final class ReplayingProxy implements AutoCloseable {
                 : (int) requests.stream()
                         .filter(each -> each.contains(path + " HTTP"))
                         .count();
-        return index < recorded.size() ? recorded.get(index) : NOT_RECORDED;
+        if (index < recorded.size()) {
+            return recorded.get(index);
+        }
+        // A command that follows a rollout would retry a 502 for minutes.
+        return path.endsWith("/GetRollout") ? NOT_RECORDED.replace("502", "404") : NOT_RECORDED;
     }
 
     /** Reads an HTTP message, one character for each byte. */
