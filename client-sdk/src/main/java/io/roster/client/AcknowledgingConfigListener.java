@@ -17,6 +17,11 @@ public interface AcknowledgingConfigListener extends ConfigListener {
 
         /** The application cannot use the content. Operators see the reason, and a rollout is rolled back. */
         void rejected(String reason);
+
+        /** Whether the content has come only as a rollout's or a gray version. A promotion makes this false. */
+        default boolean isCanary() {
+            return false;
+        }
     }
 
     /** Like {@link ConfigListener#onChange}. An exception rejects the content. */

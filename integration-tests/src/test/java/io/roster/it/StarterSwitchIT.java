@@ -165,6 +165,16 @@ class StarterSwitchIT {
 
             publish(operator, "greeting: hi");
             awaitResponse(starter, port, "/orders/order", "hi from orders, hi from stock");
+            if (starter == Starter.ROSTER) {
+                awaitLog(front, "shop.yaml is in use");
+                publish(operator, "greeting: hi\nspring.cloud.gateway.server.webflux.default-filters: [Unknown]");
+                awaitLog(front, "shop.yaml cannot be used");
+
+                // A new route shows that all were built after the refreshes.
+                operator.registerInstance(late, Instance.of("127.0.0.1", stockPort));
+                awaitResponse(starter, port, "/late/greeting", "hi from stock");
+                awaitResponse(starter, port, "/orders/order", "hi from orders, hi from stock");
+            }
         }
     }
 
@@ -190,6 +200,10 @@ class StarterSwitchIT {
         for (ExternalProgram each : applications) {
             await().atMost(Timeouts.PROCESS).until(() -> each.hasPrinted("STARTED"));
         }
+    }
+
+    private static void awaitLog(ExternalProgram application, String text) {
+        await(text).atMost(Timeouts.EVENT).until(() -> application.hasPrinted(line -> line.contains(text)));
     }
 
     private static void awaitResponse(Starter starter, int port, String path, String expected) {

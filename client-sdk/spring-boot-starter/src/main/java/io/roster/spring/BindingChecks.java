@@ -5,8 +5,11 @@ package io.roster.spring;
 import java.lang.reflect.Constructor;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,10 +20,15 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DependencyDescriptor;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.boot.Banner;
+import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
 import org.springframework.boot.context.properties.bind.BindMethod;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.logging.LogLevel;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.MethodParameter;
 import org.springframework.util.ClassUtils;
@@ -28,18 +36,39 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Checks whether the environment fits the application's {@code @ConfigurationProperties} and {@code @Value}s, without
- * changing a bean. It includes beans that no refresh changes, because the next start would fail on them. Thread: any.
+ * changing a bean. It includes beans that no refresh changes, because the next start would fail on them.
+ * Not thread-safe.
  */
 final class BindingChecks {
 
     private static final Logger log = LoggerFactory.getLogger(BindingChecks.class);
 
+    /** What Spring Boot binds before there are beans. */
+    private static final Map<String, Bindable<?>> BOOT_PROPERTIES = Map.of(
+            "logging.level", Bindable.mapOf(String.class, LogLevel.class),
+            "logging.group", Bindable.mapOf(String.class, String[].class),
+            "spring.main", Bindable.of(SpringMain.class));
+
+    /** Spring Boot's own class for these is not public. */
+    record SpringMain(
+            Banner.Mode bannerMode,
+            WebApplicationType webApplicationType,
+            boolean allowBeanDefinitionOverriding,
+            boolean allowCircularReferences,
+            boolean keepAlive,
+            boolean lazyInitialization,
+            boolean logStartupInfo,
+            boolean registerShutdownHook) {}
+
     private final ConfigurableApplicationContext context;
     private final List<Runnable> checks = new ArrayList<>();
+    private final Map<String, Object> copies = new HashMap<>();
 
     /** Collects the checks that the present environment passes; the others would say nothing about a change. */
     BindingChecks(ConfigurableApplicationContext context, Collection<ConfigurationPropertiesBean> beans) {
         this.context = context;
+        BOOT_PROPERTIES.forEach(
+                (name, type) -> add(() -> Binder.get(context.getEnvironment()).bind(name, type)));
         beans.forEach(bean -> add(() -> bindCopy(bean)));
         ConfigurableListableBeanFactory factory = context.getBeanFactory();
         for (String name : factory.getBeanDefinitionNames()) {
@@ -69,6 +98,11 @@ final class BindingChecks {
         checks.forEach(Runnable::run);
     }
 
+    /** A new instance of a bean with the values of the last run, if one can be made. */
+    Optional<Object> copyOf(ConfigurationPropertiesBean bean) {
+        return Optional.ofNullable(copies.get(bean.getName()));
+    }
+
     private void add(Runnable check) {
         try {
             check.run();
@@ -93,8 +127,10 @@ final class BindingChecks {
     /** A copy of a resource, such as a connection pool, would leak. */
     private void bindCopy(String name, Class<?> type) {
         if (!AutoCloseable.class.isAssignableFrom(type)) {
+            Object copy = BeanUtils.instantiateClass(type);
             context.getBean(ConfigurationPropertiesBindingPostProcessor.class)
-                    .postProcessBeforeInitialization(BeanUtils.instantiateClass(type), name);
+                    .postProcessBeforeInitialization(copy, name);
+            copies.put(name, copy);
         }
     }
 

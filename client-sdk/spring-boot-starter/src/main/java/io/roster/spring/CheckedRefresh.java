@@ -45,13 +45,15 @@ final class CheckedRefresh implements ApplicationListener<EnvironmentChangeEvent
      * Refreshes, or throws the reason against it.
      *
      * @param isOutdated selects the sources of the former content; Spring would keep those of removed documents
+     * @param isWithdrawal whether beans and loggers must lose the values that only the former content had
      */
-    void run(Predicate<PropertySource<?>> isOutdated) {
-        Attempt started = new Attempt(isOutdated);
+    void run(Predicate<PropertySource<?>> isOutdated, boolean isWithdrawal) {
+        Attempt started = new Attempt(isOutdated, isWithdrawal);
         attempt = started;
         try {
             context.getBean(ContextRefresher.class).refresh();
             started.createScopedBeans();
+            GatewayRefresh.checkRoutes(context);
         } catch (Throwable failure) {
             attempt = null;
             try {
@@ -73,6 +75,7 @@ final class CheckedRefresh implements ApplicationListener<EnvironmentChangeEvent
             attempt = null;
             running.check(event.getKeys());
         }
+        GatewayRefresh.protectLocator(context);
     }
 
     @Override
@@ -95,9 +98,12 @@ final class CheckedRefresh implements ApplicationListener<EnvironmentChangeEvent
         private final FormerValues formerValues = new FormerValues();
         private final Set<String> changedKeys = new HashSet<>();
         private final Predicate<PropertySource<?>> isOutdated;
+        private final LogLevels logLevels = new LogLevels(context);
+        private final boolean isWithdrawal;
         private boolean hasReachedBeans;
 
-        Attempt(Predicate<PropertySource<?>> isOutdated) {
+        Attempt(Predicate<PropertySource<?>> isOutdated, boolean isWithdrawal) {
+            this.isWithdrawal = isWithdrawal;
             this.isOutdated = isOutdated;
         }
 
@@ -114,7 +120,15 @@ final class CheckedRefresh implements ApplicationListener<EnvironmentChangeEvent
             }
             checks.run();
             beans.forEach(bean -> formerValues.add(bean, changedKeys));
+            logLevels.save();
             hasReachedBeans = true;
+            if (isWithdrawal) {
+                List<String> removed = changedKeys.stream()
+                        .filter(key -> !context.getEnvironment().containsProperty(key))
+                        .toList();
+                beans.forEach(bean -> checks.copyOf(bean).ifPresent(copy -> RemovedValues.reset(bean, copy, removed)));
+                logLevels.resetRemoved();
+            }
         }
 
         /** As at the start. Spring would create them at their next use, and fail only then. */
@@ -146,6 +160,7 @@ final class CheckedRefresh implements ApplicationListener<EnvironmentChangeEvent
             if (hasReachedBeans) {
                 formerValues.restore();
                 context.publishEvent(new EnvironmentChangeEvent(context, changedKeys));
+                logLevels.restore();
                 context.getBean(RefreshScope.class).refreshAll();
             } else {
                 // Setters that write static fields have kept the checked values.

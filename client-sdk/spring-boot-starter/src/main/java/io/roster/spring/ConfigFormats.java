@@ -40,7 +40,7 @@ final class ConfigFormats {
 
     private static List<PropertySource<?>> yaml(String name, String content) throws IOException {
         return new YamlPropertySourceLoader()
-                .load(name, new ByteArrayResource(content.getBytes(StandardCharsets.UTF_8)));
+                .load(name, new ByteArrayResource(content.getBytes(StandardCharsets.UTF_8), name));
     }
 
     /** An application need not have a JSON library, but Spring Boot brings one for YAML, which reads most JSON. */
@@ -80,7 +80,7 @@ final class ConfigFormats {
     private static List<PropertySource<?>> properties(String name, String content) throws IOException {
         String escaped = content.chars().mapToObj(ConfigFormats::ascii).collect(Collectors.joining());
         return new PropertiesPropertySourceLoader()
-                .load(name, new ByteArrayResource(escaped.getBytes(StandardCharsets.US_ASCII)) {
+                .load(name, new ByteArrayResource(escaped.getBytes(StandardCharsets.US_ASCII), name) {
                     @Override
                     public String getFilename() {
                         return "imported.properties";

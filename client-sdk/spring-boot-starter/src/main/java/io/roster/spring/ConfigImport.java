@@ -103,6 +103,10 @@ final class ConfigImport
                 each.in(each.imports);
             }
         }
+        Location named = all.get(0);
+        if (named.imports != null) {
+            named.in(named.imports).markNamed();
+        }
         return all;
     }
 
@@ -148,7 +152,7 @@ final class ConfigImport
             return new ConfigData(List.of());
         }
         imported.problem().ifPresent(problem -> log.warn(location + ": " + problem));
-        if (config.isEmpty() && !location.isOptional) {
+        if (config.isEmpty() && !location.isOptional && !imported.existedAtStart()) {
             throw new ConfigDataResourceNotFoundException(location);
         }
         return new ConfigData(config.map(found -> ConfigFormats.parse(location.toString(), found))

@@ -56,38 +56,53 @@ final class ConfigWatcher implements AutoCloseable {
                 application,
                 () -> thread.execute(() -> {
                     synchronized (lock) {
-                        imports.all().forEach(each -> update(imports, each));
+                        updateAll(imports);
                     }
                 }));
         return true;
     }
 
-    private void update(ConfigImports imports, ImportedConfig imported) {
-        ImportedConfig.Delivery next = imported.take();
-        if (next == null) {
-            return;
-        }
-        Optional<String> content = Optional.ofNullable(imported.inUse())
-                .flatMap(ImportedConfig.Delivery::config)
-                .map(Config::content);
-        if (content.equals(next.config().map(Config::content))) {
-            imported.use(next);
-            imported.accept();
-        } else if (next.config().isEmpty()) {
-            log.warn("{} was removed; the application keeps its values", imported);
-        } else {
-            apply(imports, imported, next);
-        }
+    /** A rejected content may fit once another import has changed. */
+    private void updateAll(ConfigImports imports) {
+        boolean hasChanged;
+        do {
+            hasChanged = false;
+            for (ImportedConfig each : imports.all()) {
+                hasChanged |= update(imports, each);
+            }
+            if (hasChanged) {
+                imports.all().forEach(ImportedConfig::retry);
+            }
+        } while (hasChanged);
     }
 
-    private void apply(ConfigImports imports, ImportedConfig imported, ImportedConfig.Delivery next) {
-        long revision = next.config().orElseThrow().revision();
+    /** Returns whether the environment has changed. */
+    private boolean update(ConfigImports imports, ImportedConfig imported) {
+        ImportedConfig.Delivery delivered = imported.take();
+        if (delivered == null) {
+            return false;
+        }
+        ImportedConfig.Delivery next = imported.target(delivered);
+        if (delivered.config().isEmpty() && next.config().isPresent()) {
+            log.warn("{} was removed; the application keeps its values", imported);
+        }
+        if (next.content().equals(Optional.ofNullable(imported.inUse()).flatMap(ImportedConfig.Delivery::content))) {
+            imported.use(next);
+            imported.accept();
+            return false;
+        }
+        return apply(imports, imported, next);
+    }
+
+    private boolean apply(ConfigImports imports, ImportedConfig imported, ImportedConfig.Delivery next) {
+        long revision = next.config().map(Config::revision).orElse(0L);
         ImportedConfig.Delivery former = imported.inUse();
+        boolean isWithdrawal = next.config().isEmpty() || (former != null && former.isCanary());
         List<ImportedConfig> formerImports = imports.all();
         int reads = imported.reads();
         imported.use(next);
         try {
-            refresh.run(source -> imported.reads() > reads && imported.owns(source));
+            refresh.run(source -> imported.reads() > reads && imported.owns(source), isWithdrawal);
         } catch (RuntimeException | LinkageError | StackOverflowError unusable) {
             imported.use(former);
             imports.all().stream().filter(each -> !formerImports.contains(each)).forEach(imports::remove);
@@ -97,15 +112,20 @@ final class ConfigWatcher implements AutoCloseable {
                     imported,
                     revision,
                     unusable);
-            return;
+            return false;
         }
         if (imported.reads() > reads) {
             imported.accept();
-            log.info("{} is in use with revision {}", imported, revision);
+            if (next.config().isPresent()) {
+                log.info("{} is in use with revision {}", imported, revision);
+            } else {
+                log.info("{} was removed, and its values with it", imported);
+            }
         } else {
             imports.remove(imported);
             log.warn("changes of {} are ignored: a refresh does not find it in spring.config.import", imported);
         }
+        return true;
     }
 
     @Override

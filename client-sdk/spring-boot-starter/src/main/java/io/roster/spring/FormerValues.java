@@ -86,7 +86,7 @@ final class FormerValues {
     }
 
     /** A property may lack a getter or a setter, and a collection may be immutable. */
-    private static void ifSupported(Runnable step) {
+    static void ifSupported(Runnable step) {
         try {
             step.run();
         } catch (BeansException | UnsupportedOperationException unsupported) {

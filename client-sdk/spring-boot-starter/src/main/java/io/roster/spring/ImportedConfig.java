@@ -28,7 +28,15 @@ final class ImportedConfig {
 
     private static final long RETRY_MS = 5_000;
 
-    record Delivery(Optional<Config> config, Acknowledgement acknowledgement) {}
+    record Delivery(Optional<Config> config, Acknowledgement acknowledgement) {
+        Optional<String> content() {
+            return config.map(Config::content);
+        }
+
+        boolean isCanary() {
+            return acknowledgement.isCanary();
+        }
+    }
 
     private final ConfigName name;
     private final Runnable onDelivery;
@@ -37,6 +45,13 @@ final class ImportedConfig {
     private @Nullable Delivery pending;
     private @Nullable Delivery inUse;
     private @Nullable String rejection;
+    private @Nullable Delivery rejected;
+
+    /** The last content that was applied and is no canary. */
+    private @Nullable Delivery stable;
+
+    private boolean existedAtStart;
+    private boolean isNamed;
     private int reads;
 
     ImportedConfig(ConfigName name, Runnable onDelivery) {
@@ -76,11 +91,37 @@ final class ImportedConfig {
         synchronized (this) {
             if (reads++ == 0) {
                 inUse = pending;
+                existedAtStart = inUse != null && inUse.config().isPresent();
             }
             if (inUse == null && failure instanceof RuntimeException unread) {
                 throw unread;
             }
             return inUse == null ? Optional.empty() : inUse.config();
+        }
+    }
+
+    /** The application imports it by its name, not only as the variant for a profile. */
+    synchronized void markNamed() {
+        isNamed = true;
+    }
+
+    synchronized boolean existedAtStart() {
+        return existedAtStart;
+    }
+
+    /** What the application must use after a delivery. The stable content of a named import outlasts its deletion. */
+    synchronized Delivery target(Delivery next) {
+        // Not when it is applied: a canary may be promoted later.
+        if (inUse != null && inUse.config().isPresent() && !inUse.isCanary()) {
+            stable = inUse;
+        }
+        return next.config().isEmpty() && isNamed && existedAtStart && stable != null ? stable : next;
+    }
+
+    /** Lets {@link #take} return a rejected delivery again, unless there is a newer one. */
+    synchronized void retry() {
+        if (pending == null) {
+            pending = rejected;
         }
     }
 
@@ -106,6 +147,7 @@ final class ImportedConfig {
 
     synchronized void accept() {
         rejection = null;
+        rejected = null;
         if (inUse != null) {
             inUse.acknowledgement().applied();
         }
@@ -113,6 +155,7 @@ final class ImportedConfig {
 
     synchronized void reject(Delivery delivery, String reason) {
         rejection = "revision " + delivery.config().map(Config::revision).orElse(0L) + " was rejected: " + reason;
+        rejected = delivery;
         delivery.acknowledgement().rejected(reason);
     }
 

@@ -8,12 +8,13 @@ import io.roster.client.ConfigListener;
 import io.roster.client.ConfigName;
 import io.roster.client.internal.loop.EventLoop;
 import io.roster.client.internal.subscription.Mailbox;
+import io.roster.proto.v1.Configuration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Delivers the contents of a configuration to one listener, and keeps what it says about the last one. */
-final class ConfigMailbox extends Mailbox<Optional<Config>> {
+final class ConfigMailbox extends Mailbox<Configuration> {
     /** The message of an exception may quote a whole content. */
     private static final int MAX_REASON_CHARS = 1_000;
 
@@ -45,10 +46,15 @@ final class ConfigMailbox extends Mailbox<Optional<Config>> {
 
     /** The same content may have been published again. */
     @Override
-    protected void deliver(Optional<Config> config) {
+    protected void deliver(Configuration version) {
+        Optional<Config> config = ConfigMessages.config(version);
+        boolean isCanary = config.isPresent() && !version.getGray().isEmpty();
         Delivery before = last;
-        Delivery delivery = new Delivery(config.map(Config::content));
+        Delivery delivery = new Delivery(config.map(Config::content), isCanary);
         if (before != null && before.content.equals(delivery.content)) {
+            if (!isCanary) {
+                before.isCanary = false;
+            }
             return;
         }
         last = delivery;
@@ -68,9 +74,16 @@ final class ConfigMailbox extends Mailbox<Optional<Config>> {
     private final class Delivery implements AcknowledgingConfigListener.Acknowledgement {
         private final Optional<String> content;
         private volatile @Nullable String error;
+        private volatile boolean isCanary;
 
-        Delivery(Optional<String> content) {
+        Delivery(Optional<String> content, boolean isCanary) {
             this.content = content;
+            this.isCanary = isCanary;
+        }
+
+        @Override
+        public boolean isCanary() {
+            return isCanary;
         }
 
         @Override

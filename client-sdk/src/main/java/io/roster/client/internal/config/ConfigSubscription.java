@@ -88,7 +88,7 @@ final class ConfigSubscription {
         }
         mailboxes.add(mailbox);
         if (latest != null) {
-            mailbox.put(ConfigMessages.config(latest));
+            mailbox.put(latest);
         }
         return true;
     }
@@ -216,8 +216,7 @@ final class ConfigSubscription {
 
     private void publish(Configuration version) {
         latest = version;
-        Optional<Config> config = ConfigMessages.config(version);
-        mailboxes.forEach(mailbox -> mailbox.put(config));
+        mailboxes.forEach(mailbox -> mailbox.put(version));
         endWaiting(null);
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.roster.client.ConfigName;
 import io.roster.client.Configs;
 import io.roster.client.RosterClient;
 import io.roster.junit.RosterExtension;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.WebApplicationType;
@@ -35,6 +37,7 @@ import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoCon
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
@@ -178,12 +181,26 @@ class ImportsTest {
                 "pool.idle",
                 "pool.size: -1",
                 "negative pool",
+                "logging.level.shop: dbug",
+                "logging.level.shop",
+                "logging.group.shop[1]: a",
+                "logging.group.shop",
+                "spring.main.banner-mode: nope",
+                "spring.main.banner-mode",
                 "a: [1",
                 "line 4");
         try (var context = start("roster:rejected.yaml")) {
             Shop shop = context.getBean(Shop.class);
             reasons.forEach((mistake, reason) -> {
-                publish("rejected.yaml", "shop.banner: new\nshop.tags.a: b\n---\n" + mistake, "REJECTED", reason);
+                publish(
+                        "rejected.yaml",
+                        "shop: {banner: new, tags.a: b}\nlogging.level.rejected: debug\n---\n" + mistake,
+                        "REJECTED",
+                        reason);
+
+                assertThat(LoggerFactory.getLogger("rejected").isDebugEnabled())
+                        .as(mistake)
+                        .isFalse();
 
                 assertThat(context.getEnvironment().getProperty("shop.limit"))
                         .as(mistake)
@@ -228,7 +245,13 @@ class ImportsTest {
         assertThatThrownBy(() -> application().properties("pool.size=-1").run(arguments))
                 .hasRootCauseMessage("negative pool");
         configs.publish("start.yaml", "shop.limit: 1O");
-        assertThatThrownBy(() -> application().run(arguments)).hasRootCauseInstanceOf(NumberFormatException.class);
+        assertThatThrownBy(() -> application().run(arguments))
+                .hasRootCauseInstanceOf(NumberFormatException.class)
+                .cause()
+                .isInstanceOfSatisfying(
+                        BindException.class,
+                        failure -> assertThat(failure.getProperty().getOrigin().toString())
+                                .contains("start.yaml"));
 
         assertCached(cache, "limit: 8");
     }
@@ -255,6 +278,102 @@ class ImportsTest {
                             && listeners("canary.yaml").contains("APPLIED"));
         }
         assertCached(cache, "limit: 8");
+    }
+
+    private static void startRollout(String name, String content) throws Exception {
+        assertThat(call(
+                        "StartRollout",
+                        "{'steps': '100%%:10m', 'publish': {'key': {'dataId': '%s'}, 'content': '%s'}}"
+                                .formatted(name, content)))
+                .contains("RUNNING");
+    }
+
+    private static void abortRollout(String name) throws Exception {
+        assertThat(call("EndRollout", "{'key': {'dataId': '" + name + "'}}")).contains("WITHDRAWN");
+    }
+
+    /** Returns when the refresh has ended. */
+    private static void awaitLimit(ConfigurableApplicationContext context, int limit) {
+        await().atMost(PATIENCE).untilAsserted(() -> {
+            synchronized (context.getBean(ContextRefresher.class)) {
+                assertThat(context.getBean(Shop.class).getLimit()).isEqualTo(limit);
+            }
+        });
+    }
+
+    @Test
+    void variantsAndLateImportsTakeTheirValuesWithThem() throws Exception {
+        configs.publish("gone.yaml", "shop.limit: 1");
+        configs.publish("gone-prod.yaml", "shop.limit: 2");
+        try (var context = start(
+                "roster:gone.yaml,optional:roster:extra.yaml",
+                "spring.profiles.active=prod",
+                "roster.config.import-profiles=true")) {
+            configs.delete(ConfigName.of("gone-prod.yaml"));
+            awaitLimit(context, 1);
+
+            startRollout("gone-prod.yaml", "{shop: {limit: 3, banner: new, tags.a: b}, logging.level.gone: debug}");
+            awaitLimit(context, 3);
+            assertThat(LoggerFactory.getLogger("gone").isDebugEnabled()).isTrue();
+            abortRollout("gone-prod.yaml");
+            awaitLimit(context, 1);
+            assertThat(context.getBean(Shop.class).getBanner()).isNull();
+            assertThat(context.getBean(Shop.class).getTags()).isEmpty();
+            assertThat(LoggerFactory.getLogger("gone").isDebugEnabled()).isFalse();
+
+            configs.publish("extra.yaml", "shop.limit: 4");
+            awaitLimit(context, 4);
+            configs.delete(ConfigName.of("extra.yaml"));
+            awaitLimit(context, 1);
+        }
+    }
+
+    @Test
+    void aDeletedConfigurationLeavesItsStableValuesButNoCanary() throws Exception {
+        configs.publish("kept.yaml", "shop.limit: 1");
+        try (var context = start("roster:kept.yaml")) {
+            startRollout("kept.yaml", "shop: {limit: 2, banner: new}");
+            awaitLimit(context, 2);
+            configs.delete(ConfigName.of("kept.yaml"));
+            awaitLimit(context, 1);
+            assertThat(context.getBean(Shop.class).getBanner()).isNull();
+
+            startRollout("kept.yaml", "shop.limit: 3");
+            awaitLimit(context, 3);
+            publish("kept.yaml", "shop.limit: 3", "APPLIED");
+            configs.delete(ConfigName.of("kept.yaml"));
+            startRollout("kept.yaml", "shop.limit: 4");
+            awaitLimit(context, 4);
+            abortRollout("kept.yaml");
+            awaitLimit(context, 3);
+        }
+    }
+
+    @Test
+    void aRejectedContentIsTriedAgainWhenAnotherImportChanges() {
+        configs.publish("needs.yaml", "shop.limit: 2");
+        try (var context = start("roster:needs.yaml,optional:roster:gives.yaml")) {
+            publish("needs.yaml", "shop.limit: ${given}", "REJECTED");
+            publish("gives.yaml", "given: 7", "APPLIED");
+
+            awaitLimit(context, 7);
+            await().atMost(PATIENCE).until(() -> listeners("needs.yaml").contains("APPLIED"));
+        }
+    }
+
+    @Test
+    void theApplicationsNeverRefreshableBeansStaySoInAGateway() {
+        configs.publish("never.yaml", "shop.limit: 1");
+        try (var context = start("roster:never.yaml")) {
+            context.getBeanFactory().registerSingleton("discoveryLocatorProperties", new Object());
+            publish("never.yaml", "shop.limit: 2", "APPLIED");
+            publish(
+                    "never.yaml",
+                    "shop.limit: 3\nspring.cloud.refresh.never-refreshable: " + Shop.class.getName(),
+                    "APPLIED");
+
+            assertThat(context.getBean(Shop.class).getLimit()).isEqualTo(2);
+        }
     }
 
     private static void assertCached(Path cache, String content) throws IOException {
