@@ -94,9 +94,7 @@ final class ReplayingProxy implements AutoCloseable {
         // A command waits only briefly for its probe of the port, and then tries gRPC.
         String response = LIVE;
         if (!path.equals("/health/live")) {
-            // Only some options make a command read the history, which changes nothing.
-            boolean isFirstRead = path.endsWith("/History") && !responses.containsKey(path);
-            response = (isRecording || isFirstRead) ? forward(path, request) : replay(path);
+            response = isRecording ? forward(path, request) : replay(path);
         }
         requests.add(request);
         client.getOutputStream()
