@@ -68,7 +68,7 @@ abstract class ConfigCommand extends ServerCommand {
     }
 
     /** The version in force, without its content; empty if there is none. */
-    private Configuration current(Connection server) {
+    final Configuration current(Connection server) {
         return versions(server).stream()
                 .findFirst()
                 .filter(each -> !each.getRemoved())
@@ -77,7 +77,10 @@ abstract class ConfigCommand extends ServerCommand {
 
     /** A request for this configuration, with the strict check. Call it before the user types the content. */
     final PublishConfigRequest.Builder publication(Connection server, boolean isForced) {
-        Configuration current = current(server);
+        return publication(server, current(server), isForced);
+    }
+
+    final PublishConfigRequest.Builder publication(Connection server, Configuration current, boolean isForced) {
         if (!isForced && !current.getEncryptedDataKey().isEmpty()) {
             throw new CommandException(name + " is encrypted, and this command cannot encrypt"
                     + " (expected: a client with the encryption plug-in, or --force)");

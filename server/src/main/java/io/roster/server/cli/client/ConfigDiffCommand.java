@@ -72,7 +72,7 @@ final class ConfigDiffCommand extends ConfigCommand {
 
     private void compareFile(Connection server, long revision, String file, PrintWriter out) throws IOException {
         String content = readText(file);
-        Configuration stored = revision == 0 ? current(server) : get(server, revision);
+        Configuration stored = revision == 0 ? ownOrInherited(server) : get(server, revision);
         if (!stored.getEncryptedDataKey().isEmpty()) {
             invocation.warn("the configuration is encrypted, so the file is compared with its ciphertext");
         }
@@ -86,7 +86,7 @@ final class ConfigDiffCommand extends ConfigCommand {
     }
 
     /** The namespace's own version for all clients, else what it inherits, else an empty message. */
-    private Configuration current(Connection server) {
+    private Configuration ownOrInherited(Connection server) {
         long own = revision(server);
         try {
             return get(server, own);

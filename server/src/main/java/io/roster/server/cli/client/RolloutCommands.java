@@ -3,6 +3,7 @@
 package io.roster.server.cli.client;
 
 import io.roster.proto.v1.ConfigKey;
+import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.EndRolloutRequest;
 import io.roster.proto.v1.ExcludeFromRolloutRequest;
 import io.roster.proto.v1.GetRolloutRequest;
@@ -138,13 +139,15 @@ final class RolloutCommands {
             if (expectedRevision != null && expectedRevision < 0) {
                 throw invocation.wrong("--if-revision: " + expectedRevision + " (expected: 0 or more)");
             }
-            PublishConfigRequest.Builder publish =
-                    publication(server, isForced).setContent(readText(file)).setMessage(message);
+            Configuration current = current(server);
+            PublishConfigRequest.Builder publish = publication(server, current, isForced)
+                    .setContent(readText(file))
+                    .setMessage(message);
             if (expectedRevision != null) {
                 publish.setExpectedRevision(expectedRevision);
             } else if (!excluded.isEmpty()) {
                 // An older server would ignore the exclusions, but it rejects this field.
-                publish.setExpectedRevision(revision(server));
+                publish.setExpectedRevision(current.getRevision());
             }
             return StartRolloutRequest.newBuilder()
                     .setPublish(publish)
