@@ -115,7 +115,7 @@ final class ImportedConfig {
         if (inUse != null && inUse.config().isPresent() && !inUse.isCanary()) {
             stable = inUse;
         }
-        return next.config().isEmpty() && isNamed && existedAtStart && stable != null ? stable : next;
+        return next.config().isEmpty() && isNamed && stable != null ? stable : next;
     }
 
     /** Lets {@link #take} return a rejected delivery again, unless there is a newer one. */

@@ -302,7 +302,7 @@ class ImportsTest {
     }
 
     @Test
-    void variantsAndLateImportsTakeTheirValuesWithThem() throws Exception {
+    void profileVariantsTakeTheirValuesWithThem() throws Exception {
         configs.publish("gone.yaml", "shop.limit: 1");
         configs.publish("gone-prod.yaml", "shop.limit: 2");
         try (var context = start(
@@ -324,7 +324,10 @@ class ImportsTest {
             configs.publish("extra.yaml", "shop.limit: 4");
             awaitLimit(context, 4);
             configs.delete(ConfigName.of("extra.yaml"));
-            awaitLimit(context, 1);
+            startRollout("extra.yaml", "shop.limit: 5");
+            awaitLimit(context, 5);
+            abortRollout("extra.yaml");
+            awaitLimit(context, 4);
         }
     }
 
