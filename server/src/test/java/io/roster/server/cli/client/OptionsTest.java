@@ -40,7 +40,7 @@ class OptionsTest {
 
     private static final long HOUR_MS = 3_600_000;
 
-    /** For the options that would reject the value 7. */
+    /** For the options that would reject the value 7, or may have it by default. */
     private static final Map<String, String> VALUES = Map.of(
             "--ca",
             "empty.pem",
@@ -54,6 +54,8 @@ class OptionsTest {
             "false",
             "--metadata",
             "a=b",
+            "--if-revision",
+            "700",
             "--exec",
             "true",
             "--existing",
