@@ -305,6 +305,11 @@ const scenarios = {
   async commands() {
     await register("o'rders", '10.0.0.1');
     await publish('orders.yaml', 'limit: 5');
+    await fetch(`${base}/roster.v1.Config/StartRollout`, {
+      method: 'POST',
+      headers: { 'Content-Type': 'application/json' },
+      body: JSON.stringify({ publish: { key: { dataId: 'orders.yaml' }, content: 'limit: 6' } }),
+    });
     const printed = new Set();
     for (const path of ['', 'services?search=rde', "service/public/DEFAULT_GROUP/o'rders", 'clients', 'held', 'configs',
       'config/public/DEFAULT_GROUP/orders.yaml', 'settings', 'audit', 'deployments']) {
@@ -387,7 +392,7 @@ const scenarios = {
     assert.equal(await read('shop.yaml'), 'limit: 9');
 
     await click('Import');
-    const dump = "insert into config_info(data_id, group_id, type, content) values ('dumped.yaml', '', 'text', 'a: [1');";
+    const dump = "insert into config_info(data_id, group_id, type, content) values ('dumped.yaml', '', 'yaml', 'a: [1');";
     await dialog.getByLabel('File').setInputFiles({ name: 'nacos.sql', mimeType: 'text/plain', buffer: Buffer.from(dump) });
     await click('Preview');
     await click('Publish anyway');
