@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.text;
 
-
 /**
  * The one rule for text from clients, whatever the protocol. Text must be well-formed Unicode: a surrogate without its
  * partner has no UTF-8 encoding, so another protocol would show a different text. Control characters are refused because
