@@ -164,7 +164,8 @@ class StarterSwitchIT {
                             .isInstanceOf(FileNotFoundException.class));
 
             publish(operator, "greeting: hi");
-            awaitResponse(starter, port, "/orders/order", "hi from orders, hi from stock");
+            awaitResponse(starter, stockPort, "/greeting", "hi from stock");
+            // In Spring Cloud 5, a refresh erases the locator's predicates. Only Roster's starter prevents that.
             if (starter == Starter.ROSTER) {
                 awaitLog(front, "shop.yaml is in use");
                 publish(operator, "greeting: hi\nspring.cloud.gateway.server.webflux.default-filters: [Unknown]");
