@@ -41,6 +41,10 @@ class ScopedDrainUpgradeIT {
             cluster.restart(1, Map.of(RosterProcess.SERVER_JAR, ServerProgram.JAR.toString()));
             int old = cluster.ports().get(0);
             int upgraded = cluster.ports().get(1);
+            // The first change creates the Raft log, and is rejected until both servers have joined it.
+            await().atMost(Timeouts.EVENT)
+                    .untilAsserted(() -> post(
+                            upgraded, "Config/Publish", 200, "{\"key\": {\"dataId\": \"a\"}, \"content\": \"a\"}"));
             for (String namespace : NAMESPACES) {
                 post(old, "Registry/RegisterInstance", 200, """
                     {"service": {"namespace": "%s", "name": "billing"}, "instance": {"ip": "127.0.0.9", "port": 1,
