@@ -3,7 +3,7 @@
 package io.roster.server.config;
 
 /**
- * Tells a listener from an earlier one with the same identity.
+ * Distinguishes a listener from an earlier one with the same identity.
  *
  * @param id its process if it reports one, else its connection; empty for a long poll, which has neither
  * @param sinceMs when it began to listen on this server: wall clock

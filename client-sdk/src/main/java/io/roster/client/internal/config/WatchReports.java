@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the server what became of the versions of one watch. The last report wins there, so only one is under way at a
+ * Reports each version of one watch as applied or rejected. The last report wins there, so only one is under way at a
  * time. Loop only.
  */
 final class WatchReports {

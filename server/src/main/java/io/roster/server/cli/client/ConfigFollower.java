@@ -180,7 +180,7 @@ final class ConfigFollower {
         }
     }
 
-    /** Tells a rollout that this end is no crash. */
+    /** Reports an orderly exit, so that a rollout does not count a crash. */
     private void leave() {
         ConfigWatch last = watch;
         if (reports && last != null) {
