@@ -39,6 +39,8 @@ export const chinese = {
   'Afterwards': '之后',
   'Alive': '存活',
   'All applications get this content at once.': '所有应用将立即收到此内容。',
+  'A migration is running. Before you stop an instance, make sure that it is disabled in the source too.':
+    '迁移正在进行。停止实例前，请确认它在源注册中心也已被禁用。',
   'All subscribers have the new list. Let running requests finish, then stop the application.':
     '所有订阅者都已有新列表。请等待正在处理的请求完成，然后停止应用。',
   'Application': '应用',

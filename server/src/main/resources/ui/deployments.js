@@ -33,7 +33,8 @@ function Effect({ effect }) {
     [t('Afterwards'), (row) => count(row.healthyAfter), 'number'],
     [t('Affected consumers'), (row) => callers(row).filter(Boolean).join(', ')],
     [t('Problem'), (row) => html`<span class="bad">${note(row)}</span>`],
-  ]} />${effect.similar?.map((name) => html`<p class="bad">${t('Not selected: {0}, which differs only in case or blanks.', JSON.stringify(name))}</p>`)}`;
+  ]} />${effect.similar?.map((name) => html`<p class="bad">${t('Not selected: {0}, which differs only in case or blanks.', JSON.stringify(name))}</p>`)}
+  ${effect.migrating && html`<p class="bad">${t('A migration is running. Before you stop an instance, make sure that it is disabled in the source too.')}</p>`}`;
 }
 
 /** A drain is always rehearsed first. */

@@ -57,7 +57,7 @@ function Drain({ service, instance, onClose }) {
   const [propagation, setPropagation] = useState(null);
   const run = async () => {
     const drained = await call('Operator/Drain', { service, instance });
-    setPropagation({ ...drained.propagation, ignoring: drained.ignoringEmptyList });
+    setPropagation({ ...drained.propagation, ignoring: drained.ignoringEmptyList, migrating: drained.migrating });
   };
   return html`<${Dialog} title=${t('Drain {0}', address(instance))} onClose=${onClose}>
     <p>${t('Disables the instance and waits until every subscriber has the new list. Then its application can be stopped without failed requests.')}</p>
@@ -65,6 +65,7 @@ function Drain({ service, instance, onClose }) {
     ${propagation?.complete
       ? html`<p class="good" role="status">${t('All subscribers have the new list. Let running requests finish, then stop the application.')} ${t('Enable brings it back.')}</p>`
       : html`<${Action} main run=${run}>${propagation ? t('Wait again') : t('Drain')}<//>`}
+    ${propagation?.migrating && html`<p class="bad">${t('A migration is running. Before you stop an instance, make sure that it is disabled in the source too.')}</p>`}
     ${propagation?.ignoring && html`<p class="bad">${t('may ignore the empty list and keep calling: {0}', propagation.ignoring.join(', '))}</p>`}
     ${propagation && !propagation.complete && html`<p class="bad" role="status">${t('Not complete yet. Subscribers behind: {0}.', propagation.behind ?? 0)} ${propagation.problem}</p>`}
   <//>`;

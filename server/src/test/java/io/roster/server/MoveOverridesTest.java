@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.roster.proto.v1.DrainAllRequest;
+import io.roster.proto.v1.DrainRequest;
 import io.roster.proto.v1.Instance;
 import io.roster.proto.v1.InstanceSelector;
 import io.roster.proto.v1.ServiceEffect;
@@ -136,6 +137,28 @@ class MoveOverridesTest extends Sites {
                 .containsExactly("1 of 1 instances stay disabled: they are registered with enabled=false", "");
         assertThat(here.ports("db")).containsExactly(2);
         there.awaitPorts("web", 1);
+    }
+
+    @Test
+    void aDrainSaysThatItDoesNotWaitForTheSource() throws IOException {
+        Site there = site("there");
+        Site here = site("here");
+        here.register("db", persistent(1));
+        DrainAllRequest host = DrainAllRequest.newBuilder()
+                .setSelector(InstanceSelector.newBuilder().setIp(Site.key(1).getIp()))
+                .setForce(true)
+                .build();
+        DrainRequest one = DrainRequest.newBuilder()
+                .setService(Site.service("db"))
+                .setInstance(Site.key(1))
+                .build();
+        assertThat(here.drains().drain(host).getMigrating()).isFalse();
+        assertThat(here.operator().drain(one).getMigrating()).isFalse();
+
+        here.mirror(Api.NACOS_2.at(there.port()));
+
+        assertThat(here.drains().drain(host).getMigrating()).isTrue();
+        assertThat(here.operator().drain(one).getMigrating()).isTrue();
     }
 
     private static SetOverrideRequest.Builder override(int port) {

@@ -51,6 +51,7 @@ public final class Migration implements Feature {
 
     @Override
     public void start() {
+        context.migrating().define(moves::covers);
         moves.resume();
     }
 

@@ -36,6 +36,7 @@ public record AdminContext(
         StartupGrace startupGrace,
         ServerInfo server,
         NativeDecoder decoder,
+        MigratingNamespaces migrating,
         long startedMs,
         Executor waiting) {
 
@@ -64,6 +65,7 @@ public record AdminContext(
                 startupGrace,
                 server,
                 new NativeDecoder(registry.limits()),
+                new MigratingNamespaces(),
                 registry.nowMs(),
                 waiting);
     }

@@ -80,6 +80,7 @@ public final class DrainCalls {
             Found found = find(selection);
             return DrainEffects.sum(selection, impact.of(found.services()).values())
                     .addAllSimilar(found.similar())
+                    .setMigrating(isMigrating(found.services()))
                     .build();
         });
         methods.waiting(DrainsGrpc.getDrainMethod(), context.waiting(), this::drain);
@@ -115,6 +116,7 @@ public final class DrainCalls {
                                     (report, asked) -> DrainResponse.newBuilder()
                                             .setOverride(ServiceEncoder.override(entry))
                                             .setPropagation(report)
+                                            .setMigrating(isMigrating(List.of(one)))
                                             .addAllIgnoringEmptyList(one.ignoringEmptyList(asked))
                                             .build());
                 }));
@@ -190,6 +192,7 @@ public final class DrainCalls {
                 .count();
         return DrainEffects.sum(selection, effects.values())
                 .addAllSimilar(found.similar())
+                .setMigrating(isMigrating(found.services()))
                 .setDetails(Selection.details(selection.drain()))
                 .setAlreadyDrained((int) alreadyDrained)
                 .setComplete(effects.values().stream()
@@ -327,6 +330,11 @@ public final class DrainCalls {
             throw RegistryException.notFound("no drain of the " + selection + " is in force" + hint);
         }
         return Map.of(service, keys);
+    }
+
+    private boolean isMigrating(List<Forecast> all) {
+        return all.stream()
+                .anyMatch(each -> context.migrating().contains(each.service().namespace()));
     }
 
     private long nowMs() {

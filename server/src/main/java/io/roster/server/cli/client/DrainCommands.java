@@ -138,6 +138,9 @@ final class DrainCommands {
             // Beside an older server, the drain is an override.
             boolean isDrain = drained.getOverride().getDrainsList().contains("instance");
             checkDetails(isDrain);
+            if (drained.getMigrating()) {
+                invocation.warn(MIGRATING);
+            }
             if (drained.getIgnoringEmptyListCount() > 0) {
                 invocation.warn(Table.printable(IGNORING + String.join(",", drained.getIgnoringEmptyListList())));
             }

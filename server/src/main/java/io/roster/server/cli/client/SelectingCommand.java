@@ -30,6 +30,9 @@ import picocli.CommandLine.Option;
 abstract class SelectingCommand extends ServerCommand {
 
     static final String IGNORING = "may ignore the empty list and keep calling: ";
+    static final String MIGRATING =
+            "a migration is running, and consumers at its source are not counted or waited for; "
+                    + "before you stop an instance, make sure that it is disabled there too";
 
     private static final String ALL = "*";
 
@@ -213,6 +216,9 @@ abstract class SelectingCommand extends ServerCommand {
                         callers(each),
                         note(each)));
         print(effect, table, out);
+        if (effect.getMigrating()) {
+            invocation.warn(MIGRATING);
+        }
         effect.getSimilarList()
                 .forEach(name -> invocation.warn(
                         Table.printable("not selected: \"" + name + "\", which differs only in case or blanks")));

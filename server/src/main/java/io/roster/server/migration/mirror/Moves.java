@@ -49,8 +49,8 @@ public final class Moves implements AutoCloseable {
     /** Other servers must not wait for an operator's call. */
     private final ThreadPoolExecutor answers = pool(2);
 
-    /** Made when it is first needed. Guarded by this object's lock. */
-    private @Nullable MoveWorker worker;
+    /** Made when it is first needed. Written with this object's lock. */
+    private volatile @Nullable MoveWorker worker;
 
     private boolean isServing;
     private boolean isClosed;
@@ -99,6 +99,17 @@ public final class Moves implements AutoCloseable {
             own.journal().end();
         }
         isServing = true;
+    }
+
+    /** Whether a running migration includes this namespace. Does not block. */
+    public boolean covers(String namespace) {
+        MoveWorker current = worker;
+        if (current == null) {
+            return false;
+        }
+        MovePlan plan = current.shared().plan();
+        List<String> only = plan.getSource().getNamespacesList();
+        return plan.getState() == State.STATE_RUNNING && (only.isEmpty() || only.contains(namespace));
     }
 
     synchronized MoveWorker worker() {
