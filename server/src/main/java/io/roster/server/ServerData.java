@@ -62,7 +62,7 @@ record ServerData(@Nullable DurableStore durable, DurableCommands commands, Save
                     ofServerAlone,
                     ofServerAlone);
         }
-        // The lambda keeps the classes of the log from being loaded before they are needed.
+        // The lambdas keep the classes of the log from being loaded before they are needed.
         return new DurableStore(
                 config.dataDirectory(),
                 node.registry(),
@@ -75,7 +75,8 @@ record ServerData(@Nullable DurableStore durable, DurableCommands commands, Save
                                 config.dataDirectory(),
                                 new DurableFiles(RatisLog::open, RatisLog::read, RatisLog::lock),
                                 ServerVersion.text())
-                        .open(directory, applier, (path, receiver) -> RatisLog.open(path, receiver, peers)));
+                        .open(directory, applier, (path, receiver) -> RatisLog.open(path, receiver, peers)),
+                (directory, applier, isDamageAccepted) -> RatisLog.read(directory, applier, isDamageAccepted));
     }
 
     void awaitRestored() throws IOException {

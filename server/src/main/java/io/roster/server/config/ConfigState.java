@@ -298,7 +298,7 @@ public final class ConfigState {
         contents.remove(unused);
     }
 
-    /** Whether all contents are stored. After a restart of the machine, this is not known: then the answer is false. */
+    /** Whether all contents have files. */
     public synchronized boolean hasAllContents() {
         return entries.isEmpty()
                 || contents.hasAll(entries.values().stream()

@@ -4,16 +4,18 @@ package io.roster.server.config;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import io.roster.server.files.Leftovers;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.RegistryException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -26,6 +28,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,10 +37,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The contents of configurations, each in a file that has its digest as its name. Contents that were used lately are also in
- * memory. The files are a copy of what the durable log and its snapshots contain: a lost or damaged one is written again at the
- * next start. So they can be written later, all at once: otherwise each forced write of the log would also have to write them.
- * Thread: any that may wait for the disk, except for {@link #cached} and {@link #executorFor}.
+ * The contents of configurations, each in a file that has its digest as its name. Contents that were used lately are
+ * also in memory. The files are a cache of the Raft log and its snapshots: each read verifies its file, and lost or
+ * damaged ones are rebuilt from the {@link Origin}. So they can be written later, all at once: otherwise each forced
+ * write of the log would also have to write them. Thread: any that may wait for the disk, except for {@link #cached}
+ * and {@link #executorFor}.
  */
 public final class ContentStore implements AutoCloseable {
 
@@ -48,8 +53,11 @@ public final class ContentStore implements AutoCloseable {
     /** Larger contents would displace too many others. */
     private static final int MAX_CACHED_BYTES = 1 << 20;
 
-    private static final Path BOOT = Path.of("/proc/sys/kernel/random/boot_id");
-    private static final String BOOT_FILE = "boot";
+    /** A search reads the whole log, so clients that retry must not start one each. */
+    private static final long SEARCH_AGAIN_MS = 10_000;
+
+    /** A new snapshot may replace the files that a search is reading. */
+    private static final int SEARCH_ATTEMPTS = 2;
 
     /** A content may be written some time before the command that needs it takes effect. */
     private static final long UNUSED_MS = TimeUnit.HOURS.toMillis(1);
@@ -77,7 +85,19 @@ public final class ContentStore implements AutoCloseable {
             CacheBuilder.newBuilder().weakValues().build();
 
     private final Path directory;
-    private boolean isOpen;
+
+    /** The directories in which a file is looked for; only {@link #directory} is written. */
+    private final List<Path> readable;
+
+    private final Origin origin;
+
+    /** Held during a search. Not the monitor of this object, which applying the log may need meanwhile. */
+    private final Object searching = new Object();
+
+    /** The contents that the origin lacked lately. */
+    private final Cache<ContentDigest, Boolean> lost = CacheBuilder.newBuilder()
+            .expireAfterWrite(Duration.ofMillis(SEARCH_AGAIN_MS))
+            .build();
 
     /** The contents without a file. */
     private final Map<ContentDigest, byte[]> unwritten = new ConcurrentHashMap<>();
@@ -87,12 +107,6 @@ public final class ContentStore implements AutoCloseable {
     /** Whether a thread will write the files. */
     private final AtomicBoolean isWritingPlanned = new AtomicBoolean();
 
-    /**
-     * Whether the machine has not been started since the files were written: then they are complete. Otherwise each is compared
-     * when its content is restored.
-     */
-    private boolean isTrusted;
-
     /** The contents that were used last. */
     private final Cache<ContentDigest, byte[]> cache = CacheBuilder.newBuilder()
             .concurrencyLevel(1)
@@ -100,33 +114,39 @@ public final class ContentStore implements AutoCloseable {
             .weigher((ContentDigest digest, byte[] content) -> content.length)
             .build();
 
+    /** Has the contents that the files are copies of. */
+    @FunctionalInterface
+    public interface Origin {
+
+        /** Passes on each content that can be read, one at a time. */
+        void forEach(Consumer<byte[]> receiver) throws IOException;
+    }
+
     /**
      * @param directory is created with the first content
      */
     public ContentStore(Path directory) {
+        this(directory, List.of(directory), receiver -> {});
+    }
+
+    private ContentStore(Path directory, List<Path> readable, Origin origin) {
         this.directory = directory;
+        this.readable = readable;
+        this.origin = origin;
     }
 
-    private synchronized void open() throws IOException {
-        if (isOpen) {
-            return;
-        }
-        PrivateFiles.createDirectories(directory);
-        Path boot = directory.resolve(BOOT_FILE);
-        String present = Files.isReadable(BOOT) ? Files.readString(BOOT).strip() : "";
-        isTrusted = !present.isEmpty()
-                && Files.exists(boot)
-                && Files.readString(boot).equals(present);
-        PrivateFiles.write(boot, present.getBytes(StandardCharsets.US_ASCII));
-        isOpen = true;
+    /** A store with the same files, which it can rebuild. */
+    public ContentStore rebuiltFrom(Origin source) {
+        return new ContentStore(directory, readable, source);
     }
 
-    private Path file(ContentDigest digest) {
-        return file(digest.sha256Text());
+    /** A store that only reads the files of this one, and writes those that are missing to another directory. */
+    public ContentStore writingTo(Path scratch) {
+        return new ContentStore(scratch, List.of(directory, scratch), origin);
     }
 
-    private Path file(String name) {
-        return directory.resolve(name.substring(0, 2)).resolve(name);
+    private static Path file(Path root, String name) {
+        return root.resolve(name.substring(0, 2)).resolve(name);
     }
 
     /**
@@ -165,30 +185,43 @@ public final class ContentStore implements AutoCloseable {
         unwritten.forEach(this::write);
     }
 
+    /** Deletes the directory that this store writes, and forgets the contents without a file. */
+    public synchronized void discard() {
+        unwritten.clear();
+        unwrittenBytes.set(0);
+        Leftovers.delete(directory);
+    }
+
     /** One at a time, so that {@link #close} also waits for the file that another thread has begun. */
     private synchronized void write(ContentDigest digest, byte[] content) {
         if (!unwritten.containsKey(digest)) {
             return;
         }
         try {
-            open();
-            Path file = file(digest);
-            if (!has(file, content)) {
-                Path next = file.resolveSibling(file.getFileName() + ".new");
-                try {
-                    PrivateFiles.write(next, content);
-                } catch (NoSuchFileException firstOfItsDirectory) {
-                    PrivateFiles.createDirectories(file.resolveSibling("."));
-                    PrivateFiles.write(next, content);
-                }
-                Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            if (!has(digest.sha256Text(), content)) {
+                writeFile(digest, content);
             }
         } catch (IOException failure) {
-            throw new UncheckedIOException("the content of a configuration cannot be written", failure);
+            throw new UncheckedIOException(
+                    "the content of a configuration cannot be written to " + directory + ": "
+                            + PrivateFiles.problem(failure),
+                    failure);
         }
         if (unwritten.remove(digest) != null) {
             unwrittenBytes.addAndGet(-content.length);
         }
+    }
+
+    private synchronized void writeFile(ContentDigest digest, byte[] content) throws IOException {
+        Path file = file(directory, digest.sha256Text());
+        Path next = file.resolveSibling(file.getFileName() + ".new");
+        try {
+            PrivateFiles.write(next, content);
+        } catch (NoSuchFileException firstOfItsDirectory) {
+            PrivateFiles.createDirectories(file.resolveSibling("."));
+            PrivateFiles.write(next, content);
+        }
+        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
     /**
@@ -198,20 +231,31 @@ public final class ContentStore implements AutoCloseable {
      * @throws UncheckedIOException if the disk refuses it
      */
     public void restore(byte[] sha256, byte[] content) {
-        try {
-            open();
-            if (sha256.length == 0 || !has(file(HexFormat.of().formatHex(sha256)), content)) {
-                put(content);
-            }
-        } catch (IOException failure) {
-            throw new UncheckedIOException("the content of a configuration cannot be restored", failure);
+        if (sha256.length == 0 || !has(HexFormat.of().formatHex(sha256), content)) {
+            put(content);
         }
     }
 
-    private boolean has(Path file, byte[] content) throws IOException {
-        // File.length needs one system call and returns 0 for a missing file.
-        return file.toFile().length() == content.length
-                && (isTrusted || Arrays.equals(Files.readAllBytes(file), content));
+    private boolean has(String name, byte[] content) {
+        for (Path root : readable) {
+            Path file = file(root, name);
+            // File.length needs one system call and returns 0 for a missing file.
+            if (file.toFile().length() == content.length && Arrays.equals(bytes(file, content.length), content)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The first bytes of a file, or null if it cannot be read. A damaged file may be larger than the heap. */
+    private static byte @Nullable [] bytes(Path file, int length) {
+        try (InputStream input = Files.newInputStream(file)) {
+            byte[] content = new byte[length];
+            return input.readNBytes(content, 0, length) == length ? content : null;
+        } catch (IOException unreadable) {
+            log.debug("{}", PrivateFiles.problem(unreadable));
+            return null;
+        }
     }
 
     private void cache(ContentDigest digest, byte[] content) {
@@ -244,42 +288,92 @@ public final class ContentStore implements AutoCloseable {
     /**
      * Reads a content.
      *
-     * @throws IOException if its file is missing or damaged
+     * @throws IOException if neither its file nor the origin has it
      */
     public byte[] read(ContentDigest digest) throws IOException {
         byte[] cached = cached(digest);
         if (cached != null) {
             return cached;
         }
-        byte[] content = Files.readAllBytes(file(digest));
-        if (!ContentDigest.of(content).equals(digest)) {
-            throw new IOException(file(digest)
-                    + " is damaged (expected: the SHA-256 in its name). Restart the server to restore it.");
+        byte[] content = verified(digest);
+        if (content == null) {
+            content = repair(digest);
         }
         cache(digest, content);
         return content;
     }
 
-    /** Whether the files of all these contents are there and complete, as far as is known. */
-    boolean hasAll(Stream<ContentDigest> digests) {
+    private byte @Nullable [] verified(ContentDigest digest) {
+        for (Path root : readable) {
+            byte[] content = bytes(file(root, digest.sha256Text()), digest.length());
+            if (content != null && ContentDigest.of(content).equals(digest)) {
+                return content;
+            }
+        }
+        return null;
+    }
+
+    private byte[] repair(ContentDigest digest) throws IOException {
+        Path file = file(readable.get(0), digest.sha256Text());
+        synchronized (searching) {
+            // The search of another thread may have rebuilt it.
+            byte[] content = verified(digest);
+            if (content == null && lost.getIfPresent(digest) == null) {
+                log.warn("{} is damaged or missing; reading its content from the Raft log", file);
+                for (int attempt = 0; content == null && attempt < SEARCH_ATTEMPTS; attempt++) {
+                    content = rebuildAll(digest);
+                }
+                if (content == null) {
+                    lost.put(digest, true);
+                }
+            }
+            if (content == null) {
+                throw new IOException(file + " is damaged or missing, and so is its content in the Raft log. Publish"
+                        + " the same content again, copy the file from another member, or restore a backup");
+            }
+            return content;
+        }
+    }
+
+    /** Rebuilds all bad files in one pass, as there may be many. Returns one content, even if the disk rejects it. */
+    private byte @Nullable [] rebuildAll(ContentDigest wanted) {
+        AtomicReference<byte[]> found = new AtomicReference<>();
+        AtomicBoolean isWritable = new AtomicBoolean(true);
         try {
-            open();
+            origin.forEach(content -> {
+                ContentDigest digest = ContentDigest.of(content);
+                if (digest.equals(wanted)) {
+                    found.set(content);
+                }
+                try {
+                    if (isWritable.get() && !has(digest.sha256Text(), content)) {
+                        writeFile(digest, content);
+                    }
+                } catch (IOException failure) {
+                    isWritable.set(false);
+                    log.warn("{} cannot be repaired: {}", directory, PrivateFiles.problem(failure));
+                }
+            });
         } catch (IOException failure) {
-            throw new UncheckedIOException("the contents of configurations cannot be read", failure);
+            log.warn("the Raft log cannot be searched for contents: {}", PrivateFiles.problem(failure));
         }
-        if (!isTrusted) {
-            return false;
-        }
+        return found.get();
+    }
+
+    /** Whether all these contents have files. Those are verified when they are read. */
+    boolean hasAll(Stream<ContentDigest> digests) {
         Set<String> present = new HashSet<>();
-        String[] parts = directory.toFile().list();
-        for (String part : parts == null ? new String[0] : parts) {
-            String[] names = directory.resolve(part).toFile().list();
-            present.addAll(names == null ? List.of() : List.of(names));
+        for (Path root : readable) {
+            String[] parts = root.toFile().list();
+            for (String part : parts == null ? new String[0] : parts) {
+                String[] names = root.resolve(part).toFile().list();
+                present.addAll(names == null ? List.of() : List.of(names));
+            }
         }
         return digests.allMatch(digest -> present.contains(digest.sha256Text()) || unwritten.containsKey(digest));
     }
 
-    /** The names of the files that were written some time ago. */
+    /** The names of the files that were written some time ago, including incomplete ones. */
     public Set<String> oldFiles() {
         if (!Files.isDirectory(directory)) {
             return Set.of();
@@ -290,7 +384,7 @@ public final class ContentStore implements AutoCloseable {
                 2,
                 (file, attributes) -> attributes.isRegularFile()
                         && attributes.lastModifiedTime().toMillis() < before
-                        && file.getFileName().toString().length() == 64)) {
+                        && file.getFileName().toString().length() >= 64)) {
             return files.map(file -> file.getFileName().toString()).collect(Collectors.toSet());
         } catch (IOException | UncheckedIOException failure) {
             log.warn("the contents of configurations in {} cannot be listed: {}", directory, failure.getMessage());
@@ -302,7 +396,7 @@ public final class ContentStore implements AutoCloseable {
     void remove(Set<String> names) {
         for (String name : names) {
             try {
-                Files.deleteIfExists(file(name));
+                Files.deleteIfExists(file(directory, name));
             } catch (IOException failure) {
                 log.warn("an unused content cannot be removed: {}", failure.getMessage());
             }

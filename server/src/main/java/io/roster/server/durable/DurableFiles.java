@@ -5,9 +5,12 @@ package io.roster.server.durable;
 import io.roster.proto.storage.v1.Record;
 import io.roster.proto.storage.v1.StoredCommand;
 import io.roster.server.config.ContentStore;
+import io.roster.server.files.Leftovers;
+import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.Threads;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
@@ -22,6 +25,7 @@ public final class DurableFiles {
 
     private static final int BACKUP_ATTEMPTS = 20;
     private static final long RETRY_MS = 20;
+    private static final String NEW = ".new-";
 
     private final CommandLog.Opener opener;
     private final Reader reader;
@@ -59,14 +63,26 @@ public final class DurableFiles {
 
     /**
      * Writes the durable data to a file. A server may use the data directory meanwhile; the backup then has everything that was
-     * acknowledged before this call.
+     * acknowledged before this call. The data directory is only read.
      *
      * @return a description of what was written
      */
     public String backUp(Path data, Path file) throws IOException {
-        DurableState state = readWhileInUse(existing(data), DurableStore.contentsIn(data));
-        state.save(file.toAbsolutePath());
-        return state.describe();
+        Path directory = existing(data);
+        ContentStore contents = LoggedContents.storeIn(data, reader).writingTo(Path.of(file + ".tmp-contents"));
+        try {
+            DurableState state = readWhileInUse(directory, contents);
+            state.save(file.toAbsolutePath());
+            return state.describe();
+        } catch (UncheckedIOException failure) {
+            throw checked(failure);
+        } finally {
+            contents.discard();
+        }
+    }
+
+    private static IOException checked(UncheckedIOException failure) {
+        return new IOException(failure.getMessage(), failure);
     }
 
     /** The server may write to a file, rename it or remove it while it is read. Real damage is still there at the next attempt. */
@@ -93,13 +109,28 @@ public final class DurableFiles {
         if (Files.exists(directory)) {
             throw new IOException(directory + " exists (expected: a data directory without durable data)");
         }
-        ContentStore contents = DurableStore.contentsIn(data);
+        // Files from before the restore may be damaged, and only the backup has their contents.
+        ContentStore contents =
+                DurableStore.contentsIn(data).rebuiltFrom(receiver -> new LoggedContents(receiver).load(file));
         DurableState state = new DurableState(contents);
-        state.load(file);
-        Path written = write(state, contents, directory);
-        UpgradeBackup.onRestored(written);
-        Files.move(written, directory);
+        Path next = next(directory);
+        try {
+            state.load(file);
+            write(state, contents, next);
+            UpgradeBackup.onRestored(next);
+            Files.move(next, directory);
+        } catch (UncheckedIOException failure) {
+            throw checked(failure);
+        } finally {
+            Leftovers.delete(next);
+        }
+        PrivateFiles.forceDirectoryOf(directory);
         return state.describe();
+    }
+
+    /** A new log is written next to the directory that it will replace, so that an incomplete one is never used. */
+    private static Path next(Path directory) {
+        return directory.resolveSibling(directory.getFileName() + NEW + System.currentTimeMillis());
     }
 
     /**
@@ -110,18 +141,23 @@ public final class DurableFiles {
      */
     public String recover(Path data) throws IOException {
         Path directory = existing(data);
+        Path next = next(directory);
         Closeable use = lock.take(directory);
         try {
-            return replace(directory, DurableStore.contentsIn(data));
+            Leftovers.delete(data, directory.getFileName() + NEW + "*");
+            return replace(directory, next, LoggedContents.storeIn(data, reader));
+        } catch (UncheckedIOException failure) {
+            throw checked(failure);
         } finally {
+            Leftovers.delete(next);
             use.close();
         }
     }
 
-    private String replace(Path directory, ContentStore contents) throws IOException {
+    private String replace(Path directory, Path written, ContentStore contents) throws IOException {
         DurableState state = read(directory, contents, true);
         Path aside = directory.resolveSibling(directory.getFileName() + ".damaged-" + System.currentTimeMillis());
-        Path written = write(state, contents, directory);
+        write(state, contents, written);
         UpgradeBackup.onRecovered(directory, written);
         Files.move(directory, aside);
         try {
@@ -130,6 +166,7 @@ public final class DurableFiles {
             Files.move(aside, directory);
             throw notReplaced;
         }
+        PrivateFiles.forceDirectoryOf(directory);
         return state.describe() + "; the damaged files are in " + aside;
     }
 
@@ -147,9 +184,7 @@ public final class DurableFiles {
         return state;
     }
 
-    /** Writes a log next to a directory that it will replace, so that an incomplete one is never used. Returns its path. */
-    private Path write(DurableState state, ContentStore contents, Path directory) throws IOException {
-        Path next = directory.resolveSibling(directory.getFileName() + ".new-" + System.currentTimeMillis());
+    private void write(DurableState state, ContentStore contents, Path next) throws IOException {
         try (CommandLog log = opener.open(next, new StateApplier(new DurableState(contents)))) {
             for (Iterator<Record> records = state.records(); records.hasNext(); ) {
                 Threads.await(
@@ -160,7 +195,7 @@ public final class DurableFiles {
         } catch (IOException failure) {
             throw new IOException(next + " cannot be written: " + failure.getMessage(), failure);
         }
-        return next;
+        contents.close();
     }
 
     /** The revisions of accounts and roles are indexes of the log. A later change in the new log must not get the same one. */

@@ -73,7 +73,8 @@ final class DurableRecords {
                             UnsafeByteOperations.unsafeWrap(configs.contents().read(digest)))
                     .build();
         } catch (IOException failure) {
-            throw new UncheckedIOException("the content of a configuration cannot be saved", failure);
+            throw new UncheckedIOException(
+                    "the content of a configuration cannot be saved: " + failure.getMessage(), failure);
         }
     }
 

@@ -81,6 +81,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
      * @param configHistory the limits of the history of configurations
      * @param configMemory the limits of their memory
      * @param opener opens the log
+     * @param reader reads it while it is open, to repair the contents of configurations
      */
     public DurableStore(
             Path data,
@@ -88,8 +89,16 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
             ClientManager clients,
             HistoryLimits configHistory,
             Budget configMemory,
-            CommandLog.Opener opener) {
-        this(data, new RegistryUpdater(registry, clients), configHistory, configMemory, opener, true);
+            CommandLog.Opener opener,
+            DurableFiles.Reader reader) {
+        this(
+                data,
+                new RegistryUpdater(registry, clients),
+                configHistory,
+                configMemory,
+                opener,
+                LoggedContents.storeIn(data, reader),
+                true);
     }
 
     /** A store for settings and overrides that uses neither threads nor files. */
@@ -100,6 +109,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
                 HistoryLimits.DEFAULT,
                 Budget.unlimited(),
                 (unused, receiver) -> new MemoryLog(receiver),
+                contentsIn(Path.of("")),
                 false);
     }
 
@@ -109,6 +119,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
             HistoryLimits configHistory,
             Budget configMemory,
             CommandLog.Opener opener,
+            ContentStore contents,
             boolean isOnDisk) {
         this.isOnDisk = isOnDisk;
         this.listeners = new ChangeListeners(registry.registry().inheritance()::use);
@@ -120,7 +131,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         this.directory = data.resolve(DIRECTORY);
 
         this.opener = opener;
-        this.contents = contentsIn(data);
+        this.contents = contents;
         // Each state has a budget of its own.
         this.applier = new LogApplier(
                 () -> new DurableState(contents, configMemory.unused()),
@@ -196,6 +207,13 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     public void startRestoring() {
         if (Files.isDirectory(directory)) {
             var unused = commands.open();
+        } else if (!isShared && Files.isDirectory(directory.resolveSibling(CONTENTS))) {
+            // The server starts all the same: removing the directory is also the way to begin again.
+            log.error(
+                    "{} is missing, so the durable data of earlier runs is gone. Stop the server, and put the directory"
+                            + " back or run roster restore. If this is intended, delete {}",
+                    directory,
+                    directory.resolveSibling(CONTENTS));
         }
     }
 

@@ -62,7 +62,13 @@ class DurableStoreTest {
     @BeforeEach
     void open() throws IOException {
         store = new DurableStore(
-                folder, node.registry(), node.clients(), HistoryLimits.DEFAULT, Budget.unlimited(), log::open);
+                folder,
+                node.registry(),
+                node.clients(),
+                HistoryLimits.DEFAULT,
+                Budget.unlimited(),
+                log::open,
+                RatisLog::read);
         store.share();
         store.onOthers(true);
         store.awaitRestored();

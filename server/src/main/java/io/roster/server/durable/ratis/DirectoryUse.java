@@ -13,6 +13,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The right to use the directory of the durable log: one server has it at a time, and the server must know the version of
@@ -20,10 +23,14 @@ import java.util.UUID;
  */
 final class DirectoryUse implements Closeable {
 
+    private static final Logger log = LoggerFactory.getLogger(DirectoryUse.class);
+
+    private static final Pattern RANDOM_ID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+
     private static final int VERSION = 2;
     private static final String LOCK = "lock";
     private static final String VERSION_FILE = "version";
-    private static final String ID_FILE = "id";
+    static final String ID_FILE = "id";
 
     /** The id of the log, which all its copies have. */
     private static final String LOG_FILE = "log";
@@ -54,6 +61,7 @@ final class DirectoryUse implements Closeable {
         DirectoryLock lock = DirectoryLock.take(directory, LOCK);
         try {
             checkVersion(directory.resolve(VERSION_FILE));
+            dropDamagedId(directory.resolve(LOG_FILE));
             return new DirectoryUse(directory, lock);
         } catch (IOException unusable) {
             lock.close();
@@ -63,28 +71,46 @@ final class DirectoryUse implements Closeable {
 
     private static void checkVersion(Path file) throws IOException {
         String text = read(file);
-        if (text.isEmpty()) {
+        if (!text.matches("[0-9]+")) {
+            if (!text.isEmpty()) {
+                // Each command and snapshot has a version of its own, so newer data is still rejected.
+                log.warn("{} is damaged, and is written again", file);
+            }
             write(file, Integer.toString(VERSION));
             return;
         }
         if (!text.equals(Integer.toString(VERSION))) {
             throw new IOException(file.getParent() + " has version " + text + " (expected: " + VERSION
-                    + "): another server has written it");
+                    + "): another server has written it. If none has, delete " + file);
         }
     }
 
+    /** A log without an id gets that of the other copies, or a new one if there are none. */
+    private static void dropDamagedId(Path file) throws IOException {
+        String id = read(file);
+        if (!id.isEmpty() && !isRandomId(id)) {
+            log.warn("{} is damaged, and is written again", file);
+            Files.delete(file);
+        }
+    }
+
+    static boolean isRandomId(String id) {
+        return RANDOM_ID.matcher(id).matches();
+    }
+
     /** The content of a file. It is empty if there is none, also after a full disk or a power failure. */
-    private static String read(Path file) throws IOException {
+    static String read(Path file) throws IOException {
         return Files.exists(file)
-                ? Files.readString(file, StandardCharsets.UTF_8)
+                ? Files.readString(file, StandardCharsets.ISO_8859_1)
                         .replace('\0', ' ')
                         .strip()
                 : "";
     }
 
-    private static void write(Path file, String text) throws IOException {
+    static void write(Path file, String text) throws IOException {
         try (FileChannel channel = PrivateFiles.open(file)) {
             channel.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
+            channel.truncate(channel.position());
             channel.force(true);
         }
     }
@@ -110,7 +136,11 @@ final class DirectoryUse implements Closeable {
 
     /** Whether this server has created the log. */
     boolean isFounder() throws IOException {
-        return role().equals(FOUNDER);
+        return isFounder(directory);
+    }
+
+    static boolean isFounder(Path directory) throws IOException {
+        return read(directory.resolve(ROLE_FILE)).equals(FOUNDER);
     }
 
     /** Whether the directory has a copy of a log. */
@@ -119,7 +149,9 @@ final class DirectoryUse implements Closeable {
     }
 
     private String role() throws IOException {
-        return read(directory.resolve(ROLE_FILE));
+        String role = read(directory.resolve(ROLE_FILE));
+        // A damaged file is written again like a missing one.
+        return role.equals(FOUNDER) || role.equals(MEMBER) ? role : "";
     }
 
     Path directory() {

@@ -40,20 +40,31 @@ final class LogPreparation {
         }
         DirectoryUse use = DirectoryUse.begin(directory);
         try {
-            new LogFiles(directory).prepare();
-        } catch (LogFiles.DamagedException damage) {
-            if (!isWritableElsewhere(peers, use.logId())) {
-                throw damage;
+            LogFiles files = new LogFiles(directory);
+            files.prepare();
+            String doubt = files.doubt();
+            if (doubt != null && isWritableElsewhere(peers, use.logId())) {
+                setAside(directory, doubt);
+            } else if (doubt != null) {
+                log.warn("{}; start all other members, so that the one with the newest data leads", doubt);
             }
-            Path aside = directory.resolveSibling(directory.getFileName() + ".damaged-" + System.currentTimeMillis());
-            Files.move(directory, aside);
-            log.error(
-                    "{}; the files are now in {}, and the data is copied from other servers",
-                    damage.getMessage(),
-                    aside);
+        } catch (DamagedLogException damage) {
+            if (!isWritableElsewhere(peers, use.logId())) {
+                throw new DamagedLogException(
+                        directory,
+                        damage.problem() + ". Start the other members first: this one then copies their data. The"
+                                + " following applies only if they cannot form a quorum");
+            }
+            setAside(directory, damage.problem());
         } finally {
             use.close();
         }
+    }
+
+    private static void setAside(Path directory, String problem) throws IOException {
+        Path aside = directory.resolveSibling(directory.getFileName() + ".damaged-" + System.currentTimeMillis());
+        Files.move(directory, aside);
+        log.error("{}; the files are now in {}, and the data is copied from other servers", problem, aside);
     }
 
     /** Whether the other members have elected a leader, so that nothing is lost without this copy. Waits for one. */

@@ -33,6 +33,9 @@ final class LogSegment {
     private final byte[] content;
     private final boolean keepsEntries;
     private final List<Entry> entries = new ArrayList<>();
+    private final List<LogEntryProto> groups = new ArrayList<>();
+    private long lastIndex = -1;
+    private long lastTerm;
     private int end;
     private @Nullable String damage;
     private boolean isTorn;
@@ -72,9 +75,28 @@ final class LogSegment {
         return segment;
     }
 
+    Path file() {
+        return file;
+    }
+
     /** The entries before the damage, if there is any. */
     List<Entry> entries() {
         return entries;
+    }
+
+    /** The valid entries that name the members of the group. */
+    List<LogEntryProto> groups() {
+        return groups;
+    }
+
+    /** The index of the last valid entry, or -1. */
+    long lastIndex() {
+        return lastIndex;
+    }
+
+    /** The term of the last valid entry, or 0. */
+    long lastTerm() {
+        return lastTerm;
     }
 
     /** The offset after the last valid entry. */
@@ -170,6 +192,11 @@ final class LogSegment {
         }
         try {
             LogEntryProto entry = LogEntryProto.parser().parseFrom(content, start, length);
+            lastIndex = entry.getIndex();
+            lastTerm = entry.getTerm();
+            if (entry.hasConfigurationEntry()) {
+                groups.add(entry);
+            }
             if (keepsEntries) {
                 entries.add(new Entry(
                         entry.getIndex(),

@@ -230,6 +230,8 @@ class LogFilesTest {
         RatisLog.open(directory, new Commands()).close();
         Path snapshot = snapshot();
         byte[] whole = Files.readAllBytes(snapshot);
+        // The log would replace the snapshot.
+        deleteClosedSegments();
         for (int i = 0; i < whole.length; i++) {
             byte[] damaged = whole.clone();
             damaged[i] ^= 0x08;
@@ -241,6 +243,14 @@ class LogFilesTest {
         }
         Files.write(snapshot, whole);
         new LogFiles(directory).prepare();
+    }
+
+    private void deleteClosedSegments() throws IOException {
+        for (Path file : files().keySet()) {
+            if (file.getFileName().toString().matches("log_[0-9-]+")) {
+                Files.delete(file);
+            }
+        }
     }
 
     /** The files of the log by name, with their content. */
@@ -295,6 +305,7 @@ class LogFilesTest {
             temporary.put(Path.of(snapshot.getKey() + ".tmp"), Arrays.copyOf(snapshot.getValue(), length));
             write(temporary);
             assertThat(open()).as("%d bytes of the temporary file", length).containsExactly("one", "two", "three");
+            assertThat(files().keySet()).noneMatch(file -> file.toString().endsWith(".tmp"));
         }
         Map<Path, byte[]> renamed = new TreeMap<>(before);
         renamed.put(snapshot.getKey(), snapshot.getValue());
@@ -306,9 +317,9 @@ class LogFilesTest {
             assertThat(open()).as("%d bytes of the checksum file", length).containsExactly("one", "two", "three");
         }
         Map<Path, byte[]> withoutLog = new TreeMap<>(after);
-        withoutLog.keySet().removeIf(file -> file.getFileName().toString().startsWith("log_"));
         withoutLog.remove(checksum);
         write(withoutLog);
+        deleteClosedSegments();
         assertThat(open()).as("without the log").containsExactly("one", "two", "three");
     }
 

@@ -55,7 +55,13 @@ class SharedPlanTest {
     private Started startAndReceive(State... states) throws IOException {
         TestNode node = TestNode.withOneLoop();
         try (DurableStore store = new DurableStore(
-                folder, node.registry(), node.clients(), HistoryLimits.DEFAULT, Budget.unlimited(), RatisLog::open)) {
+                folder,
+                node.registry(),
+                node.clients(),
+                HistoryLimits.DEFAULT,
+                Budget.unlimited(),
+                RatisLog::open,
+                RatisLog::read)) {
             ChangeJournal journal = new DurableCommands(store, node.registry(), PrincipalQuota.NONE).journal();
             SharedPlan shared = new SharedPlan(
                     Members.NONE, journal, folder.resolve("move.plan"), question -> MoveAnswer.newBuilder(), () -> {});
