@@ -4,6 +4,7 @@ package io.roster.server.migration.mirror;
 
 import com.google.common.collect.ImmutableMultimap;
 import com.google.common.collect.Multimap;
+import io.roster.server.config.ConfigKey;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
@@ -13,6 +14,7 @@ import io.roster.server.security.UserRole;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The clients and accounts of a {@link Source}, with its rules for threads and errors. The defaults know none. */
@@ -40,6 +42,13 @@ public interface ClientSource {
      */
     record Users(List<Account> accounts, List<UserRole> roles, Multimap<String, String> leftOut) {}
 
+    /**
+     * The names that clients other than the mirror listen or subscribe to. They need not exist.
+     *
+     * @param unknown why there may be more; empty if these are all
+     */
+    record Usage(Set<ConfigKey> configs, Set<ServiceName> services, String unknown) {}
+
     /** Whether a Nacos client on gRPC connects to another server when it is asked to. That of Python fails at the request. */
     static boolean followsReset(String version) {
         return !version.matches("Nacos-Python-Client:v?([012]|3\\.[012])\\..*");
@@ -51,6 +60,11 @@ public interface ClientSource {
     /** All clients but the mirror itself; null if it cannot list them. */
     default @Nullable List<Remote> all() throws IOException {
         return null;
+    }
+
+    /** Takes up to two requests for each client. What the source rejects is unknown, and no error. */
+    default Usage usage() throws IOException {
+        return new Usage(Set.of(), Set.of(), "");
     }
 
     default List<Place> registrations(Remote client) throws IOException {
