@@ -43,6 +43,7 @@ public final class ConfigState {
 
     private volatile long revision;
     private volatile Lineage lineage = Lineage.NONE;
+    private volatile boolean hasInherited;
 
     /** The number of entries: the map would count them each time. */
     private int size;
@@ -84,7 +85,15 @@ public final class ConfigState {
 
     /** Namespaces have other parents from now on. */
     public void use(Lineage next) {
+        if (!next.isEmpty()) {
+            hasInherited = true;
+        }
         lineage = next;
+    }
+
+    /** Whether a namespace has or had a parent. Its clients can then lose a configuration without a removal. */
+    public boolean hasInherited() {
+        return hasInherited;
     }
 
     /**
@@ -388,6 +397,11 @@ public final class ConfigState {
     /** Later changes get revisions after this one. */
     public synchronized void restoreRevision(long last) {
         revision = Math.max(revision, last);
+    }
+
+    /** This data replaces later data, whose revisions must not be used again; see {@link Histories}. */
+    public synchronized void beginHistory(long nowMs) {
+        revision = Histories.next(revision, nowMs);
     }
 
     /** Removes everything. */
