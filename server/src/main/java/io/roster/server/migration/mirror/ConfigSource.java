@@ -30,6 +30,14 @@ public interface ConfigSource {
         }
     }
 
+    /**
+     * What the source's own history says about a content.
+     *
+     * @param hadContent whether one of the last 100 versions had it
+     * @param deletedAtMs by the source's clock, if the newest entry is a deletion; otherwise null
+     */
+    record Trace(boolean hadContent, @Nullable Long deletedAtMs) {}
+
     /** The configurations that exist now. */
     Set<ConfigKey> keys(String namespace) throws IOException;
 
@@ -48,6 +56,11 @@ public interface ConfigSource {
      * @param replaced what was read; refused if another change has come since then
      */
     void write(ConfigKey key, String gray, @Nullable Version version, @Nullable Version replaced) throws IOException;
+
+    /** Looks for a content in the history. Null if the source keeps no history of this gray version. */
+    default @Nullable Trace trace(ConfigKey key, String gray, String content) throws IOException {
+        return null;
+    }
 
     /** How many versions the history has. */
     int countVersions(ConfigKey key) throws IOException;
