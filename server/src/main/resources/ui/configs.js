@@ -333,13 +333,13 @@ function Listeners({ id }) {
   const { data, error } = useCall('Config/ListListeners', { key: id }, 'tick');
   const rows = (data?.listeners ?? []).map((each, index) => ({ ...each, key: `${each.address} ${index}` }));
   return html`<section class="card"><h2>${t('Listeners')}</h2><${Failure} error=${error ?? incomplete(data)} />
-    ${rows.length > 0 && html`<p class=${data.behind ? 'bad' : 'soft'}>${t('{0} of {1} have the content that they should have.', count(rows.length - number(data.behind)), count(rows.length))}</p>`}
+    ${rows.length > 0 && html`<p class=${data.behind || rows.some((row) => row.error) ? 'bad' : 'soft'}>${t('{0} of {1} have the content that they should have.', count(rows.length - number(data.behind)), count(rows.length))}</p>`}
     ${data && html`<${Table} caption=${t('Listeners')} rows=${rows} empty=${t('No application listens now.')} columns=${[
       [t('Address'), (row) => html`<span class="mono">${listenerAddress(row)}</span>`],
       [t('Application'), (row) => row.app],
       [t('User'), (row) => row.user],
       [t('Has revision'), (row) => (row.revision ? count(row.revision) : ''), 'number'],
-      [t('State'), (row) => html`<span class=${row.current ? 'good' : 'bad'}>${listenerState(row)}</span> ${row.gray}`],
+      [t('State'), (row) => html`<span class=${row.current && !row.error ? 'good' : 'bad'}>${listenerState(row)}</span> ${row.gray}`],
       [t('Server'), (row) => row.server],
     ]} />`}</section>`;
 }

@@ -47,7 +47,7 @@ class AcknowledgementsTest extends Sites {
         reader.acknowledge(watch.report(bad, "no number:\n" + "x".repeat(10_000)));
         ConfigListener shown = listener(operator);
         assertThat(shown.getState()).isEqualTo(State.STATE_REJECTED);
-        assertThat(shown.getCurrent()).isFalse();
+        assertThat(shown.getCurrent()).as("it is not behind").isTrue();
         assertThat(shown.getError()).startsWith("no number: x").hasSize(300);
         assertThat(shown.getUser()).contains("reader");
     }

@@ -50,6 +50,8 @@ record RosterDiscoveryClient(ServiceLists lists, ServiceNames names, ObjectProvi
 
     @Override
     public List<String> getServices() {
-        return names.lookUp(POLL_INTERVAL).join();
+        List<String> found = names.lookUp(POLL_INTERVAL).join();
+        names.checkAccepted();
+        return found;
     }
 }

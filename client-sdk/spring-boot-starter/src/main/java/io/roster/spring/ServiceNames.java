@@ -3,6 +3,7 @@
 package io.roster.spring;
 
 import io.roster.client.RosterClient;
+import io.roster.client.RosterException;
 import io.roster.client.ServiceName;
 import java.time.Duration;
 import java.util.List;
@@ -41,6 +42,8 @@ final class ServiceNames {
     private long requestedAtNs;
     private long changes;
     private boolean hasFailed;
+    /** Why the last request has failed, unless no server responded. */
+    private @Nullable RosterException rejection;
 
     ServiceNames(RosterClient client, String group, ServiceLists lists) {
         this.client = client;
@@ -56,6 +59,13 @@ final class ServiceNames {
         send();
         CompletableFuture<List<String>> names = request.thenApply(unused -> names());
         return known == null ? names : names.completeOnTimeout(names(), MAX_WAIT_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Throws the client's exception if the last request was rejected. */
+    synchronized void checkAccepted() {
+        if (rejection != null) {
+            throw rejection;
+        }
     }
 
     /** Asks the server again if that is due. */
@@ -86,6 +96,7 @@ final class ServiceNames {
 
     private synchronized void onResponse(List<ServiceName> services) {
         hasFailed = false;
+        rejection = null;
         update(services.stream().filter(each -> each.group().equals(group)).map(ServiceName::name));
     }
 
@@ -94,6 +105,7 @@ final class ServiceNames {
             log.warn("cannot list the services: {}", failure.getMessage());
         }
         hasFailed = true;
+        rejection = !Responses.isTimeout(failure) && failure.getCause() instanceof RosterException cause ? cause : null;
         // Earlier names may be from the local cache, which must not outlast a denial.
         update(Responses.isTimeout(failure) ? names().stream() : Stream.empty());
     }

@@ -38,6 +38,16 @@ public interface ConfigStore {
     /** Throws UNAVAILABLE while this server cannot know which configurations exist. Once it has returned, it always does. */
     default void checkPresent() {}
 
+    /** Whether there had never been a configuration when this server started, as after the loss of its disk. */
+    default boolean hasStartedEmpty() {
+        return false;
+    }
+
+    /** Whether this server knows that it may be missing changes that other members have. */
+    default boolean mayLag() {
+        return false;
+    }
+
     /**
      * Applies a command. Its outcome comes when the change is on disk and every later read returns it; the revision of the
      * outcome is that of the change.

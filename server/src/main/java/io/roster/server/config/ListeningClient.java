@@ -44,7 +44,8 @@ public record ListeningClient(
         return new ListeningClient(client, port, session, delivery, md5, wanted.gray(), isCurrent, isAbsent);
     }
 
-    private static long revision(@Nullable ConfigEntry entry, String md5) {
+    /** The newest revision with this content; 0 if none is known. */
+    static long revision(@Nullable ConfigEntry entry, String md5) {
         if (entry == null) {
             return 0;
         }

@@ -72,6 +72,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     private final ContentStore contents;
     private final LogApplier applier;
     private volatile boolean isShared;
+    private volatile boolean hasStartedEmpty = true;
 
     /** Why this server may lack durable data that others have; empty, and then for good, if it does not. */
     private final AtomicReference<String> missing = new AtomicReference<>("");
@@ -234,6 +235,21 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
                 log.warn("{}: {}", isCopying() ? NO_COPY : "starting without durable data", later.getMessage());
             }
         } while (isCopying());
+        hasStartedEmpty = configs().revision() == 0;
+    }
+
+    @Override
+    public boolean hasStartedEmpty() {
+        return hasStartedEmpty;
+    }
+
+    @Override
+    public boolean mayLag() {
+        if (!isShared) {
+            return false;
+        }
+        DurableLogView view = commands.view();
+        return view.leader().isEmpty() || !view.problem().isEmpty();
     }
 
     /** The state of the log. */

@@ -49,6 +49,8 @@ final class ConfigSubscription {
     private @Nullable Configuration latest;
 
     private boolean isFromCache;
+    /** Whether the server does not know the latest version. Its revision may mean another content there. */
+    private boolean isUnconfirmed;
 
     /** Whether a server has denied access, and none has sent an event since. */
     private boolean isDenied;
@@ -122,7 +124,7 @@ final class ConfigSubscription {
         endStream();
         int opened = number;
         WatchReports next = new WatchReports(loop, session, name, backoff);
-        WatchConfigsRequest request = WatchConfigsRequest.newBuilder()
+        WatchConfigsRequest.Builder request = WatchConfigsRequest.newBuilder()
                 .addSelectors(ConfigSelector.newBuilder()
                         .setNamespace(String.valueOf(name.namespace()))
                         .setGroup(name.group())
@@ -131,11 +133,14 @@ final class ConfigSubscription {
                 .setWatchId(next.watchId())
                 .setProcess(session.hello().getProcess())
                 .putAllLabels(labels)
-                .setClientIp(session.hello().getClientIp())
-                .build();
+                .setClientIp(session.hello().getClientIp());
+        if (latest != null) {
+            // The server's data may have been restored meanwhile.
+            request.setResyncRevision(latest.getRemoved() ? 0 : latest.getRevision());
+        }
         stream = session.stream(
                 ConfigGrpc.getWatchMethod(),
-                request,
+                request.build(),
                 event -> {
                     if (opened == number) {
                         reports = next;
@@ -152,7 +157,14 @@ final class ConfigSubscription {
     private void onEvent(Session session, ConfigEvent event) {
         attempt = 0;
         isDenied = false;
-        Configuration config = event.getConfig();
+        isUnconfirmed = event.getUnconfirmed() && !event.hasConfig();
+        if (isUnconfirmed) {
+            return;
+        }
+        Configuration config = withKnownContent(event.getConfig());
+        if (event.getResync()) {
+            revision = 0;
+        }
         if (event.hasConfig()) {
             versions++;
             isFetching = !config.getRemoved() && !config.hasContent();
@@ -167,6 +179,17 @@ final class ConfigSubscription {
         if (!isFetching) {
             revision = Math.max(revision, event.getRevision());
         }
+    }
+
+    /** Each reconnect repeats the version. A large content is not requested again for that. */
+    private Configuration withKnownContent(Configuration config) {
+        return latest != null
+                        && latest.hasContent()
+                        && !config.hasContent()
+                        && config.getRevision() == latest.getRevision()
+                        && config.getMd5().equals(latest.getMd5())
+                ? config.toBuilder().setContent(latest.getContent()).build()
+                : config;
     }
 
     /** Requests a content that is too long for an event. */
@@ -239,7 +262,7 @@ final class ConfigSubscription {
         } else {
             cache.onRejected(name, version);
         }
-        if (reports != null) {
+        if (reports != null && !isUnconfirmed && !isFetching) {
             reports.report(version.getRevision(), error);
         }
     }

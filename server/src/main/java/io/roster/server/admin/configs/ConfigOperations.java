@@ -21,6 +21,7 @@ import io.roster.server.config.ListenerEndings;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
 import io.roster.server.config.ReleasedRollouts;
+import io.roster.server.config.ReturningListeners;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.Ack;
@@ -64,6 +65,7 @@ public final class ConfigOperations {
     private final AccessControl access;
     private final ListeningClients clients;
     private final ListenerEndings endings;
+    private final ReturningListeners returning;
     private final Members members;
     private final ConfigTransfers transfers = new ConfigTransfers(this);
     private final SyntaxLog syntaxLog = new SyntaxLog();
@@ -84,6 +86,7 @@ public final class ConfigOperations {
         this.access = access;
         this.clients = clients;
         this.members = members;
+        this.returning = new ReturningListeners(store);
         this.endings = new ListenerEndings(store::configs, members::wallClockMs);
         members.others().answer(LISTENED_CONFIGS, address -> listenedHere(new String(address, StandardCharsets.UTF_8)));
         store.listen(clients);
@@ -329,6 +332,11 @@ public final class ConfigOperations {
     /** The listeners of this server that have ended during rollouts. Each protocol adds its own. */
     public ListenerEndings endings() {
         return endings;
+    }
+
+    /** For listeners that come with a version. */
+    public ReturningListeners returning() {
+        return returning;
     }
 
     /** The clients of all servers that listen to a configuration, by the names of their servers. */

@@ -107,12 +107,14 @@ final class ConfigFollower {
 
     private void followOn(Connection server, BooleanSupplier isDone) throws IOException, InterruptedException {
         ConfigWatch current = new ConfigWatch(server, key, process);
-        current.start(afterRevision, reports);
+        current.start(afterRevision, delivered == null ? 0 : delivered.getRevision(), reports);
         watch = current;
         boolean owesReport = false;
         while (!isDone.getAsBoolean()) {
             ConfigEvent event = current.poll(RETRY_MS);
-            if (event != null) {
+            if (event != null && event.getUnconfirmed() && !event.hasConfig()) {
+                wasAnswered = true;
+            } else if (event != null) {
                 if (!wasAnswered && delivered == null && !event.hasConfig()) {
                     // A watch accepts names that no configuration can have. A read rejects them.
                     deliver(current.read());

@@ -39,7 +39,7 @@ final class ConfigWatch implements StreamObserver<ConfigEvent> {
     }
 
     /** @param reports whether the server may wait for a {@link #report} on each version */
-    void start(long afterRevision, boolean reports) {
+    void start(long afterRevision, long deliveredRevision, boolean reports) {
         ConfigGrpc.newStub(calls.getChannel())
                 .watch(
                         WatchConfigsRequest.newBuilder()
@@ -48,6 +48,7 @@ final class ConfigWatch implements StreamObserver<ConfigEvent> {
                                         .setGroup(key.getGroup())
                                         .setDataId(key.getDataId()))
                                 .setAfterRevision(afterRevision)
+                                .setResyncRevision(deliveredRevision)
                                 .setProcess(process)
                                 .setWatchId(reports ? id : 0)
                                 .build(),
@@ -74,7 +75,7 @@ final class ConfigWatch implements StreamObserver<ConfigEvent> {
 
     /** One event with the effect of two. */
     static ConfigEvent merged(ConfigEvent earlier, ConfigEvent later) {
-        return later.hasConfig()
+        return later.hasConfig() || !earlier.hasConfig()
                 ? later
                 : earlier.toBuilder().setRevision(later.getRevision()).build();
     }

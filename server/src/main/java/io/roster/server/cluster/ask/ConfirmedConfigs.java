@@ -50,4 +50,14 @@ public record ConfirmedConfigs(ConfigStore next, ConfigClients members) implemen
     public void checkPresent() {
         next.checkPresent();
     }
+
+    @Override
+    public boolean hasStartedEmpty() {
+        return next.hasStartedEmpty();
+    }
+
+    @Override
+    public boolean mayLag() {
+        return next.mayLag();
+    }
 }

@@ -10,6 +10,7 @@ import io.roster.proto.v1.ConfigKey;
 import io.roster.proto.v1.ConfigSelector;
 import io.roster.proto.v1.PublishConfigRequest;
 import io.roster.proto.v1.WatchConfigsRequest;
+import io.roster.server.config.ReturningListeners;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +48,7 @@ class ResumedConfigWatchTest {
                         .setContent("new")
                         .setForce(true)
                         .build());
+        server.node().advance(ReturningListeners.BARRIER_INTERVAL_MS);
 
         assertThat(received.messages())
                 .extracting(event -> event.getConfig().getContent())

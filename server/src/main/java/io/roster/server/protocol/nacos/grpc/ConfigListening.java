@@ -9,6 +9,7 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ListenerSession;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
+import io.roster.server.config.ResolvedConfig;
 import io.roster.server.core.model.Budget;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.RegistryException;
@@ -98,6 +99,8 @@ final class ConfigListening implements ListeningClients.Waiter {
 
         /** Whether the client knows that it must read the configuration again. */
         private boolean knowsOfChange;
+        /** Whether the client keeps a content that this server may be missing. It is compared again each second. */
+        private boolean isUnconfirmed;
 
         /** Before this time the client is not notified; 0 if it can be notified at once. */
         private long earliestMs;
@@ -251,8 +254,11 @@ final class ConfigListening implements ListeningClients.Waiter {
 
     /** Whether the client must read a configuration again. */
     private boolean hasChanged(ConfigKey key, Listener listener) {
-        String present = configs.all().resolve(key, client).md5();
-        return !present.equals(listener.md5)
+        ResolvedConfig wanted = configs.all().resolve(key, client);
+        String present = wanted.md5();
+        boolean mustRead = configs.returning().mustRead(wanted, listener.md5);
+        listener.isUnconfirmed = !mustRead && !present.equals(listener.md5);
+        return mustRead
                 && (present.isEmpty() || !present.equals(listener.tooLongMd5))
                 && configs.readable(caller).test(key);
     }
@@ -372,7 +378,7 @@ final class ConfigListening implements ListeningClients.Waiter {
     /** Notifies the client of changes that had to wait, and again of those that it has not read. Called every second. */
     void check() {
         listeners.forEach((key, listener) -> {
-            if (listener.earliestMs != 0) {
+            if (listener.earliestMs != 0 || listener.isUnconfirmed) {
                 notifyIfDue(key, listener);
             }
         });

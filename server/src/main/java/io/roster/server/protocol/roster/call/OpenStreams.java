@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.roster.call;
 
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
 import io.roster.proto.v1.GoAway;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,6 +34,9 @@ public final class OpenStreams {
     }
 
     private final Set<OpenStream> open = ConcurrentHashMap.newKeySet();
+    /** The client addresses, with ports, of the Connect calls. */
+    private final Multiset<String> sessions = ConcurrentHashMultiset.create();
+
     private final AtomicLong serial = new AtomicLong();
 
     public void add(OpenStream stream) {
@@ -40,6 +45,23 @@ public final class OpenStreams {
 
     public void remove(OpenStream stream) {
         open.remove(stream);
+    }
+
+    /** Adds a Connect call. */
+    public void addSession(OpenStream stream, String address) {
+        add(stream);
+        sessions.add(address);
+    }
+
+    public void removeSession(OpenStream stream, String address) {
+        if (open.remove(stream)) {
+            sessions.remove(address);
+        }
+    }
+
+    /** Whether the connection from this address has a Connect call, as that of each SDK has. */
+    public boolean hasSession(String address) {
+        return sessions.contains(address);
     }
 
     public int count() {

@@ -43,6 +43,11 @@ final class ConfigSelection {
         return Collections.unmodifiableSet(selectors.keySet());
     }
 
+    /** The whole names. */
+    Stream<ConfigKey> names() {
+        return selectors.entrySet().stream().filter(each -> !each.getValue()).map(Map.Entry::getKey);
+    }
+
     boolean matches(ConfigKey key) {
         Map.Entry<ConfigKey, Boolean> before = selectors.floorEntry(key);
         if (before == null || !before.getValue()) {

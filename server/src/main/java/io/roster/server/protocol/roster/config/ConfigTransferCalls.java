@@ -64,6 +64,7 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
                                 .setReached(isReached.test(each))
                                 .build())));
         all.sort(Comparator.comparing(ConfigListener::getCurrent)
+                .thenComparing(each -> each.getState() != ConfigListener.State.STATE_REJECTED)
                 .thenComparing(ConfigListener::getAddress)
                 .thenComparing(ConfigListener::getReportedIp));
         return ListConfigListenersResponse.newBuilder()
@@ -88,7 +89,7 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
                 .setProcess(listener.client().process())
                 .setApp(listener.app())
                 .setRevision(delivery.revision())
-                .setCurrent(listener.isCurrent() && delivery.state() != Delivery.State.REJECTED)
+                .setCurrent(listener.isCurrent())
                 .setState(listener.isCurrent() ? state : ConfigListener.State.STATE_BEHIND)
                 .setError(delivery.error())
                 .setGray(listener.gray());

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.roster.config;
 
+import com.google.common.collect.Sets;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.roster.proto.v1.ConfigEvent;
@@ -21,6 +22,7 @@ import io.roster.server.config.ListenerSession;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
 import io.roster.server.config.ResolvedConfig;
+import io.roster.server.config.ReturningListeners;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.RegistryException;
@@ -61,6 +63,8 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     /** Configurations visited in one slice: well under a millisecond. */
     private static final int SLICE = 5_000;
 
+    private static final long MAX_CATCH_UP_CHECK_MS = 2_000;
+
     private final RosterContext context;
     private final ConfigOperations configs;
     private final Acknowledgements acknowledgements;
@@ -91,8 +95,8 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     /** The revision until which the caller has everything when {@link #changed} is empty. */
     private long revision;
 
-    /** The caller has been sent everything until this revision. Written by the loop. */
-    private volatile long sent;
+    /** The caller has been sent everything until this revision; -1 at first. Written by the loop. */
+    private volatile long sent = -1;
 
     /** Whether the last event said that more would follow. */
     private boolean owesRevision;
@@ -108,6 +112,16 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
 
     /** Whether everything was found that the caller needs at first. Before that, nothing is sent. */
     private boolean isWatching;
+
+    private WatchStart from = WatchStart.NOTHING;
+    /** Whether the caller has a higher revision than this server, and it is not known why. */
+    private boolean isAhead;
+    /** Whether the caller gets everything, whatever its revision. */
+    private boolean isResync;
+    /** Whether the next event must say that the complete state follows. */
+    private boolean owesResync;
+    /** What the caller keeps although this server has no trace of it. Replaced by the loop. */
+    private volatile Set<ConfigKey> unconfirmed = Set.of();
 
     ConfigWatchStream(RosterContext context, Acknowledgements acknowledgements, ServerCall<?, Object> call) {
         super(call, context.shared().fanouts().here(), context.limits());
@@ -159,17 +173,71 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
             selected.keys().forEach(key -> configs.clients().add(key, this, ""));
         }
         context.streams().add(this);
+        from = WatchStart.of(wanted, context.streams().hasSession(peer().address()));
+        isAhead = from.revision() > configs.all().revision();
+        if (isAhead) {
+            out().send(ConfigEvent.newBuilder()
+                    .setRevision(from.revision())
+                    .setUnconfirmed(true)
+                    .build());
+            awaitCatchUp(configs.returning().mark(), ReturningListeners.BARRIER_INTERVAL_MS);
+        } else {
+            findNews();
+        }
+    }
+
+    /** A lagging server reaches the caller's revision. One whose data has gone back catches up without reaching it. */
+    private void awaitCatchUp(long mark, long delayMs) {
+        loop().after(
+                        delayMs,
+                        () -> whileOpen(() -> {
+                            if (!isAhead) {
+                                return;
+                            }
+                            if (from.revision() <= configs.all().revision()
+                                    || configs.returning().hasCaughtUp(mark, loop().nowMs())) {
+                                findNews();
+                            } else {
+                                awaitCatchUp(mark, Math.min(2 * delayMs, MAX_CATCH_UP_CHECK_MS));
+                            }
+                        }));
+    }
+
+    /** Finds what the caller needs at first. */
+    private void findNews() {
+        isAhead = false;
         long reported = configs.clients().reported();
         revision = reported == 0 ? configs.all().revision() : reported;
+        boolean isForeign = from.isForeignTo(configs.all().revision());
+        if (isForeign || from.wantsResync()) {
+            beginResync(isForeign);
+        }
         loop().forEachInSlices(
                         selected.in(configs.all()),
                         SLICE,
                         key -> {
-                            if (!hasEnded() && isNews(key, wanted.getAfterRevision()) && changed.add(key)) {
+                            if (!hasEnded() && isNews(key) && changed.add(key)) {
                                 countUnsent();
                             }
                         },
                         this::start);
+    }
+
+    private void beginResync(boolean isForeign) {
+        isResync = true;
+        owesResync = configs.returning().isAbsenceRemoval();
+        versions.forgetReports();
+        if (from.contents() == WatchStart.Contents.NONE) {
+            return;
+        }
+        List<ConfigKey> absent = selected.names()
+                .filter(key -> configs.all().resolve(key, client).entry() == null)
+                .toList();
+        if (owesResync) {
+            changed.addAll(absent);
+        } else if (isForeign || from.contents() == WatchStart.Contents.SOME) {
+            unconfirmed = Set.copyOf(absent);
+        }
     }
 
     /** One more configuration must be sent at first; there may be very many, and the caller may not read. */
@@ -200,14 +268,15 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     }
 
     /** Whether the caller needs the present version. One that has nothing needs no removals. */
-    private boolean isNews(ConfigKey key, long afterRevision) {
+    private boolean isNews(ConfigKey key) {
         ResolvedConfig wanted = configs.all().resolve(key, client);
         ConfigEntry entry = wanted.entry();
         return entry != null
-                && (entry.history().get(0).revision() > afterRevision
+                && (isResync
+                        || entry.history().get(0).revision() > from.revision()
                         || inherits(key)
                         || WatchedVersions.hasRollout(wanted))
-                && (afterRevision > 0 || wanted.version() != null);
+                && (from.revision() > 0 || wanted.version() != null);
     }
 
     /** Then a lower revision can follow a higher one: when a namespace removes its own configuration, or gets another parent. */
@@ -233,7 +302,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     public ListeningClient describe(ConfigKey key, String md5) {
         ResolvedConfig wanted = configs.all().resolve(key, client);
         Long inRollout = versions.sentInRollout(key);
-        boolean isCurrent = inRollout == null ? wasSent(wanted) : inRollout == wanted.revision();
+        boolean isCurrent = inRollout == null ? wasSent(key, wanted) : inRollout == wanted.revision();
         long has = isCurrent ? wanted.revision() : Objects.requireNonNullElse(inRollout, 0L);
         String session = client.process().isEmpty() ? peer().address() : client.process();
         return new ListeningClient(
@@ -247,10 +316,11 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
                 false);
     }
 
-    private boolean wasSent(ResolvedConfig wanted) {
+    private boolean wasSent(ConfigKey key, ResolvedConfig wanted) {
         ConfigEntry entry = wanted.entry();
         return entry == null
-                || (entry.history().get(0).revision() <= sent && wanted.source() != ResolvedConfig.Source.ROLLOUT);
+                ? sent >= 0 && !unconfirmed.contains(key)
+                : entry.history().get(0).revision() <= sent && wanted.source() != ResolvedConfig.Source.ROLLOUT;
     }
 
     /** Takes a report of the caller. Completes with false if it does not watch the configuration. Any thread. */
@@ -280,6 +350,9 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
 
         onLoop(() -> {
             revision = Math.max(revision, until);
+            if (isAhead && from.revision() <= until) {
+                whileOpen(this::findNews);
+            }
             push();
         });
     }
@@ -352,10 +425,10 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
             return inRollout != null && inRollout == wanted.revision();
         }
         ConfigEntry entry = wanted.entry();
-        boolean isBehind = request != null && configs.all().revision() < request.getAfterRevision();
         return inRollout == null
                 && entry != null
-                && (isBehind || !inherits(key))
+                && !isResync
+                && !inherits(key)
                 && isOutdated(entry.history().get(0));
     }
 
@@ -370,21 +443,24 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     }
 
     /**
-     * Whether the caller has this change, or a later one, from a server that was ahead of this one. After a restored backup new changes
-     * have low revisions, too, so the time decides.
+     * Whether the caller has this change from a server that was ahead of this one. On a server that has lost data, new
+     * changes have low revisions too, so the time decides.
      */
     private boolean isOutdated(ConfigVersion version) {
-        return request != null
-                && version.revision() <= request.getAfterRevision()
-                && version.change().atMs() < openedAtMs;
+        return version.revision() <= from.revision() && version.change().atMs() < openedAtMs;
     }
 
     private void send(ConfigKey key, ResolvedConfig wanted, Configuration config) {
         versions.onSent(key, wanted);
+        if (unconfirmed.contains(key)) {
+            unconfirmed = Set.copyOf(Sets.difference(unconfirmed, Set.of(key)));
+        }
         send(ConfigEvent.newBuilder().setConfig(config));
     }
 
     private void send(ConfigEvent.Builder event) {
+        event.setResync(owesResync).setUnconfirmed(!unconfirmed.isEmpty());
+        owesResync = false;
         out().send(event.setRevision(changed.isEmpty() ? revision : 0).build());
         owesRevision = !changed.isEmpty();
         if (changed.isEmpty()) {

@@ -65,6 +65,12 @@ final class WatchedVersions {
         }
     }
 
+    /** Earlier reports may be about other contents with the same revisions. */
+    void forgetReports() {
+        reports.forEach((key, report) -> memory.remove(bytes(key, report)));
+        reports.clear();
+    }
+
     private static long bytes(ConfigKey key, Delivery report) {
         return REPORT_BYTES + key.bytes() + 2L * report.error().length();
     }

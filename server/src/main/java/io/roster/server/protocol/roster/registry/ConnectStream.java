@@ -74,7 +74,7 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
 
     @Override
     protected void onOpen() {
-        context.streams().add(this);
+        context.streams().addSession(this, peer().address());
     }
 
     @Override
@@ -309,7 +309,7 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
 
     @Override
     protected void onEnd(CloseReason reason, String message) {
-        context.streams().remove(this);
+        context.streams().removeSession(this, peer().address());
         early = null;
         boolean hasLeft = isHalfClosed || reason == CloseReason.GRACEFUL;
         if (session != null) {

@@ -244,7 +244,7 @@ final class ConfigCalls extends NacosCalls {
 
         StringBuilder changed = new StringBuilder();
         listened.forEach((key, each) -> {
-            if (!configs.all().resolve(key, client).md5().equals(each.md5())) {
+            if (configs.returning().mustRead(configs.all().resolve(key, client), each.md5())) {
                 changed.append(each.answer());
             }
         });

@@ -180,8 +180,8 @@ final class ConfigPolls {
         /** A change may be for other clients only. */
         @Override
         public void onChange(ConfigKey key) {
-            String md5 = configs.all().resolve(key, client).md5();
-            if (!md5.equals(Objects.requireNonNull(listened.get(key)).md5())) {
+            String md5 = Objects.requireNonNull(listened.get(key)).md5();
+            if (configs.returning().mustRead(configs.all().resolve(key, client), md5)) {
                 answer(key);
             }
         }
