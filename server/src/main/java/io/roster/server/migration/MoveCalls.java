@@ -50,6 +50,7 @@ final class MoveCalls {
         calls.add(MoveGrpc.getStopSendingMethod(), request -> moves.clients().stopSending());
         calls.add(MoveGrpc.getExpectClientsMethod(), request -> moves.clients().expect(request.getMinutes()));
         calls.add(MoveGrpc.getFinishMoveMethod(), request -> moves.finish(request.getForce()));
+        WriteLogCalls.addTo(calls.methods, context, moves);
         return calls.methods.service().build();
     }
 

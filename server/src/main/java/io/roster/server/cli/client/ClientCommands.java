@@ -101,6 +101,8 @@ public final class ClientCommands {
             ALL.put(word + " clients", MoveCommands.Clients.class);
             ALL.put(word + " back", MoveCommands.Back.class);
             ALL.put(word + " finish", MoveCommands.Finish.class);
+            ALL.put(word + " writes", WriteLogCommands.Writes.class);
+            ALL.put(word + " undo", WriteLogCommands.Undo.class);
         }
         ALL.put("login", AccessCommands.Login.class);
         ALL.put("call", CallCommand.class);

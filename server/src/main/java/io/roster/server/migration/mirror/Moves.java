@@ -11,6 +11,8 @@ import io.roster.proto.v1.MoveStatus;
 import io.roster.proto.v1.MoveStatus.State;
 import io.roster.proto.v1.SourceCheck;
 import io.roster.proto.v1.StartMoveRequest;
+import io.roster.proto.v1.UndoSourceWritesRequest;
+import io.roster.proto.v1.UndoSourceWritesResponse;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.RegistryException;
 import java.net.InetSocketAddress;
@@ -44,6 +46,7 @@ public final class Moves implements AutoCloseable {
     private final @Nullable Path file;
     private final OwnAddresses addresses;
     private final StatusReader reader;
+    private final SourceWrites writes;
     private final ThreadPoolExecutor threads = pool(4);
 
     /** Other servers must not wait for an operator's call. */
@@ -68,7 +71,9 @@ public final class Moves implements AutoCloseable {
             @Nullable Path directory,
             Supplier<InetSocketAddress> mainPort) {
         this.own = own;
-        this.openers = openers;
+        WriteLog writeLog = new WriteLog(directory, own.members()::wallClockMs);
+        this.writes = new SourceWrites(writeLog, own.members(), answers);
+        this.openers = LoggedSource.around(openers, writeLog);
         this.file = directory == null ? null : directory.resolve("move.plan");
         this.addresses = new OwnAddresses(own.members(), mainPort);
         this.reader = new StatusReader(own, this::worker);
@@ -272,6 +277,18 @@ public final class Moves implements AutoCloseable {
         // With very many copies, the rest goes after the answer.
         OwnSide.await(worker().whenFollowed().completeOnTimeout(null, 20, TimeUnit.SECONDS));
         return status();
+    }
+
+    public SourceWrites writes() {
+        return writes;
+    }
+
+    public UndoSourceWritesResponse undo(UndoSourceWritesRequest request) {
+        return new Undo(writes, own.journal(), shared().plan(), request).run(source -> {
+            SourceAddress address = address(source);
+            return Objects.requireNonNull(openers.get(address.scheme()))
+                    .open(address, new SourceLoad(), new Source.Listener() {});
+        });
     }
 
     private long nowMs() {
