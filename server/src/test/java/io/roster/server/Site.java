@@ -43,6 +43,7 @@ import io.roster.proto.v1.WatchRequest;
 import io.roster.server.admin.Admin;
 import io.roster.server.cli.client.ClientCommands;
 import io.roster.server.fixture.BearerToken;
+import io.roster.server.loop.EventLoop;
 import io.roster.server.loop.Threads;
 import io.roster.server.security.ApiToken;
 import io.roster.server.settings.Setting;
@@ -62,6 +63,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** A real server with durable data, and the calls that tests make to it. */
 final class Site implements AutoCloseable {
@@ -91,6 +93,10 @@ final class Site implements AutoCloseable {
     }
 
     Site(Path folder, Map<Setting, Object> settings) throws IOException {
+        this(folder, settings, UnaryOperator.identity());
+    }
+
+    Site(Path folder, Map<Setting, Object> settings, UnaryOperator<EventLoop> clock) throws IOException {
         RosterServer.Builder builder = RosterServer.builder()
                 .port(0)
                 .set(Setting.GRPC_PORT, 0)
@@ -99,7 +105,7 @@ final class Site implements AutoCloseable {
                 .set(Setting.DURABLE, true)
                 .set(Setting.DATA_DIR, folder);
         settings.forEach(builder::set);
-        server = builder.start();
+        server = builder.start(clock);
         connection = NettyChannelBuilder.forAddress("127.0.0.1", server.grpcPort())
                 .usePlaintext()
                 .build();
