@@ -56,13 +56,14 @@ class ConfigFollowTest {
     }
 
     @Test
-    void theFileSurvivesARestartAndADeletionAndCommandsNeverOverlap() throws IOException {
+    void theFileSurvivesARestartAndADeletionFollowsARestoreAndCommandsNeverOverlap() throws IOException {
         Path hold = Files.createFile(folder.resolve("hold"));
         follow("head -1 file >> runs; while [ -e hold ]; do sleep 0.05; done");
         eventually(() -> text("err").contains("waiting for it"));
         assertThat(folder.resolve("file")).doesNotExist();
         server.put("site", "1\n");
         eventually(() -> text("runs").equals("1\n"));
+        server.backUp();
         server.put("site", "2\n");
         server.put("site", "3\n");
         Files.delete(hold);
@@ -79,6 +80,10 @@ class ConfigFollowTest {
         eventually(() -> text("runs").endsWith("4\n"));
         assertThat(text("file")).isEqualTo(large);
         assertThat(text("runs")).isEqualTo("1\n3\n4\n");
+
+        server.restore();
+        eventually(() -> text("runs").endsWith("4\n1\n"));
+        eventually(() -> listeners().contains("STATE_APPLIED"));
     }
 
     @Test

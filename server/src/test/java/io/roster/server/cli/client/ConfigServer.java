@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.RosterServer;
 import io.roster.server.cli.CommandProcess.Result;
+import io.roster.server.durable.DurableFiles;
+import io.roster.server.durable.ratis.RatisLog;
 import io.roster.server.security.ApiToken;
 import io.roster.server.security.UsersText;
 import io.roster.server.settings.Setting;
@@ -19,6 +21,8 @@ import java.util.List;
 
 /** A durable server that keeps one version of each configuration, and commands against it. They may run at once. */
 final class ConfigServer implements AutoCloseable {
+
+    private static final DurableFiles FILES = new DurableFiles(RatisLog::open, RatisLog::read, RatisLog::lock);
 
     private final Path folder;
     private RosterServer server;
@@ -50,6 +54,19 @@ final class ConfigServer implements AutoCloseable {
     void restart() throws IOException {
         int port = server.port();
         server.close();
+        server = start(port);
+    }
+
+    void backUp() throws IOException {
+        FILES.backUp(folder.resolve("data"), folder.resolve("backup"));
+    }
+
+    /** Restarts with the data of the backup. */
+    void restore() throws IOException {
+        int port = server.port();
+        server.close();
+        Files.move(folder.resolve("data"), folder.resolve("discarded"));
+        FILES.restore(folder.resolve("backup"), folder.resolve("data"));
         server = start(port);
     }
 

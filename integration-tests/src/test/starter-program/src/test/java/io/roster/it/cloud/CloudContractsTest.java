@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.roster.client.Instance;
 import io.roster.client.RosterClient;
+import io.roster.client.RosterException;
 import io.roster.junit.RosterExtension;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -248,6 +249,17 @@ class CloudContractsTest {
         assertThatThrownBy(application("wrong", property)::run).hasStackTraceContaining(reason);
 
         assertThat(output).contains("APPLICATION FAILED TO START", "Roster: " + reason);
+    }
+
+    @Test
+    void aListingThatFailsWithoutAnOutageThrows() {
+        try (var context = application("rejected", "spring.cloud.service-registry.auto-registration.enabled=false")
+                .run()) {
+            context.getBean(RosterClient.class).close();
+
+            assertThatThrownBy(context.getBean(DiscoveryClient.class)::getServices)
+                    .isInstanceOf(RosterException.class);
+        }
     }
 
     @Test
