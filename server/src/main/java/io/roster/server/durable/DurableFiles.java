@@ -185,6 +185,7 @@ public final class DurableFiles {
     }
 
     private void write(DurableState state, ContentStore contents, Path next) throws IOException {
+        state.configs().beginHistory(System.currentTimeMillis());
         try (CommandLog log = opener.open(next, new StateApplier(new DurableState(contents)))) {
             for (Iterator<Record> records = state.records(); records.hasNext(); ) {
                 Threads.await(
