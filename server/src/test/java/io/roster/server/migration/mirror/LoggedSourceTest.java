@@ -19,12 +19,14 @@ import io.roster.server.migration.mirror.ConfigSource.Version;
 import io.roster.server.migration.nacos.NacosSource;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The writes that need a cut-over or a race, made directly to a real server. */
 class LoggedSourceTest {
@@ -33,12 +35,14 @@ class LoggedSourceTest {
     private Source source;
 
     @BeforeEach
-    void connect() throws IOException {
+    void connect(@TempDir Path folder) throws IOException {
         server = RosterServer.builder()
                 .port(0)
                 .set(Setting.GRPC_PORT, 0)
                 .set(Setting.SHUTDOWN_GRACE, 0)
                 .set(Setting.STARTUP_GRACE, 0)
+                .set(Setting.DURABLE, true)
+                .set(Setting.DATA_DIR, folder)
                 .start();
         SourceAddress address = SourceAddress.of(
                 CheckSourceRequest.newBuilder()
