@@ -8,6 +8,7 @@ import io.roster.proto.cluster.v1.PendingChange;
 import io.roster.proto.cluster.v1.SavedJournal;
 import io.roster.proto.storage.v1.StoredCommand;
 import io.roster.proto.storage.v1.StoredOverride;
+import io.roster.proto.v1.HeldChange;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Zones;
 import io.roster.server.files.PrivateFiles;
@@ -50,6 +51,9 @@ public final class ChangeJournal {
     /** About 200 kB, which each other server gets every second. */
     private static final int CHANGES_PER_SLICE = 2_000;
 
+    /** Stands for the last index of the log until that has been read. */
+    private static final long WHOLE_LOG = Long.MAX_VALUE;
+
     private final @Nullable JournalFile file;
     private final Zones zones;
     private final AtomicInteger lastCopy =
@@ -66,6 +70,7 @@ public final class ChangeJournal {
 
     private Set<String> namespaces = Set.of();
     private PendingChanges pending = new PendingChanges();
+    private EarlierValues earlierValues = new EarlierValues(List.of());
 
     /** Counts the recorded edits. */
     private long records;
@@ -95,6 +100,12 @@ public final class ChangeJournal {
     /** Another server has applied the log until here. */
     private long othersIndex;
 
+    /** The changes until here were made while the migration was read-only. */
+    private long readOnlyIndex;
+
+    /** The changes until here were pending in a data directory that was copied. */
+    private long copiedIndex;
+
     private record Checkpoint(long index, long digest) {
         /** No log passes it: recording begins when the log has been read. */
         static final Checkpoint END = new Checkpoint(Long.MAX_VALUE, 0);
@@ -123,8 +134,12 @@ public final class ChangeJournal {
         SavedJournal earlier;
         try {
             earlier = file.read();
+            copiedIndex = file.isCopy(earlier) ? WHOLE_LOG : earlier.getState().getCopiedIndex();
         } catch (IOException unreadable) {
-            log.error("{} is not used: {}", file.path(), PrivateFiles.problem(unreadable));
+            log.error(
+                    "{} is not used: {}. Repeat the changes that the source registry lacks, and see roster migrate held",
+                    file.path(),
+                    PrivateFiles.problem(unreadable));
             return;
         }
         JournalState state = earlier.getState();
@@ -134,6 +149,8 @@ public final class ChangeJournal {
         loadedGeneration = generation;
         losses = earlier.getLosses();
         afterIndex = state.getAfterIndex();
+        readOnlyIndex = state.getReadOnlyIndex();
+        earlierValues = new EarlierValues(earlier.getEarlierValuesList());
         state.getChangesList().forEach(pending::put);
         awaited = state.getIndex() == 0 ? null : new Checkpoint(state.getIndex(), state.getDigest());
         isOpening = hasLog;
@@ -175,6 +192,8 @@ public final class ChangeJournal {
         awaited = null;
         isOpening = false;
         inheritedIndex = index;
+        readOnlyIndex = readOnlyIndex == WHOLE_LOG ? index : readOnlyIndex;
+        copiedIndex = copiedIndex == WHOLE_LOG ? index : copiedIndex;
         shown = target;
     }
 
@@ -190,10 +209,18 @@ public final class ChangeJournal {
         int count = pending.size();
         dropUntil(untilIndex);
         losses++;
+        forgetPast();
         log.warn(
-                "{}: the mirror drops {} pending changes, and copies missing and older data from the source registry",
+                "{}: the mirror drops {} pending changes, and copies missing and older data from the source registry; see roster migrate held",
                 reason,
                 count - pending.size());
+    }
+
+    /** Indexes and the order of values mean nothing in another history or migration. */
+    private void forgetPast() {
+        earlierValues = new EarlierValues(List.of());
+        readOnlyIndex = 0;
+        copiedIndex = 0;
     }
 
     private void dropUntil(long untilIndex) {
@@ -213,7 +240,7 @@ public final class ChangeJournal {
         }
         boolean isCopy = command.getRequestKey() >>> Integer.SIZE == COPY_KEYS;
         Map<ChangeSubject, SubjectData> before = Subjects.namedBy(command, target)
-                .filter(subject -> isCopy ? hasChanges(subject) || hasOverrides(subject) : isMirrored(subject))
+                .filter(this::isMirrored)
                 .collect(Collectors.toMap(subject -> subject, subject -> SubjectData.of(target, subject, zones)));
         T result = effect.get();
         index = commandIndex;
@@ -223,6 +250,7 @@ public final class ChangeJournal {
         before.forEach((subject, former) -> {
             SubjectData next = SubjectData.of(target, subject, zones);
             List<SubjectData.Edit> edits = next.editsSince(former, registered);
+            edits.forEach(edit -> earlierValues.add(subject, edit));
             if (isCopy) {
                 edits.forEach(edit -> pending.remove(subject, edit.part()));
                 // The mirror has kept the override, so the source must get its values.
@@ -250,12 +278,6 @@ public final class ChangeJournal {
                 Fields.of(StoredMapper.override(patch)));
     }
 
-    private boolean hasOverrides(ChangeSubject subject) {
-        return subject.getKind() == ChangeSubject.Kind.KIND_SERVICE
-                && (target.services().overridden().contains(Subjects.service(subject))
-                        || !target.services().held().isEmpty());
-    }
-
     private boolean isRecording() {
         return !planId.isEmpty();
     }
@@ -280,6 +302,7 @@ public final class ChangeJournal {
             namespaces = Set.copyOf(only);
             pending = new PendingChanges();
             losses = 0;
+            forgetPast();
             afterIndex = index;
             // What the log has already is no change, also if it is read later.
             awaited = isOpening || index == 0 ? Checkpoint.END : null;
@@ -313,7 +336,7 @@ public final class ChangeJournal {
             synchronized (this) {
                 if (loadedGeneration < expected) {
                     onLoss(
-                            "move.changes is missing or older than move.plan",
+                            (file == null ? "move.changes" : file.path()) + " is missing or older than move.plan",
                             isOpening ? Long.MAX_VALUE : inheritedIndex);
                     awaited = isOpening ? Checkpoint.END : awaited;
                     generation += expected;
@@ -348,6 +371,25 @@ public final class ChangeJournal {
     /** Whether the source may have got a change without this run knowing it. */
     public synchronized boolean isInherited(PendingChange change) {
         return change.getLastIndex() <= inheritedIndex;
+    }
+
+    /** The migration begins to write to the source. Deletions that are pending now need an operator's decision. */
+    public synchronized void onReadOnlyEnded() {
+        readOnlyIndex = isOpening ? WHOLE_LOG : Math.max(readOnlyIndex, index);
+        records++;
+    }
+
+    /** Why a pending deletion may not be meant for the source as it is now; null if it is. */
+    public synchronized HeldChange.@Nullable Reason doubtAbout(PendingChange deletion) {
+        if (deletion.getLastIndex() <= readOnlyIndex) {
+            return HeldChange.Reason.REASON_DELETED_WHILE_READ_ONLY;
+        }
+        return deletion.getLastIndex() <= copiedIndex ? HeldChange.Reason.REASON_DELETED_IN_COPIED_DIRECTORY : null;
+    }
+
+    /** Whether a command has replaced this value of a part during the migration. */
+    public synchronized boolean hadEarlier(ChangeSubject subject, String part, Fields value) {
+        return earlierValues.contains(subject, part, value);
     }
 
     public synchronized boolean hasChanges(ChangeSubject subject) {
@@ -391,6 +433,8 @@ public final class ChangeJournal {
         return JournalState.newBuilder()
                 .setPlanId(planId)
                 .setAfterIndex(afterIndex)
+                .setReadOnlyIndex(readOnlyIndex)
+                .setCopiedIndex(copiedIndex)
                 .setIndex(index)
                 .setDigest(target.digest())
                 .addAllChanges(changes.toList());
@@ -414,6 +458,8 @@ public final class ChangeJournal {
         }
         long digest = target.digest();
         for (JournalState other : others) {
+            readOnlyIndex = Math.max(readOnlyIndex, other.getReadOnlyIndex());
+            copiedIndex = Math.max(copiedIndex, other.getCopiedIndex());
             if (other.getDigest() != digest) {
                 othersIndex = Math.max(othersIndex, other.getIndex());
             } else if (other.getAfterIndex() < afterIndex) {
@@ -474,6 +520,7 @@ public final class ChangeJournal {
                     : SavedJournal.newBuilder()
                             .setGeneration(generation + 1)
                             .setLosses(losses)
+                            .addAllEarlierValues(earlierValues.all())
                             .addAllNamespaces(namespaces)
                             .setState(state(pending.all()));
         }

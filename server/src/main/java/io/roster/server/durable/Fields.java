@@ -58,7 +58,9 @@ public record Fields(boolean isPresent, Map<String, String> values) {
         if (rule != null) {
             return fields.add(RULE, rule.kind() + " " + rule.expression(), "").build();
         }
-        return fields.add(TYPE, attributes.type(), ConfigAttributes.DEFAULT_TYPE)
+        // The key belongs to the content that it decrypts.
+        return fields.add(CONTENT, content.sha256Text() + attributes.encryptedDataKey(), "")
+                .add(TYPE, attributes.type(), ConfigAttributes.DEFAULT_TYPE)
                 .add(APP, attributes.app(), "")
                 .add(TAGS, new TreeSet<>(Splitter.on(',').splitToList(attributes.tags())), Set.of(""))
                 .add(DESCRIPTION, attributes.description(), "")

@@ -51,6 +51,7 @@ final class MoveCalls {
         calls.add(MoveGrpc.getExpectClientsMethod(), request -> moves.clients().expect(request.getMinutes()));
         calls.add(MoveGrpc.getFinishMoveMethod(), request -> moves.finish(request.getForce()));
         WriteLogCalls.addTo(calls.methods, context, moves);
+        HeldChangeCalls.addTo(calls.methods, context, moves);
         return calls.methods.service().build();
     }
 

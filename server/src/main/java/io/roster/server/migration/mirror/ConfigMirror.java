@@ -20,12 +20,13 @@ import io.roster.server.config.ReleasedRollouts;
 import io.roster.server.durable.ChangeJournal;
 import io.roster.server.durable.Subjects;
 import io.roster.server.migration.mirror.ConfigSource.Version;
-import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -37,14 +38,19 @@ final class ConfigMirror extends Item {
     /** The history of a configuration is copied as one entry of the log. */
     private static final int MAX_HISTORY_LENGTH = 1 << 20;
 
-    /** A namespace with more configurations than this does not lose half of them without an operator. */
-    private static final int FEW = 10;
-
     private final ConfigKey key;
     private final OwnSide own;
 
     /** The gray versions that either side had at the last comparison. */
     private Set<String> known = Set.of();
+
+    /** The last versions that both sides had, by gray name. */
+    private final Map<String, Published> published = new HashMap<>(2);
+
+    private volatile long publishedAtMs;
+
+    /** @param atMs by the source's clock */
+    private record Published(long digest, long atMs) {}
 
     ConfigMirror(SourceMirror mirror, ConfigKey key) {
         super(mirror, mirror.otherThreads());
@@ -65,6 +71,11 @@ final class ConfigMirror extends Item {
     @Override
     long periodMs() {
         return mirror.refreshMs();
+    }
+
+    /** When the source got the content that both sides had at the last comparison; 0 if they had none in common. */
+    long publishedAtMs() {
+        return publishedAtMs;
     }
 
     @Override
@@ -111,14 +122,50 @@ final class ConfigMirror extends Item {
             String what = gray.isEmpty() ? "its content" : "gray version " + gray;
             differences.addAll(new Merge<>(this, ValueKind.VERSION, id(gray), what, here, there, change)
                     .winningConflictIf(isOursNewer(here, there))
+                    .guarding(Subjects.of(key), gray)
+                    .judgedBy(difference -> judge(evidence(configs, gray, ours, theirs, change != null), difference))
                     .run(
                             value -> writeHere(configs, entry, gray, value),
                             value -> configs.write(key, gray, value, there)));
+            boolean isCommon = mirror.agreed().get(id(gray)) == digest(there);
+            if (there != null && isCommon) {
+                published.put(gray, new Published(digest(there), there.change().atMs()));
+            }
+            if (gray.isEmpty()) {
+                publishedAtMs = there != null && isCommon ? there.change().atMs() : 0;
+            }
         }
+        published.keySet().retainAll(present);
         if (present.isEmpty() && !own.journal().hasChanges(Subjects.of(key))) {
             mirror.drop(key, this);
         }
         return differences;
+    }
+
+    private Evidence evidence(
+            ConfigSource configs,
+            String gray,
+            Map<String, Version> ours,
+            Map<String, Version> theirs,
+            boolean isPending) {
+        Version here = Objects.requireNonNull(ours.get(gray));
+        Published common = published.get(gray);
+        long atMs = common != null && common.digest() == digest(here)
+                ? common.atMs()
+                : here.change().atMs();
+        // A gray version that has gone together with its configuration shares the evidence for that.
+        Evidence withoutHistory = !gray.isEmpty() && theirs.isEmpty() && ours.containsKey("")
+                ? evidence(configs, "", ours, theirs, false)
+                : observations;
+        return new ConfigEvidence(configs, key, gray, here, atMs, isPending, theirs.get(gray), withoutHistory);
+    }
+
+    private Evidence.Verdict judge(Evidence evidence, Evidence.Difference difference) throws IOException {
+        Evidence.Verdict verdict = evidence.judge(difference);
+        if (verdict == Evidence.Verdict.DOUBTFUL && observations.isWatched(difference.id())) {
+            mirror.onSourceLoss();
+        }
+        return verdict;
     }
 
     private String id(String gray) {
@@ -144,9 +191,6 @@ final class ConfigMirror extends Item {
                 grayHere != null ? grayHere.version() : entry != null && gray.isEmpty() ? entry.current() : null;
         ConfigCommand.Condition unchanged = new ConfigCommand.Condition(present == null ? 0 : present.revision(), null);
         if (there == null) {
-            if (gray.isEmpty()) {
-                checkRemoved(configs);
-            }
             own.copy(new ConfigCommand.Remove(
                     key,
                     gray,
@@ -176,18 +220,6 @@ final class ConfigMirror extends Item {
                 new Version(there.content(), there.attributes(), there.rule(), change(there.change())),
                 commands.isEmpty() ? unchanged : ConfigCommand.Condition.NONE));
         own.copy(commands.size() == 1 ? commands.get(0) : new ConfigCommand.Batch(commands));
-    }
-
-    /** A source with an empty database, or a proxy without the route, has removed nothing. */
-    private void checkRemoved(ConfigSource configs) throws IOException {
-        Set<ConfigKey> left = configs.keys(key.namespace());
-        int count = own.configs().configs().count(key.namespace(), "");
-        if (left.contains(key)) {
-            throw RegistryException.unavailable("the source lists it, but does not return it");
-        } else if (count > FEW && left.size() < count / 2) {
-            throw RegistryException.precondition(
-                    "the source has lost more than half of the configurations of the namespace; delete it here, or publish it again");
-        }
     }
 
     /** Its time stays, unless the clock of the source is ahead. */
@@ -225,13 +257,15 @@ final class ConfigMirror extends Item {
         }
         GrayRule rule = version.rule();
         ConfigAttributes attributes = version.attributes();
-        return rule != null
-                ? Agreed.digest(version.content(), rule.kind(), rule.expression())
-                : Agreed.digest(
-                        version.content(),
-                        attributes.type(),
-                        attributes.app(),
-                        attributes.description(),
-                        new TreeSet<>(Splitter.on(',').splitToList(attributes.tags())));
+        if (rule != null) {
+            return Agreed.digest(version.content(), rule.kind(), rule.expression());
+        }
+        long plain = Agreed.digest(
+                version.content(),
+                attributes.type(),
+                attributes.app(),
+                attributes.description(),
+                new TreeSet<>(Splitter.on(',').splitToList(attributes.tags())));
+        return attributes.encryptedDataKey().isEmpty() ? plain : Agreed.digest(plain, attributes.encryptedDataKey());
     }
 }

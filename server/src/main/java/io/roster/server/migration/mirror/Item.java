@@ -3,12 +3,15 @@
 package io.roster.server.migration.mirror;
 
 import io.roster.proto.cluster.v1.PendingChange;
+import io.roster.proto.v1.ResolveHeldChangesRequest.Decision;
+import io.roster.proto.v1.ResolveHeldChangesResponse;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -32,6 +35,8 @@ abstract class Item {
     private static final String WAITING = "it was not compared yet";
 
     final SourceMirror mirror;
+    final Observations observations;
+    final Holds holds = new Holds();
     private final Executor threads;
     private final AtomicBoolean isRequested = new AtomicBoolean();
 
@@ -43,10 +48,12 @@ abstract class Item {
 
     private volatile long dueMs;
     private volatile boolean isEnded;
+    private volatile boolean isCompared;
     private long retryMs = FIRST_RETRY_MS;
 
     Item(SourceMirror mirror, Executor threads) {
         this.mirror = mirror;
+        this.observations = new Observations(mirror);
         this.threads = threads;
         this.differences = Map.of(WAITING, mirror.nowMs());
     }
@@ -74,6 +81,7 @@ abstract class Item {
 
     /** The last comparison says nothing any more. */
     final void forgetResult() {
+        isCompared = false;
         differences = Map.of(WAITING, mirror.nowMs());
     }
 
@@ -98,8 +106,30 @@ abstract class Item {
         return isEnded;
     }
 
-    private synchronized void run() {
+    /** Whether the last comparison was complete, so that its held changes are known. */
+    final boolean isCompared() {
+        return isCompared;
+    }
+
+    /** Compares it now, and carries out a decision for those of the changes that are still held. */
+    final synchronized ResolveHeldChangesResponse resolve(Decision decision, Set<String> ids) {
+        ResolveHeldChangesResponse.Builder results = ResolveHeldChangesResponse.newBuilder();
+        compare(new Holds.Resolution(decision, ids, results));
+        if (!isCompared) {
+            String problem = mirror.problem().isEmpty() ? String.join("; ", differences.keySet()) : mirror.problem();
+            ids.forEach(id -> results.putFailures(id, problem));
+            results.getResolvedList().forEach(each -> results.removeFailures(each.getId()));
+        }
+        return results.build();
+    }
+
+    /** Compares it now. */
+    final synchronized void run() {
         isRequested.set(false);
+        compare(null);
+    }
+
+    private synchronized void compare(Holds.@Nullable Resolution resolution) {
         if (isEnded || mirror.isClosed()) {
             return;
         }
@@ -112,12 +142,20 @@ abstract class Item {
                 syncAlone();
                 again(Agreed.SHOWN_WITHIN_MS);
             } else {
-                report(sync(source));
+                observations.begin(source);
+                holds.begin(resolution);
+                List<String> found = sync(source);
+                observations.end();
+                holds.end();
+                report(found);
+                isCompared = true;
             }
         } catch (IOException | RegistryException failure) {
+            isCompared = false;
             report(List.of(String.valueOf(failure.getMessage())));
         } catch (RuntimeException failure) {
             log.error("the mirror has failed at {}", subject(), failure);
+            isCompared = false;
             report(List.of(RegistryException.serverFailed().text()));
         }
     }
@@ -139,13 +177,15 @@ abstract class Item {
     }
 
     final boolean isWaiting(long nowMs) {
-        return differences.containsKey(WAITING) || nowMs < firstUntilMs;
+        return differences.containsKey(WAITING)
+                || (nowMs < firstUntilMs && holds.all().isEmpty());
     }
 
     /** The differences that are no changes on their way. */
     final Stream<String> differences(long nowMs) {
         return differences.entrySet().stream()
-                .filter(each -> nowMs - each.getValue() >= ON_ITS_WAY_MS)
+                .filter(each ->
+                        nowMs - each.getValue() >= ON_ITS_WAY_MS || !holds.all().isEmpty())
                 .map(Map.Entry::getKey);
     }
 

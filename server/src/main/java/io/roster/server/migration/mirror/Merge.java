@@ -2,24 +2,29 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.migration.mirror;
 
+import io.roster.proto.cluster.v1.ChangeSubject;
 import io.roster.proto.cluster.v1.PendingChange;
+import io.roster.proto.v1.HeldChange;
+import io.roster.proto.v1.HeldChange.Direction;
+import io.roster.proto.v1.HeldChange.Reason;
+import io.roster.proto.v1.ResolveHeldChangesRequest.Decision;
 import io.roster.server.durable.ChangeJournal;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One comparison of one durable value. Every durable write of the mirror to the source is made here, and each needs an entry
- * of the {@link ChangeJournal}: that this side lacks a value, or has another one, is no reason. Used once, by one thread.
+ * One comparison of one durable value. That a side lacks the value, or has another one, is no reason to change the other
+ * side: a write to the source needs an entry of the {@link ChangeJournal}, and replacing a value here needs
+ * {@link Evidence}. Anything else is held until an operator decides. Used once, by one thread.
  */
 final class Merge<V> {
     private static final Logger log = LoggerFactory.getLogger(Merge.class);
-
-    private static final long CONFIRM_MS = 1_000;
 
     private final Item item;
     private final Agreed agreed;
@@ -33,6 +38,9 @@ final class Merge<V> {
     private final List<String> differences = new ArrayList<>();
     private boolean winsConflict;
     private boolean mayCreate;
+    private Evidence evidence;
+    private boolean isEarlier;
+    private boolean isHeld;
 
     /** Gives a value to one side or, with null, removes it. */
     @FunctionalInterface
@@ -62,6 +70,7 @@ final class Merge<V> {
         this.here = here;
         this.there = there;
         this.change = change;
+        this.evidence = item.observations;
         // The source may have got an inherited change long ago, and a later one since.
         this.winsConflict =
                 item.mirror.prefersOurs() && change != null && (isInitial(change) || !journal.isInherited(change));
@@ -79,9 +88,22 @@ final class Merge<V> {
         return this;
     }
 
+    /** Replaces the item's {@link Observations} as the evidence. */
+    Merge<V> judgedBy(Evidence other) {
+        evidence = other;
+        return this;
+    }
+
+    /** Also needs evidence if the source has a value that this part had earlier. */
+    Merge<V> guarding(ChangeSubject subject, String part) {
+        isEarlier = there != null && journal.hadEarlier(subject, part, kind.fields(there));
+        return this;
+    }
+
     /** Makes both sides equal, as far as it may. Returns the differences that remain. */
     List<String> run(Writer<V> toHere, Writer<V> toThere) throws IOException {
         long theirs = kind.digest(there);
+        item.observations.onCompared(id);
         if (change != null && !agreed.isSent(id) && kind.isReplacedBy(change, there)) {
             // Both sides had it, even if only another server or an earlier run has seen that.
             agreed.set(id, theirs);
@@ -89,29 +111,25 @@ final class Merge<V> {
         Agreed.Step step = agreed.decide(id, kind.digest(here), theirs, item.mirror.nowMs());
         switch (step) {
             case NOTHING -> {
+                item.observations.onEqual(id, theirs);
                 if (change != null && !agreed.isSent(id)) {
                     journal.settle(change);
                 }
             }
             case WAIT -> reportNotShown();
-            case WRITE_HERE -> take(toHere);
+            case WRITE_HERE -> takeIfProven(toHere, toThere);
             case WRITE_THERE, CONFLICT -> {
                 if (theirs == Agreed.ABSENT && mayCreate) {
                     send(here, toThere);
-                } else if (theirs == Agreed.ABSENT && change == null) {
-                    // Either side may have lost data, so neither is changed.
-                    return List.of(
-                            what
-                                    + ": only Roster has this, and no change here is recorded; remove it here, or set it in the source");
                 } else if (change == null || (step == Agreed.Step.CONFLICT && !winsConflict)) {
-                    take(toHere);
+                    takeIfProven(toHere, toThere);
                 } else {
                     deliver(change, toHere, toThere);
                 }
             }
         }
-        if (step != Agreed.Step.NOTHING || agreed.isSent(id)) {
-            item.again(CONFIRM_MS);
+        if ((step != Agreed.Step.NOTHING && !isHeld) || agreed.isSent(id)) {
+            item.again(Observations.CONFIRM_MS);
         }
         return differences;
     }
@@ -123,29 +141,87 @@ final class Merge<V> {
 
     private void deliver(PendingChange pending, Writer<V> toHere, Writer<V> toThere) throws IOException {
         if (there == null || kind.isReplacedBy(pending, there) || (here != null && isInitial(pending))) {
-            send(here, toThere);
+            Reason doubt = kind.digest(here) == Agreed.ABSENT ? journal.doubtAbout(pending) : null;
+            if (doubt == null) {
+                send(here, toThere);
+            } else {
+                hold(Direction.DIRECTION_TO_SOURCE, doubt, toHere, toThere);
+            }
             return;
         }
         // The change was made to another value than the source has. It neither deletes that, nor resets its other
         // fields.
         V combined = here == null ? there : kind.combine(here, there, pending);
         if (kind.digest(combined) == kind.digest(there)) {
-            take(toHere);
+            takeIfProven(toHere, toThere);
+        } else if (kind.digest(combined) != kind.digest(here) && difference().looksLikeLoss()) {
+            holdFromSource(toHere, toThere);
         } else if (send(combined, toThere) && kind.digest(combined) != kind.digest(here)) {
             copyHere(combined, toHere);
         }
     }
 
-    private void take(Writer<V> toHere) throws IOException {
-        if (copyHere(there, toHere)) {
-            agreed.set(id, kind.digest(there));
-            if (change != null) {
-                log.info(
-                        "the value of the source replaces a change made here: {}, {}",
-                        Text.shown(item.subject()),
-                        Text.shown(what));
-            }
+    private Evidence.Difference difference() {
+        return new Evidence.Difference(id, kind.digest(here), kind.digest(there), isEarlier);
+    }
+
+    private void takeIfProven(Writer<V> toHere, Writer<V> toThere) throws IOException {
+        // The operator has decided the conflicts that existed at the start.
+        boolean isChosen = change != null && isInitial(change) && !difference().looksLikeLoss();
+        switch (here == null || isChosen ? Evidence.Verdict.PROVEN : evidence.judge(difference())) {
+            case PROVEN -> take(toHere);
+            case UNCONFIRMED -> differences.add(what + ": its change in the source is not confirmed yet");
+            case DOUBTFUL -> holdFromSource(toHere, toThere);
         }
+    }
+
+    private void holdFromSource(Writer<V> toHere, Writer<V> toThere) throws IOException {
+        Reason reason =
+                kind.digest(there) == Agreed.ABSENT ? Reason.REASON_MISSING_IN_SOURCE : Reason.REASON_OLDER_IN_SOURCE;
+        hold(Direction.DIRECTION_FROM_SOURCE, reason, toHere, toThere);
+    }
+
+    /** Changes neither side, unless the operator has decided about exactly these two values. */
+    private void hold(Direction direction, Reason reason, Writer<V> toHere, Writer<V> toThere) throws IOException {
+        HeldChange held = HeldChange.newBuilder()
+                .setId(HexFormat.of().toHexDigits(Agreed.digest(id, kind.digest(here), kind.digest(there))))
+                .setSubject(Text.shown(item.subject()))
+                .setPart(Text.shown(what))
+                .setDirection(direction)
+                .setReason(reason)
+                .build();
+        Holds.Resolution resolution = item.holds.resolutionOf(held);
+        if (resolution != null) {
+            boolean oursWins =
+                    (resolution.decision() == Decision.DECISION_KEEP) == (direction == Direction.DIRECTION_FROM_SOURCE);
+            if (oursWins ? send(here, toThere) : take(toHere)) {
+                log.info("{} for a held change: {}, {}", resolution.decision(), held.getSubject(), held.getPart());
+                resolution.results().addResolved(held);
+                if (oursWins && here != null) {
+                    NamespaceMirror.createAgain(agreed, item.namespace());
+                }
+                return;
+            }
+            resolution.results().putFailures(held.getId(), Text.shown(String.join("; ", differences)));
+        }
+        isHeld = true;
+        item.holds.add(held);
+        differences.add(Holds.describe(held));
+    }
+
+    private boolean take(Writer<V> toHere) throws IOException {
+        if (!copyHere(there, toHere)) {
+            return false;
+        }
+        agreed.set(id, kind.digest(there));
+        item.observations.onEqual(id, kind.digest(there));
+        if (change != null) {
+            log.info(
+                    "the value of the source replaces a change made here: {}, {}",
+                    Text.shown(item.subject()),
+                    Text.shown(what));
+        }
+        return true;
     }
 
     private boolean copyHere(@Nullable V value, Writer<V> toHere) throws IOException {

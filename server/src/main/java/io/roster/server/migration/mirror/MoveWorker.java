@@ -74,6 +74,12 @@ final class MoveWorker implements AutoCloseable {
         return shared;
     }
 
+    /** Null unless it runs. */
+    @Nullable
+    SourceMirror mirror() {
+        return mirror;
+    }
+
     /** Null unless the mirror runs and reaches it. */
     @Nullable
     Source source() {

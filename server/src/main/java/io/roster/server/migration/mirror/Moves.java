@@ -46,6 +46,7 @@ public final class Moves implements AutoCloseable {
     private final @Nullable Path file;
     private final OwnAddresses addresses;
     private final StatusReader reader;
+    private final HeldChanges held;
     private final SourceWrites writes;
     private final ThreadPoolExecutor threads = pool(4);
 
@@ -76,6 +77,7 @@ public final class Moves implements AutoCloseable {
         this.openers = LoggedSource.around(openers, writeLog);
         this.file = directory == null ? null : directory.resolve("move.plan");
         this.addresses = new OwnAddresses(own.members(), mainPort);
+        this.held = new HeldChanges(own, this::worker, pool(2));
         this.reader = new StatusReader(own, this::worker);
         own.members()
                 .others()
@@ -246,6 +248,10 @@ public final class Moves implements AutoCloseable {
             throw RegistryException.precondition(
                     "the sides are not equal; roster migrate status says why (expected: no difference, or force)");
         }
+    }
+
+    public HeldChanges held() {
+        return held;
     }
 
     public ClientMoves clients() {

@@ -80,7 +80,7 @@ final class NamespaceMirror extends Item {
     }
 
     private List<String> merge(Source source, String id, @Nullable Namespace listed) throws IOException {
-        String what = "namespace " + id;
+        String what = name(id);
         ChangeJournal.View view = own.journal().view(Subjects.ofNamespace(id));
         PendingChange change = view.changes().get(SubjectData.MAIN);
         Namespace here = view.data().namespace();
@@ -95,6 +95,7 @@ final class NamespaceMirror extends Item {
         Namespace ours = here == null && there == null ? new Namespace(id, id, "") : here;
         return new Merge<>(this, ValueKind.NAMESPACE, what, what, ours, there, change)
                 .creatingIf(true)
+                .guarding(Subjects.ofNamespace(id), SubjectData.MAIN)
                 .run(
                         value -> {
                             Namespace wanted = Objects.requireNonNull(value);
@@ -103,6 +104,15 @@ final class NamespaceMirror extends Item {
                                     DurableCommand.DeclareService.Condition.ALWAYS));
                         },
                         value -> source.put(Objects.requireNonNull(value)));
+    }
+
+    /** The source has lost data of a namespace. If it lacks the namespace too, no operator has removed that. */
+    static void createAgain(Agreed agreed, String id) {
+        agreed.set(name(id), Agreed.ABSENT);
+    }
+
+    private static String name(String id) {
+        return "namespace " + id;
     }
 
     static long digest(@Nullable Namespace namespace) {

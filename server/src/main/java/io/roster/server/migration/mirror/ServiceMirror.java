@@ -17,6 +17,7 @@ import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.durable.ChangeJournal;
 import io.roster.server.durable.SubjectData;
 import io.roster.server.durable.Subjects;
+import io.roster.server.migration.mirror.Evidence.Verdict;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Text;
 import java.io.IOException;
@@ -41,6 +42,12 @@ final class ServiceMirror extends Item {
 
     /** The parts that the source lacked because it had no such service or cluster, until it has them. */
     private final Set<String> vacant = new HashSet<>();
+
+    /** The instances whose address the mirror has registered in another cluster. Nacos 2 keeps only the later one. */
+    private final Set<InstanceKey> displaced = new HashSet<>();
+
+    /** Whether the running comparison has looked for data loss in the source. */
+    private boolean hasProbed;
 
     private @Nullable Source connection;
     private volatile boolean isGone;
@@ -80,6 +87,7 @@ final class ServiceMirror extends Item {
         }
         own.check(service);
         own.configs().checkPresent();
+        hasProbed = false;
         Source.Details there = source.details(service);
         ChangeJournal.View view = own.journal().view(Subjects.of(service));
         boolean isJustConnected = mirror.nowMs() - mirror.connection().connectedMs() < WantedCopies.RETURN_MS;
@@ -98,11 +106,13 @@ final class ServiceMirror extends Item {
             Map<InstanceKey, Instance> theirs = OwnSide.byKey(
                     there == null ? Stream.of() : there.instances().stream().filter(Instance::isPersistent));
             boolean mayBeIncomplete = isJustConnected && mirror.connection().hasFailed();
+            displaced.removeIf(key -> !view.data().instances().containsKey(key)
+                    || (theirs.containsKey(key) && sameAddress(view, key).allMatch(theirs::containsKey)));
             present.addAll(staleOverrides.compare(view.data(), theirs, mayBeIncomplete));
             for (InstanceKey key : Sets.union(view.data().instances().keySet(), theirs.keySet())) {
                 present.add(SubjectData.instancePart(key));
                 present.add(SubjectData.healthPart(key));
-                differences.addAll(mergeInstance(source, view, key, theirs.get(key), mayBeIncomplete));
+                differences.addAll(mergeInstance(source, view, key, theirs, there != null));
                 differences.addAll(mergeHealth(source, view, key, theirs.get(key)));
             }
         }
@@ -129,7 +139,17 @@ final class ServiceMirror extends Item {
         }
         return new Merge<>(
                         this, kind, id(part), what, here, there, view.changes().get(part))
-                .creatingIf(vacant.contains(part));
+                .creatingIf(vacant.contains(part))
+                .guarding(Subjects.of(service), part)
+                .judgedBy(this::judge);
+    }
+
+    private Verdict judge(Evidence.Difference difference) {
+        if (!hasProbed && difference.looksLikeLoss() && observations.judge(difference) == Verdict.PROVEN) {
+            mirror.probeForLoss();
+            hasProbed = true;
+        }
+        return observations.judge(difference);
     }
 
     /** @param present gets the parts that either side has */
@@ -207,8 +227,13 @@ final class ServiceMirror extends Item {
     }
 
     private List<String> mergeInstance(
-            Source source, ChangeJournal.View view, InstanceKey key, @Nullable Instance there, boolean mayBeIncomplete)
+            Source source,
+            ChangeJournal.View view,
+            InstanceKey key,
+            Map<InstanceKey, Instance> theirs,
+            boolean hasService)
             throws IOException {
+        Instance there = theirs.get(key);
         return merge(
                         ValueKind.INSTANCE,
                         view,
@@ -216,14 +241,11 @@ final class ServiceMirror extends Item {
                         name(key),
                         view.data().effective(key),
                         there)
+                .judgedBy(difference -> judgeInstance(source, view, key, there, hasService, difference))
                 .run(
                         value -> {
                             if (value != null) {
                                 registerHere(value, view);
-                            } else if (mayBeIncomplete) {
-                                again(WantedCopies.RETURN_MS / 4);
-                                throw RegistryException.unavailable(
-                                        "it is missing there, but the source may still be starting");
                             } else {
                                 own.copy(new DurableCommand.DeregisterPersistentInstances(
                                         service, List.of(key), InstanceMatch.KEY));
@@ -231,8 +253,13 @@ final class ServiceMirror extends Item {
                         },
                         value -> {
                             if (value == null) {
+                                if (!sameAddress(view, key).allMatch(theirs::containsKey)) {
+                                    // Nacos 2 deregisters by address, and replaces the instance by itself.
+                                    throw RegistryException.unavailable("the source does not show its new cluster yet");
+                                }
                                 source.deregister(service, Objects.requireNonNull(there));
                             } else if (there == null) {
+                                sameAddress(view, key).forEach(displaced::add);
                                 source.register(service, value);
                                 agreeOnHealth(value);
                             } else {
@@ -240,6 +267,47 @@ final class ServiceMirror extends Item {
                                 source.register(service, value.withHealthy(there.isHealthy()));
                             }
                         });
+    }
+
+    private Verdict judgeInstance(
+            Source source,
+            ChangeJournal.View view,
+            InstanceKey key,
+            @Nullable Instance there,
+            boolean hasService,
+            Evidence.Difference difference)
+            throws IOException {
+        if (!difference.looksLikeLoss() || (there != null && staleOverrides.hides(there, view.data()))) {
+            return Verdict.PROVEN;
+        }
+        Verdict verdict = judge(difference);
+        if (verdict != Verdict.PROVEN) {
+            return verdict;
+        }
+        // Behind a load balancer, each read may reach a lagging server. The subscription stays with one server.
+        boolean isStillListed = source.follow(service).instances().stream()
+                .anyMatch(each -> each.isPersistent()
+                        && each.key().equals(key)
+                        && (there == null || digest(each) == difference.ours()));
+        // The subscription says nothing about a disabled instance.
+        boolean isUnverified = !hasService
+                && !Objects.requireNonNull(view.data().effective(key)).isEnabled();
+        if (isStillListed || isUnverified || displaced.contains(key)) {
+            return Verdict.DOUBTFUL;
+        }
+        // The requests took time, in which a user may have registered it again.
+        String part = SubjectData.instancePart(key);
+        return Objects.equals(
+                        view.changes().get(part),
+                        own.journal().view(Subjects.of(service)).changes().get(part))
+                ? Verdict.PROVEN
+                : Verdict.UNCONFIRMED;
+    }
+
+    /** The instances here that have the same address in other clusters. */
+    private static Stream<InstanceKey> sameAddress(ChangeJournal.View view, InstanceKey key) {
+        return view.data().instances().keySet().stream()
+                .filter(other -> !other.equals(key) && InstanceMatch.ADDRESS.isSame(key, other));
     }
 
     private void registerHere(Instance instance, ChangeJournal.View view) {
@@ -265,6 +333,8 @@ final class ServiceMirror extends Item {
             return List.of();
         }
         return merge(ValueKind.HEALTH, view, part, "the health of " + name(key), here, there)
+                // With only two values, an earlier one is no sign of loss.
+                .judgedBy(difference -> Verdict.PROVEN)
                 .run(
                         value -> own.copy(new DurableCommand.SetHealth(service, key, there.isHealthy())),
                         value -> source.register(service, here));

@@ -18,6 +18,7 @@ import io.roster.server.loop.Threads;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Text;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,6 +30,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,7 +38,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This server's part of a running move: it finds the services and configurations of both sides, and keeps an {@link Item} for
- * each one that is its turn. Thread: any; no method but {@link #close} blocks.
+ * each one that is its turn. Thread: any; only {@link #close} and {@link #probeForLoss} block.
  */
 final class SourceMirror implements Source.Listener {
     private static final Logger log = LoggerFactory.getLogger(SourceMirror.class);
@@ -67,6 +69,7 @@ final class SourceMirror implements Source.Listener {
     private final ScheduledExecutorService timers = Executors.newScheduledThreadPool(3, Threads.named("roster-move"));
     private final NamespaceMirror namespaces;
     private final CopyClients clients;
+    private final AtomicInteger sourceLosses = new AtomicInteger();
 
     private volatile MovePlan plan;
     private volatile Workers workers;
@@ -111,7 +114,7 @@ final class SourceMirror implements Source.Listener {
         var unused = timers.scheduleWithFixedDelay(Item.logged(task), 0, pauseMs, TimeUnit.MILLISECONDS);
     }
 
-    private Stream<Item> items() {
+    Stream<Item> items() {
         return Streams.concat(
                 services.values().stream(),
                 services.values().stream().map(each -> each.durable),
@@ -123,6 +126,24 @@ final class SourceMirror implements Source.Listener {
         items().forEach(Item::forgetResult);
         equalSinceMs = null;
         items().forEach(Item::request);
+    }
+
+    /** The source has lost data while it was connected. What was seen there before proves no deletion. */
+    void onSourceLoss() {
+        sourceLosses.incrementAndGet();
+        services.values().forEach(each -> each.durable.request());
+    }
+
+    int sourceLosses() {
+        return sourceLosses.get();
+    }
+
+    /** Compares the newest configuration now: a source that has gone back lacks that one first. */
+    void probeForLoss() {
+        configs.values().stream()
+                .filter(each -> each.publishedAtMs() > 0)
+                .max(Comparator.comparingLong(ConfigMirror::publishedAtMs))
+                .ifPresent(Item::run);
     }
 
     private void tick() {
@@ -276,7 +297,7 @@ final class SourceMirror implements Source.Listener {
                 .build();
     }
 
-    private String problem() {
+    String problem() {
         return !mayWrite()
                 ? "this server does not reach half of its cluster"
                 : connection.problem().isEmpty() ? namesProblem : connection.problem();

@@ -65,6 +65,14 @@ final class StaleOverrides {
         return ServiceMirror.digest(here.effective(key)) == ServiceMirror.digest(there.get(key));
     }
 
+    /** Whether an override stays in force and makes a copy equal to the instance here. */
+    boolean hides(Instance copy, SubjectData here) {
+        InstanceOverride override = here.overrides().get(copy.key());
+        return override != null
+                && current.contains(copy.key())
+                && ServiceMirror.digest(override.applyTo(copy)) == ServiceMirror.digest(here.effective(copy.key()));
+    }
+
     /** Removes the stale values that would hide those of an instance. Must be called before it is copied. */
     void removeBefore(Instance copy, ChangeJournal.View view) {
         InstanceKey key = copy.key();

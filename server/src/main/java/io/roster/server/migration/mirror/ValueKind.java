@@ -62,7 +62,11 @@ record ValueKind<V>(ToLongFunction<V> digester, Function<V, Fields> splitter, Co
 
     /** Whether this side had a value, and a change has replaced it. */
     boolean isReplacedBy(PendingChange change, @Nullable V value) {
-        return change.getReplacedList().contains((value == null ? Fields.ABSENT : splitter.apply(value)).fingerprint());
+        return change.getReplacedList().contains(fields(value).fingerprint());
+    }
+
+    Fields fields(@Nullable V value) {
+        return value == null ? Fields.ABSENT : splitter.apply(value);
     }
 
     /** The value of the source with the fields that a change has set here. */

@@ -16,6 +16,7 @@ import io.roster.proto.v1.WatchConfigsRequest;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ContentDigest;
 import io.roster.server.config.GrayRule;
 import io.roster.server.migration.mirror.ConfigSource;
 import io.roster.server.migration.mirror.ConfigSource.Version;
@@ -24,6 +25,7 @@ import io.roster.server.migration.mirror.SourceLoad;
 import io.roster.server.protocol.roster.config.ConfigCalls;
 import io.roster.server.protocol.roster.config.ConfigEncoder;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -178,6 +180,21 @@ final class RosterConfigs implements ConfigSource {
         link.call(
                 ConfigGrpc.getPublishMethod(),
                 (rule == null ? request : request.setRule(ConfigEncoder.rule(rule))).build());
+    }
+
+    @Override
+    public Trace trace(ConfigKey key, String gray, String content) throws IOException {
+        String md5 = ContentDigest.of(content.getBytes(StandardCharsets.UTF_8)).md5Text();
+        // Deleting a configuration also deletes its gray versions.
+        List<Configuration> history = versions(key).getVersionsList().stream()
+                .filter(each -> each.getGray().equals(gray) || (each.getGray().isEmpty() && each.getRemoved()))
+                .toList();
+        return new Trace(
+                history.stream()
+                        .anyMatch(each -> !each.getRemoved() && each.getMd5().equals(md5)),
+                !history.isEmpty() && history.get(0).getRemoved()
+                        ? (Long) history.get(0).getChangedAtMs()
+                        : null);
     }
 
     @Override
