@@ -14,6 +14,7 @@ import io.roster.server.loop.Threads;
 import io.roster.server.storage.RecordFile;
 import io.roster.server.storage.StoredMapper;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,6 +42,11 @@ final class HistoryFile {
     HistoryFile(Path directory, Registry registry) {
         this.file = new RecordFile(directory.resolve(NAME));
         this.registry = registry;
+    }
+
+    /** Whether an earlier run has written the file. It has saved the registry before. */
+    boolean exists() {
+        return Files.exists(file.path());
     }
 
     void restore() {

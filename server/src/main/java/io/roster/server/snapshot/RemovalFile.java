@@ -33,6 +33,7 @@ final class RemovalFile {
 
     private static final int BYTES = ENTRIES * 2 * Long.BYTES;
 
+    private final Path path;
     private final LongBuffer ring;
 
     /** The entries from the first of these numbers until the second are in use. Guarded by this. */
@@ -41,7 +42,7 @@ final class RemovalFile {
     private long added;
 
     RemovalFile(Path directory) throws IOException {
-        Path path = directory.resolve("registry.removed");
+        path = directory.resolve("registry.removed");
         if (!Files.exists(path) || Files.size(path) != BYTES) {
             // Written, not only made long: a full disk must fail here, and not later on a loop.
             PrivateFiles.write(path, new byte[BYTES]);
@@ -57,6 +58,14 @@ final class RemovalFile {
                     ring.put(2 * entry, 0);
                 }
             }
+        }
+    }
+
+    /** Fills up the file if it was truncated: mapped memory beyond its end cannot be used. Waits for the disk. */
+    void restoreLength() throws IOException {
+        long length = path.toFile().length();
+        if (length < BYTES && Files.exists(path)) {
+            Files.write(path, new byte[(int) (BYTES - length)], StandardOpenOption.APPEND);
         }
     }
 

@@ -56,6 +56,9 @@ public final class SnapshotStore implements AutoCloseable {
     /** How much of the recent changes may be lost if the process is killed. */
     private static final long HISTORY_EVERY_MS = 300_000;
 
+    private static final String REMEDY =
+            "Clients register again by themselves; with durable=false, set overrides and service settings again";
+
     private final SnapshotFile file;
 
     /** Null if it cannot be written. */
@@ -148,6 +151,10 @@ public final class SnapshotStore implements AutoCloseable {
         try {
             file.check();
         } catch (NoSuchFileException none) {
+            if (history.exists()) {
+                log.warn("warm start: {} is missing, so the server starts empty. {}", file.path(), REMEDY);
+                return EarlierState.UNKNOWN;
+            }
             log.info("warm start: {} does not exist yet", file.path());
             return isOutdated ? EarlierState.UNKNOWN : EarlierState.NONE;
         } catch (IOException unusable) {
@@ -166,18 +173,20 @@ public final class SnapshotStore implements AutoCloseable {
     private void setAside(Exception unusable, String with) {
         try {
             log.warn(
-                    "warm start: {} cannot be used ({}); it was renamed to {}, and the server starts {}",
+                    "warm start: {} cannot be used ({}); it was renamed to {}, and the server starts {}. {}",
                     file.path(),
                     unusable.getMessage(),
                     file.setAside(System.currentTimeMillis()),
-                    with);
+                    with,
+                    REMEDY);
         } catch (IOException failure) {
             log.warn(
-                    "warm start: {} cannot be used ({}) and cannot be renamed ({}); the server starts {}",
+                    "warm start: {} cannot be used ({}) and cannot be renamed ({}); the server starts {}. {}",
                     file.path(),
                     unusable.getMessage(),
                     failure.toString(),
-                    with);
+                    with,
+                    REMEDY);
         }
     }
 
@@ -244,6 +253,9 @@ public final class SnapshotStore implements AutoCloseable {
     private boolean saveIfChanged() {
         long changes = registry.changes();
         try {
+            if (removals != null) {
+                removals.restoreLength();
+            }
             if (changes != writtenChanges) {
                 // Writing may take long; this thread could not note a change meanwhile.
                 noteChange();
@@ -265,6 +277,19 @@ public final class SnapshotStore implements AutoCloseable {
         }
     }
 
+    /** Also replaces a file that was damaged since it was written. */
+    private void saveLast() {
+        if (registry.changes() == writtenChanges) {
+            try {
+                file.check();
+            } catch (IOException damaged) {
+                log.warn("{} is damaged or missing, and is written again", file.path());
+                writtenChanges = -1;
+            }
+        }
+        saveIfChanged();
+    }
+
     /** Saves the state soon if it has changed. Returns at once. */
     public void save() {
         thread.execute(this::saveIfChanged);
@@ -279,7 +304,7 @@ public final class SnapshotStore implements AutoCloseable {
     /** The same with more time than usual, which millions of instances need. */
     public void close(long timeoutMs) {
         try {
-            Threads.await(thread.submit(this::saveIfChanged), Math.max(LAST_WRITE_MS, timeoutMs), "saving");
+            Threads.await(thread.submit(this::saveLast), Math.max(LAST_WRITE_MS, timeoutMs), "saving");
             Threads.await(thread.submit(history::save), LAST_WRITE_MS, "saving");
         } catch (IOException failure) {
             log.warn("cannot save the state at shutdown", failure);

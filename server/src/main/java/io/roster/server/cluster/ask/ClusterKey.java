@@ -55,6 +55,12 @@ public final class ClusterKey {
         this.members = members;
         this.disk = disk;
         this.isRequired = Files.exists(file) && isSignature(Files.readString(file, StandardCharsets.ISO_8859_1), FILE);
+        if (!isRequired && Files.exists(file)) {
+            log.warn(
+                    "{} is damaged or belongs to another key; unless the key was changed on purpose, check that all"
+                            + " members have the same one",
+                    file);
+        }
     }
 
     /** Logs that a member has no key. That is no warning at a loopback address, which only programs of this machine reach. */
