@@ -22,6 +22,26 @@ groups:
         for: 1m
         annotations:
           summary: "{{ $value }} servers do not follow the durable log; /health/ready of {{ $labels.instance }} names them"
+      - alert: RosterSnapshotsFailing
+        expr: roster_problem{kind=~"raft-snapshot|registry-snapshot"} == 1
+        for: 5m
+        annotations:
+          summary: "{{ $labels.instance }} cannot write its {{ $labels.kind }}; roster status shows the reason"
+      - alert: RosterLogNotApplied
+        expr: roster_problem{kind="log-not-applied"} == 1
+        for: 1m
+        annotations:
+          summary: "{{ $labels.instance }} has stopped applying the Raft log; roster status shows the reason"
+      - alert: RosterServiceUnavailable
+        expr: max by (job, service_namespace, service_group, service_name) (roster_service_unavailable) == 1
+        for: 2m
+        annotations:
+          summary: "Subscribers of {{ $labels.service_name }} in {{ $labels.service_namespace }} have no healthy instance"
+      - alert: RosterManyServicesUnavailable
+        expr: roster_unavailable_services > 100
+        for: 2m
+        annotations:
+          summary: "{{ $value }} subscribed services on {{ $labels.instance }} have no healthy instance; 100 are named"
       - alert: RosterRemovalsHeld
         expr: roster_held_removals > 0
         for: 2m

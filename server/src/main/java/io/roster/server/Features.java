@@ -5,6 +5,7 @@ package io.roster.server;
 import io.grpc.ServerTransportFilter;
 import io.roster.server.admin.api.Feature;
 import io.roster.server.admin.api.ServerInfo;
+import io.roster.server.admin.backup.Backups;
 import io.roster.server.admin.console.Console;
 import io.roster.server.admin.metrics.MetricsRoutes;
 import io.roster.server.admin.server.HealthRoutes;
@@ -65,6 +66,7 @@ final class Features {
         add(health);
         add(context.operator());
         add(new MetricsRoutes(context.admin(), context.metrics()));
+        add(new Backups(context.admin(), data.durable()));
         add(migration(data, commands, configs, mainPort));
         addIf(Setting.CONSOLE, () -> new Console(context.admin(), config.contextPath()));
         // Before the native protocol, which waits while its clients leave.

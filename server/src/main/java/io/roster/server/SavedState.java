@@ -32,8 +32,16 @@ final class SavedState implements AutoCloseable {
     private final @Nullable SnapshotStore store;
     private final long shutdownMs;
 
+    /** Why there is no store although warm start is on, or empty. */
+    private final String unusable;
+
     private SavedState(
-            EarlierState earlier, @Nullable DirectoryLock lock, @Nullable SnapshotStore store, long shutdownMs) {
+            EarlierState earlier,
+            @Nullable DirectoryLock lock,
+            @Nullable SnapshotStore store,
+            long shutdownMs,
+            String unusable) {
+        this.unusable = unusable;
         this.shutdownMs = shutdownMs;
         this.earlier = earlier;
         this.lock = lock;
@@ -56,7 +64,7 @@ final class SavedState implements AutoCloseable {
             Optional<List<Record>> known)
             throws IOException {
         if (!config.isWarmStart()) {
-            return new SavedState(EarlierState.UNKNOWN, null, null, 0);
+            return new SavedState(EarlierState.UNKNOWN, null, null, 0, "");
         }
         DirectoryLock lock = null;
         try {
@@ -68,7 +76,7 @@ final class SavedState implements AutoCloseable {
                     durable);
             EarlierState earlier = store.restore(node.clients(), loop, known);
             store.start();
-            return new SavedState(earlier, lock, store, config.mostShutdownMs());
+            return new SavedState(earlier, lock, store, config.mostShutdownMs(), "");
         } catch (IOException unusable) {
             if (lock != null) {
                 lock.close();
@@ -90,7 +98,7 @@ final class SavedState implements AutoCloseable {
                     "the state of the registry is not saved: {} (expected: a directory that this server can write, or"
                             + " warm-start=false)",
                     unusable.getMessage());
-            return new SavedState(EarlierState.UNKNOWN, null, null, 0);
+            return new SavedState(EarlierState.UNKNOWN, null, null, 0, PrivateFiles.problem(unusable));
         }
     }
 
@@ -98,6 +106,11 @@ final class SavedState implements AutoCloseable {
     EarlierState earlier() {
         boolean isComplete = store == null || store.areOthersListed();
         return earlier == EarlierState.RESTORED && !isComplete ? EarlierState.OUTDATED : earlier;
+    }
+
+    /** Why the state is not saved although it should be, or empty. Any thread. */
+    String problem() {
+        return store == null ? unusable : store.problem();
     }
 
     /** Whether anything is saved. */

@@ -13,12 +13,15 @@ import io.roster.server.durable.LogPeers;
 import io.roster.server.durable.Namespaces;
 import io.roster.server.durable.UpgradeBackup;
 import io.roster.server.durable.ratis.RatisLog;
+import io.roster.server.outcome.Problem;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,6 +95,13 @@ record ServerData(@Nullable DurableStore durable, DurableCommands commands, Save
 
     DurableLogView logView() {
         return durable == null ? DurableLogView.CLOSED : durable.view();
+    }
+
+    List<Problem> problems() {
+        return Stream.concat(
+                        durable == null ? Stream.empty() : durable.problems(),
+                        Problem.Kind.REGISTRY_SNAPSHOT.because(saved.problem()))
+                .toList();
     }
 
     Namespaces namespaces() {

@@ -63,6 +63,7 @@ final class ServerPorts {
                 base.streams(),
                 state,
                 data::logView,
+                data::problems,
                 group.members(),
                 this::dnsName,
                 plainText::hosts);

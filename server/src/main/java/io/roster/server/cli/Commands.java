@@ -26,6 +26,7 @@ final class Commands {
     static final List<String> LOCAL = List.of(
             "server",
             "backup",
+            "verify-backup",
             "restore",
             "recover",
             "hash-password",

@@ -4,6 +4,7 @@ package io.roster.server.cli;
 
 import ch.qos.logback.classic.Level;
 import io.roster.server.cli.logging.Logging;
+import io.roster.server.durable.BackupVerifier;
 import io.roster.server.durable.DurableFiles;
 import io.roster.server.durable.ratis.RatisLog;
 import io.roster.server.files.PrivateFiles;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 final class DataCommands {
 
     private static final String BACKUP = "backup";
+    private static final String VERIFY = "verify-backup";
     private static final String RESTORE = "restore";
     private static final String RECOVER = "recover";
     private static final String DATA_DIR = "--" + Setting.DATA_DIR.key();
@@ -34,8 +36,13 @@ final class DataCommands {
                                 BACKUP,
                                 "Backs up the durable data to a file: configurations, persistent instances, overrides, "
                                         + "service settings, namespaces, and users and tokens that are not in the users file. The "
-                                        + "server may be running.")
+                                        + "server may be running. This reads the data directory; download-backup asks a server.")
                         .addPositional(file("The backup to write; an existing file is replaced.")),
+                CommandLineConfig.command(
+                                VERIFY,
+                                "Checks that a backup of this or an earlier release is complete and can be "
+                                        + "restored. It needs no server and writes nothing.")
+                        .addPositional(file("The backup to read.")),
                 spec(RESTORE, "Restores the durable data of a server from a backup. The server must be stopped.")
                         .addPositional(file("The backup to read.")),
                 spec(
@@ -63,7 +70,7 @@ final class DataCommands {
 
     /** Whether a command is one of these. */
     static boolean has(String name) {
-        return List.of(BACKUP, RESTORE, RECOVER).contains(name);
+        return List.of(BACKUP, VERIFY, RESTORE, RECOVER).contains(name);
     }
 
     /**
@@ -85,6 +92,8 @@ final class DataCommands {
             Path file = Path.of(command.matchedPositionalValue(0, ""));
             if (name.equals(BACKUP)) {
                 System.out.println("wrote " + files.backUp(data, file) + " to " + file);
+            } else if (name.equals(VERIFY)) {
+                System.out.println(file + " is a complete backup of " + BackupVerifier.verify(file));
             } else {
                 System.out.println("restored " + files.restore(file, data) + " in " + data);
             }

@@ -14,7 +14,6 @@ final class Help {
 
     static final String COMMANDS = """
         Usage: roster COMMAND [OPTIONS]                       Help for a command: roster help COMMAND
-
         Service discovery
           service list|get|set|delete     list services; show one; set its traffic rules; delete it
           search WORD                     find by name, address, application or metadata; --problems
@@ -32,6 +31,7 @@ final class Help {
         Administration
           status, members, clients        server status; cluster members; connected clients
           namespace list|create|delete,  user list|set|delete,  token list|create|delete
+          download-backup, verify-backup  take a backup over the network; check one without restoring
           login, logout, call             save the server and login; forget them; call the API
           migrate check|start|status|clients|back|finish     migrate from Nacos or another Roster
         On this machine

@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
+import io.roster.server.outcome.Problem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** An ordered log of commands on disk. Thread: any. */
 public interface CommandLog extends AutoCloseable {
@@ -34,6 +36,19 @@ public interface CommandLog extends AutoCloseable {
 
     /** The state of the log; its problem is empty. */
     DurableLogView view();
+
+    /** What fails in the background. */
+    default Stream<Problem> problems() {
+        return Stream.empty();
+    }
+
+    /**
+     * Waits until this server has applied every command that any server has acknowledged before this call. A log
+     * without other servers always has.
+     *
+     * @throws IOException if that is not confirmed within a few seconds
+     */
+    default void awaitCurrent() throws IOException {}
 
     /** Whether the log can still be written. If not, it must be closed and opened again. */
     boolean isUsable();

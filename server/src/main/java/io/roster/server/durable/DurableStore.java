@@ -20,6 +20,7 @@ import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.Problem;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccountCommand;
 import io.roster.server.security.AccountStore;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -259,6 +261,22 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
             return view.with(NO_COPY, 0);
         }
         return view.with(view.problem().isEmpty() ? waiting.problem() : view.problem(), waiting.failed());
+    }
+
+    /** What fails in the background. */
+    public Stream<Problem> problems() {
+        return commands.problems();
+    }
+
+    /**
+     * Takes a backup with every write that was acknowledged before. It may wait some seconds for other members.
+     *
+     * @param allowsStale whether to take it even if this member may lack such writes
+     * @throws RegistryException UNAVAILABLE if it may lack some; FAILED_PRECONDITION if there is no durable data
+     */
+    public LiveBackup backUp(boolean allowsStale) {
+        checkPresent();
+        return applier.backUp(isShared, allowsStale);
     }
 
     ChangeJournal journal() {

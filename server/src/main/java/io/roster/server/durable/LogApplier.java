@@ -52,6 +52,11 @@ final class LogApplier implements CommandLog.Applier {
     /** Used by the thread that opens the log. */
     private volatile long nextRemovalNs = System.nanoTime();
 
+    /** Whether the state comes from a log. Before, it is empty. */
+    private volatile boolean isLoaded;
+
+    private final AtomicInteger openBackups = new AtomicInteger();
+
     LogApplier(
             Supplier<DurableState> newState,
             RegistryUpdater registry,
@@ -108,6 +113,7 @@ final class LogApplier implements CommandLog.Applier {
         DurableState before = state;
         // In this order: a snapshot may be saved at any time.
         state = next;
+        isLoaded = true;
         restored = null;
         listeners.showDifference(before, next);
         registry.showDifference(before.services(), next.services());
@@ -182,6 +188,31 @@ final class LogApplier implements CommandLog.Applier {
         };
     }
 
+    /** See {@link DurableStore#backUp}. */
+    LiveBackup backUp(boolean isShared, boolean allowsStale) {
+        if (!isLoaded) {
+            // An empty backup could replace a good one.
+            throw RegistryException.precondition("this server has no durable data (expected: something to back up)");
+        }
+        boolean isStale = false;
+        try {
+            if (isShared) {
+                commands.awaitCurrent();
+            }
+        } catch (IOException unconfirmed) {
+            if (!allowsStale) {
+                throw RegistryException.unavailable("this member may lack acknowledged writes: "
+                        + unconfirmed.getMessage() + ". Ask another member, or accept that with --allow-stale");
+            }
+            isStale = true;
+        }
+        synchronized (this) {
+            LiveBackup backup = new LiveBackup(state, isStale, openBackups::decrementAndGet);
+            openBackups.incrementAndGet();
+            return backup;
+        }
+    }
+
     /**
      * Runs on the thread that opens the log: no other state is being restored meanwhile. A snapshot that is being written may
      * need contents that no configuration has any more.
@@ -194,7 +225,9 @@ final class LogApplier implements CommandLog.Applier {
         Set<String> files = state.configs().contents().oldFiles();
         if (!files.isEmpty()) {
             synchronized (this) {
-                state.configs().removeUnusedContents(files);
+                if (openBackups.get() == 0) {
+                    state.configs().removeUnusedContents(files);
+                }
             }
         }
     }

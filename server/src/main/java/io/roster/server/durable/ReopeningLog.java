@@ -3,18 +3,21 @@
 package io.roster.server.durable;
 
 import io.roster.server.loop.Threads;
+import io.roster.server.outcome.Problem;
 import io.roster.server.storage.NewerVersionException;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Opens the log when it is first needed, and again after it has failed. Commands that come meanwhile are written when it is open,
- * in their order. Thread: any; only {@link #awaitOpen} and {@link #close} block.
+ * in their order. Thread: any; only {@link #awaitOpen}, {@link #awaitCurrent} and {@link #close} block.
  */
 final class ReopeningLog implements AutoCloseable {
 
@@ -33,6 +36,9 @@ final class ReopeningLog implements AutoCloseable {
 
     /** Why the log could not be opened the last time; empty if it could. Written by the thread that opens it. */
     private volatile String problem = "";
+
+    /** What is wrong until the log is open again. Written by the thread that opens it. */
+    private volatile List<Problem> whileClosed = List.of();
 
     /** Opens the log and restores what it contains. Runs on a thread of its own. */
     @FunctionalInterface
@@ -79,14 +85,19 @@ final class ReopeningLog implements AutoCloseable {
     private CommandLog openAfter(@Nullable CompletableFuture<CommandLog> earlier) {
         try {
             if (earlier != null && !earlier.isCompletedExceptionally()) {
+                whileClosed = earlier.join().problems().toList();
                 earlier.join().close();
             }
             CommandLog next = opener.open();
             problem = "";
+            whileClosed = List.of();
             return next;
         } catch (IOException unusable) {
             // Without the other servers there may be no log yet, and nobody may need one.
             problem = unusable instanceof CommandLog.UnreachableException ? "" : String.valueOf(unusable.getMessage());
+            if (!problem.isEmpty()) {
+                whileClosed = Problem.Kind.LOG_NOT_APPLIED.because(problem).toList();
+            }
             throw new CompletionException(unusable);
         }
     }
@@ -119,10 +130,29 @@ final class ReopeningLog implements AutoCloseable {
 
     /** The state of the log. */
     DurableLogView view() {
+        CommandLog log = lastOpened();
+        return log == null ? DurableLogView.CLOSED.with(problem, 0) : log.view();
+    }
+
+    /** See {@link CommandLog#problems}. */
+    Stream<Problem> problems() {
+        CommandLog log = lastOpened();
+        return log == null ? whileClosed.stream() : log.problems();
+    }
+
+    /** See {@link CommandLog#awaitCurrent}. */
+    void awaitCurrent() throws IOException {
+        CommandLog log = lastOpened();
+        if (log == null) {
+            throw new IOException("its Raft log is not open");
+        }
+        log.awaitCurrent();
+    }
+
+    /** Null while the log is being opened, and if that has failed. */
+    private @Nullable CommandLog lastOpened() {
         CompletableFuture<CommandLog> log = present();
-        return log == null || !log.isDone() || log.isCompletedExceptionally()
-                ? DurableLogView.CLOSED.with(problem, 0)
-                : log.join().view();
+        return log == null || !log.isDone() || log.isCompletedExceptionally() ? null : log.join();
     }
 
     /** Writes a command after all earlier ones; see {@link CommandLog#append}. */

@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,7 +51,7 @@ public final class Fanout implements SnapshotListener {
     private final LostSubscribers lost;
     private final Deliveries deliveries;
 
-    /** Other threads only call {@link #isConfirmed}. */
+    /** Other threads only call {@link #isConfirmed} and {@link #unavailableServices}. */
     private final Map<ServiceName, ServiceFeed> feeds = new ConcurrentHashMap<>();
 
     private final ConcurrentMap<ServiceName, ServiceSnapshot> arrived = new ConcurrentHashMap<>();
@@ -157,6 +158,13 @@ public final class Fanout implements SnapshotListener {
     boolean isConfirmed(ServiceName service) {
         ServiceFeed feed = feeds.get(service);
         return feed != null && feed.isConfirmed() && !muted;
+    }
+
+    /** See {@link Fanouts#unavailableServices}. Any thread. */
+    Stream<ServiceName> unavailableServices() {
+        return feeds.values().stream()
+                .filter(feed -> feed.isUnavailable(registry.snapshot(feed.service())))
+                .map(ServiceFeed::service);
     }
 
     Registry registry() {

@@ -70,6 +70,18 @@ public final class Fanouts {
                         .of(services, services.stream().flatMap(each -> fanout.subscriptions(each).stream()))));
     }
 
+    /**
+     * The services with a subscriber whose list has no healthy instance that takes calls, sorted. It looks at every
+     * subscribed service, so an event loop must not call it.
+     */
+    public List<ServiceName> unavailableServices() {
+        return all.stream()
+                .flatMap(Fanout::unavailableServices)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
     /** Callers may have other zones now. */
     public void updateZones() {
         all.forEach(Fanout::updateZones);

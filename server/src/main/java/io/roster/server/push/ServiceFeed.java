@@ -4,15 +4,16 @@ package io.roster.server.push;
 
 import io.roster.server.client.Client;
 import io.roster.server.client.PrincipalUsage;
+import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Text;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** One service on one push loop: its newest list and the subscriptions to it. Confined to the push loop. */
@@ -34,8 +35,8 @@ final class ServiceFeed {
     /** The number of subscriptions whose clients confirm lists. Any thread may read it. */
     private volatile int confirming;
 
-    /** The partial views; null until there is one. */
-    private @Nullable Map<View, ViewUse> partialViews;
+    /** The partial views; null until there is one. Any thread may read the keys. */
+    private volatile @Nullable Map<View, ViewUse> partialViews;
 
     /** Who is charged for the service, because it did not exist when it was subscribed to; null if it did. */
     private @Nullable PrincipalUsage payer;
@@ -97,6 +98,17 @@ final class ServiceFeed {
     /** Whether a subscriber confirms lists. Any thread. */
     boolean isConfirmed() {
         return confirming > 0;
+    }
+
+    /** Whether a list leaves a subscriber no instance to call. Any thread. */
+    boolean isUnavailable(ServiceSnapshot list) {
+        Map<View, ViewUse> views = partialViews;
+        return isUnavailable(list, View.ALL)
+                || (views != null && views.keySet().stream().anyMatch(view -> isUnavailable(list, view)));
+    }
+
+    private static boolean isUnavailable(ServiceSnapshot list, View view) {
+        return list.select(view).instances().stream().noneMatch(Instance::takesCalls);
     }
 
     List<SubscriptionState> subscriptions() {
@@ -166,7 +178,7 @@ final class ServiceFeed {
         if (view.isAll()) {
             return;
         }
-        Map<View, ViewUse> views = partialViews == null ? new HashMap<>() : partialViews;
+        Map<View, ViewUse> views = partialViews == null ? new ConcurrentHashMap<>() : partialViews;
         partialViews = views;
         ViewUse use = views.computeIfAbsent(
                 view, unused -> new ViewUse(owner(subscription.outbox().client())));

@@ -290,6 +290,11 @@ public final class SnapshotStore implements AutoCloseable {
         saveIfChanged();
     }
 
+    /** Why the state cannot be saved, or empty. Any thread. */
+    public String problem() {
+        return failures.problem();
+    }
+
     /** Saves the state soon if it has changed. Returns at once. */
     public void save() {
         thread.execute(this::saveIfChanged);

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.snapshot;
 
+import io.roster.server.files.PrivateFiles;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -20,7 +22,7 @@ final class WriteFailureLog {
 
     private final Path file;
     private final LongSupplier nowMs;
-    private boolean isFailing;
+    private volatile String problem = "";
     private long firstMs;
     private long loggedMs;
 
@@ -33,10 +35,17 @@ final class WriteFailureLog {
         this.nowMs = nowMs;
     }
 
+    /** The last failure; empty after a success. Any thread. */
+    String problem() {
+        return problem;
+    }
+
     void failed(Throwable failure) {
+        boolean isFirst = problem.isEmpty();
+        problem = file + " cannot be written: "
+                + (failure instanceof IOException disk ? PrivateFiles.problem(disk) : failure.toString());
         long now = nowMs.getAsLong();
-        if (!isFailing) {
-            isFailing = true;
+        if (isFirst) {
             firstMs = now;
             loggedMs = now;
             log.warn("cannot write the state to {}; trying again", file, failure);
@@ -47,8 +56,8 @@ final class WriteFailureLog {
     }
 
     void succeeded() {
-        if (isFailing) {
-            isFailing = false;
+        if (!problem.isEmpty()) {
+            problem = "";
             log.info("the state is written to {} again, after {} min", file, minutes(nowMs.getAsLong()));
         }
     }

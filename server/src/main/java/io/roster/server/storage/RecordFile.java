@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.storage;
 
+import com.google.common.io.CountingOutputStream;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
@@ -9,6 +10,7 @@ import io.roster.proto.storage.v1.Record;
 import io.roster.server.files.PrivateFiles;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -75,27 +77,52 @@ public class RecordFile {
         Set<StandardOpenOption> create = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         try (FileChannel channel = FileChannel.open(next, create, PrivateFiles.attributes())) {
             channel.position(HEADER);
-            CRC32C crc = new CRC32C();
-            OutputStream body =
-                    new BufferedOutputStream(new CheckedOutputStream(Channels.newOutputStream(channel), crc), BUFFER);
-            long forced = HEADER;
-            int version = VersionTable.KNOWN.of(Record.getDefaultInstance());
-            while (records.hasNext()) {
-                Record next = records.next();
-                version = Math.max(version, VersionTable.KNOWN.of(next));
-                next.writeDelimitedTo(body);
-                if (channel.position() - forced > FORCED_BYTES) {
-                    channel.force(false);
-                    forced = channel.position();
-                }
-            }
-            body.flush();
-            ByteBuffer header = header(version, channel.position() - HEADER, crc);
+            ByteBuffer header = ByteBuffer.wrap(writeBody(records, forcedInSteps(channel)));
             while (header.hasRemaining()) {
                 channel.write(header, header.position());
             }
             channel.force(true);
         }
+    }
+
+    private static OutputStream forcedInSteps(FileChannel channel) {
+        return new FilterOutputStream(Channels.newOutputStream(channel)) {
+            private long unforced;
+
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                out.write(bytes, offset, length);
+                unforced += length;
+                if (unforced > FORCED_BYTES) {
+                    channel.force(false);
+                    unforced = 0;
+                }
+            }
+        };
+    }
+
+    /**
+     * Writes what follows the header of a file to a stream.
+     *
+     * @return the header that belongs before it
+     */
+    public static byte[] writeBody(Iterator<Record> records, OutputStream target) throws IOException {
+        CRC32C crc = new CRC32C();
+        CountingOutputStream counted = new CountingOutputStream(new CheckedOutputStream(target, crc));
+        OutputStream body = new BufferedOutputStream(counted, BUFFER);
+        int version = VersionTable.KNOWN.of(Record.getDefaultInstance());
+        while (records.hasNext()) {
+            Record next = records.next();
+            version = Math.max(version, VersionTable.KNOWN.of(next));
+            next.writeDelimitedTo(body);
+        }
+        body.flush();
+        return header(version, counted.getCount(), crc).array();
+    }
+
+    /** The size of the file that begins with a header. */
+    public static long sizeOf(byte[] header) {
+        return HEADER + ByteBuffer.wrap(header).getLong(CRC_AT - Long.BYTES);
     }
 
     private static ByteBuffer header(int version, long length, CRC32C crcOfBody) {

@@ -6,11 +6,15 @@ import static io.roster.server.cli.Reference.row;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.RosterServer;
+import io.roster.server.fixture.Eventually;
 import io.roster.server.fixture.Ports;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,25 +34,33 @@ final class MetricsPage {
     private static final Path SOURCE = Path.of("src/main/java/io/roster/server/admin/metrics/Metrics.java");
 
     /** The values of these labels depend on the deployment and its traffic. */
-    private static final Set<String> OPEN_LABELS = Set.of("member", "version", "command");
+    private static final Set<String> OPEN_LABELS =
+            Set.of("member", "version", "command", "service_namespace", "service_group", "service_name");
 
     private MetricsPage() {}
 
     static String text() throws IOException {
         int port = Ports.free();
-        // Some metrics have no series before there is a second member and a change.
+        // Some metrics have no series before there is a second member, a change and a subscriber.
         try (RosterServer server = RosterServer.builder()
-                .port(0)
-                .set(Setting.SHUTDOWN_GRACE, 0)
-                .set(Setting.LEAVE_GRACE, 0)
-                .set(Setting.STARTUP_GRACE, 0)
-                .set(Setting.CHECK_LOST_CLIENTS, false)
-                .set(Setting.CLUSTER_PORT, port)
-                .set(Setting.CLUSTER_MEMBERS, "127.0.0.1:" + port + ",127.0.0.1:" + Ports.free())
-                .start()) {
+                        .port(0)
+                        .set(Setting.SHUTDOWN_GRACE, 0)
+                        .set(Setting.LEAVE_GRACE, 0)
+                        .set(Setting.STARTUP_GRACE, 0)
+                        .set(Setting.CHECK_LOST_CLIENTS, false)
+                        .set(Setting.CLUSTER_PORT, port)
+                        .set(Setting.CLUSTER_MEMBERS, "127.0.0.1:" + port + ",127.0.0.1:" + Ports.free())
+                        .start();
+                DatagramSocket subscriber = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             assertThat(call(server, "POST", "/nacos/v1/ns/instance?serviceName=orders&ip=127.0.0.1&port=" + port))
                     .isEqualTo("ok");
-            String own = table(call(server, "GET", "/metrics"));
+            call(
+                    server,
+                    "GET",
+                    "/nacos/v1/ns/instance/list?serviceName=missing&clientIP=127.0.0.1&udpPort="
+                            + subscriber.getLocalPort());
+            Eventually.eventually(() -> scrape(server).contains("roster_service_unavailable{"));
+            String own = table(scrape(server));
             String nacos = table(call(server, "GET", "/nacos/actuator/prometheus"));
             assertThat(find("\"((roster|nacos)_\\w+)\"", Files.readString(SOURCE))
                             .map(found -> found.group(1)))
@@ -72,6 +84,7 @@ final class MetricsPage {
 
         | question | metric |
         |---|---|
+        | Is there a [problem](monitoring.md#problems)? | `roster_problem`, `roster_service_unavailable` |
         | How fast do changes reach subscribers? | `roster_push_delay_seconds` |
         | Why were instances removed? | `roster_removed_registrations_total` |
         | Do subscribers confirm deregistrations in time? | `roster_deregistrations_total` |
@@ -117,6 +130,14 @@ final class MetricsPage {
 
     private static Stream<MatchResult> find(String pattern, String text) {
         return Pattern.compile(pattern).matcher(text).results();
+    }
+
+    private static String scrape(RosterServer server) {
+        try {
+            return call(server, "GET", "/metrics");
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
     }
 
     private static String call(RosterServer server, String method, String path) throws IOException {

@@ -6,6 +6,7 @@ import io.roster.server.cluster.member.Members;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.durable.DurableLogView;
+import io.roster.server.outcome.Problem;
 import io.roster.server.transport.PortLimits;
 import io.roster.server.transport.UnreadResponses;
 import io.roster.server.transport.grpc.StreamLimits;
@@ -24,6 +25,7 @@ import java.util.function.Supplier;
  * @param streams the limits of all gRPC streams
  * @param state whether the server accepts requests now
  * @param durableLog the log of the durable data
+ * @param problems what fails in the background
  * @param members the servers of the cluster
  * @param dns says by which DNS name a service is found; empty if DNS is off
  * @param plainTextClients the hosts that use plain text although the server has a certificate
@@ -37,6 +39,7 @@ public record ServerInfo(
         StreamLimits streams,
         Supplier<ServerState> state,
         Supplier<DurableLogView> durableLog,
+        Supplier<List<Problem>> problems,
         Members members,
         Function<ServiceName, String> dns,
         Supplier<List<String>> plainTextClients) {}

@@ -12,12 +12,15 @@ import io.roster.server.admin.Admin;
 import io.roster.server.admin.configs.ConfigStats;
 import io.roster.server.admin.rollout.RolloutStatus;
 import io.roster.server.admin.server.Counters;
+import io.roster.server.admin.server.ProblemReports;
 import io.roster.server.client.PauseDetector;
 import io.roster.server.cluster.member.MemberView;
+import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.RegistryStats;
 import io.roster.server.durable.DurableLogView;
 import io.roster.server.health.probe.AddressProblem;
 import io.roster.server.loop.DelayHistogram;
+import io.roster.server.outcome.Problem;
 import io.roster.server.push.Fanouts;
 import io.roster.server.push.PushProtocol;
 import io.roster.server.security.AccessControl;
@@ -33,8 +36,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metrics of the server for Prometheus. The server counts anyway; this class reads its counters when it is asked. No label
- * contains text from clients, so the number of series is bounded. Thread: any.
+ * The metrics of the server for Prometheus. The server counts anyway; this class reads its counters when it is
+ * asked. Only unavailable services have labels with text from clients, and their number is bounded. Thread: any.
  */
 public final class Metrics {
 
@@ -76,6 +79,7 @@ public final class Metrics {
         configs(all);
         rollouts(all);
         traffic(all);
+        problems(all);
         return page(accept, all.and(jvm.scrape()));
     }
 
@@ -225,6 +229,31 @@ public final class Metrics {
                 .add(running.size() - paused - waiting, "state", "running")
                 .add(waiting, "state", "waiting")
                 .add(paused, "state", "paused");
+    }
+
+    private void problems(Series all) {
+        List<Problem> problems = operator.server().problems().get();
+        var failing = all.gauge("roster_problem", "Whether this server has the problem; roster status has the reason");
+        for (Problem.Kind kind : Problem.Kind.values()) {
+            failing.add(problems.stream().anyMatch(each -> each.kind() == kind) ? 1 : 0, "kind", label(kind));
+        }
+        List<ServiceName> services = fanouts.unavailableServices();
+        all.gauge("roster_unavailable_services", "Services without a healthy instance for a subscriber of this server")
+                .add(services.size());
+        var named = all.gauge(
+                "roster_service_unavailable",
+                "1 for each of the first " + ProblemReports.MAX_NAMED_SERVICES + " unavailable services");
+        // In Kubernetes, Prometheus adds its own labels "namespace" and "service".
+        services.stream()
+                .limit(ProblemReports.MAX_NAMED_SERVICES)
+                .forEach(each -> named.add(
+                        1,
+                        "service_namespace",
+                        each.namespace(),
+                        "service_group",
+                        each.group(),
+                        "service_name",
+                        each.name()));
     }
 
     private void traffic(Series all) {

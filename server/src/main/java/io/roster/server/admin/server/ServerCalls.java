@@ -5,6 +5,7 @@ package io.roster.server.admin.server;
 import com.google.common.collect.Lists;
 import io.roster.proto.v1.AddMemberResponse;
 import io.roster.proto.v1.EndStartupGraceResponse;
+import io.roster.proto.v1.GetServerRequest;
 import io.roster.proto.v1.ListMembersResponse;
 import io.roster.proto.v1.OperatorGrpc;
 import io.roster.proto.v1.RemoveMemberResponse;
@@ -32,13 +33,18 @@ public final class ServerCalls {
 
     private static void addServer(UnaryMethods methods, AdminContext context, ServerOperations control) {
         var summaries = new Question<>(
-                context, OperatorGrpc.getGetServerMethod(), request -> total(context, control, Answers.none()));
+                context,
+                OperatorGrpc.getGetServerMethod(),
+                request -> total(context, control, Answers.none())
+                        .thenCompose(own -> withProblems(context, request, own, Answers.none())));
         methods.later(OperatorGrpc.getGetServerMethod(), (request, caller) -> {
             context.authorize(caller, "GetServer");
             return request.getAllServers()
-                    ? summaries.askOthers(request).thenCompose(others -> total(context, control, others))
-                    : CompletableFuture.completedFuture(
-                            control.summary(List.of()).build());
+                    ? summaries
+                            .askOthers(request)
+                            .thenCompose(others -> total(context, control, others)
+                                    .thenCompose(total -> withProblems(context, request, total, others)))
+                    : withProblems(context, request, control.summary(List.of()).build(), Answers.none());
         });
         methods.now(OperatorGrpc.getEndStartupGraceMethod(), (request, caller) -> {
             context.authorize(caller, "EndStartupGrace");
@@ -52,6 +58,17 @@ public final class ServerCalls {
                 (request, caller) -> SetLogLevelResponse.newBuilder()
                         .setPrevious(control.setLogLevel(caller, request.getLogger(), request.getLevel()))
                         .build());
+    }
+
+    private static CompletableFuture<ServerSummary> withProblems(
+            AdminContext context, GetServerRequest request, ServerSummary summary, Answers<ServerSummary> others) {
+        return request.getProblemReport()
+                ? CompletableFuture.supplyAsync(
+                        () -> summary.toBuilder()
+                                .setProblemReport(ProblemReports.of(context, others))
+                                .build(),
+                        context.waiting())
+                : CompletableFuture.completedFuture(summary);
     }
 
     /** The sum over this server and others. What all of them hold back of a lost member counts once. */

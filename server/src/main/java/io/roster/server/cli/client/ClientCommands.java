@@ -83,6 +83,7 @@ public final class ClientCommands {
         ALL.put("rollout abort", RolloutCommands.Abort.class);
         ALL.put("rollout stop", RolloutCommands.Abort.class);
         ALL.put("status", StatusCommand.class);
+        ALL.put("download-backup", DownloadBackupCommand.class);
         ALL.put("members", MembersCommand.class);
         ALL.put("clients", ClientsCommand.class);
         ALL.put("namespace list", NamespaceCommands.ListAll.class);

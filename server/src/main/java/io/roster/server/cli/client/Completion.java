@@ -48,7 +48,8 @@ public final class Completion {
           $words[1] __complete $words[2..-1] "$current" 2>/dev/null
         end
         complete -c roster -f -a '(__roster_complete)'
-        complete -c roster -F -n '__fish_seen_subcommand_from put import export backup restore'""");
+        complete -c roster -F -n '__fish_seen_subcommand_from put import export backup restore'
+        complete -c roster -F -n '__fish_seen_subcommand_from download-backup verify-backup'""");
 
     private Completion() {}
 

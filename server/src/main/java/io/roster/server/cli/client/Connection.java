@@ -18,6 +18,7 @@ import io.roster.proto.v1.MoveGrpc;
 import io.roster.proto.v1.OperatorGrpc;
 import io.roster.proto.v1.RegistryGrpc;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -115,6 +116,12 @@ final class Connection implements AutoCloseable {
     /** The registry without a time limit, for streams. */
     RegistryGrpc.RegistryBlockingStub streams() {
         return RegistryGrpc.newBlockingStub(authenticated(grpc()));
+    }
+
+    /** See {@link HttpChannel#get}; null if the address is a gRPC port. */
+    @Nullable
+    HttpURLConnection get(String path) throws IOException {
+        return http == null ? null : http.get(path, token);
     }
 
     /** The channel for unary calls, with the credentials of the caller. */

@@ -31,6 +31,9 @@ final class HttpChannel extends Channel {
 
     private static final int CONNECT_TIMEOUT_MS = 3_000;
 
+    /** The server reads all data of a backup before it sends the first byte. */
+    private static final int DOWNLOAD_TIMEOUT_MS = 300_000;
+
     private final String address;
     private final @Nullable SSLSocketFactory tls;
 
@@ -61,6 +64,33 @@ final class HttpChannel extends Channel {
         } catch (IOException other) {
             return false;
         }
+    }
+
+    /**
+     * Requests a file. The caller reads the body.
+     *
+     * @param token empty for none
+     * @throws io.grpc.StatusRuntimeException if the server rejects the request
+     */
+    HttpURLConnection get(String path, String token) throws IOException {
+        HttpURLConnection http = open(path);
+        http.setReadTimeout(DOWNLOAD_TIMEOUT_MS);
+        if (!token.isEmpty()) {
+            http.setRequestProperty("Authorization", "Bearer " + token);
+        }
+        // These routes have no gRPC code in their errors.
+        Status status = switch (http.getResponseCode()) {
+            case 200 -> Status.OK;
+            case 400 -> Status.FAILED_PRECONDITION;
+            case 403 -> token.isEmpty() ? Status.UNAUTHENTICATED : Status.PERMISSION_DENIED;
+            case 404 -> Status.UNIMPLEMENTED;
+            case 502, 503, 504 -> Status.UNAVAILABLE;
+            default -> Status.UNKNOWN;
+        };
+        if (!status.isOk()) {
+            throw status.withDescription(refusal(http).getDescription()).asRuntimeException();
+        }
+        return http;
     }
 
     private HttpURLConnection open(String path) throws IOException {

@@ -5,18 +5,25 @@ package io.roster.server.cli.client;
 import io.roster.proto.v1.GetServerRequest;
 import io.roster.proto.v1.ListMembersRequest;
 import io.roster.proto.v1.ListMembersResponse;
+import io.roster.proto.v1.MemberProblem;
+import io.roster.proto.v1.ProblemReport;
 import io.roster.proto.v1.ServerSummary;
+import io.roster.proto.v1.ServiceRef;
 import java.io.PrintWriter;
+import java.util.List;
 import picocli.CommandLine.Command;
 
 /** The command {@code status}. */
-@Command(description = "Shows the server status, with totals for the whole cluster.")
+@Command(description = "Shows the server status, with totals and problems of the whole cluster.")
 final class StatusCommand extends ServerCommand {
 
     @Override
     void run(Connection server, PrintWriter out) {
         ServerSummary all = server.operator()
-                .getServer(GetServerRequest.newBuilder().setAllServers(true).build());
+                .getServer(GetServerRequest.newBuilder()
+                        .setAllServers(true)
+                        .setProblemReport(true)
+                        .build());
         ListMembersResponse members = server.operator().listMembers(ListMembersRequest.getDefaultInstance());
         long unhealthy = all.getListedInstances() - all.getHealthyInstances();
         Table table = new Table(
@@ -47,7 +54,35 @@ final class StatusCommand extends ServerCommand {
         if (all.getPlainTextClientsCount() > 0) {
             table.row("Plain text", String.join(", ", all.getPlainTextClientsList()));
         }
+        addProblems(all.getProblemReport(), table);
         print(all, table, out);
         invocation.warnIfIncomplete(all.getProblem());
+        List<String> older = all.hasProblemReport()
+                ? all.getProblemReport().getOlderMembersList()
+                : List.of(server.address().hostPort());
+        if (!older.isEmpty()) {
+            invocation.warn("older releases report no problems: " + String.join(", ", older));
+        }
+    }
+
+    private static void addProblems(ProblemReport report, Table table) {
+        for (MemberProblem problem : report.getProblemsList()) {
+            String what = switch (problem.getKind()) {
+                case KIND_RAFT_SNAPSHOT -> "cannot write Raft snapshots";
+                case KIND_REGISTRY_SNAPSHOT -> "cannot write registry snapshots";
+                case KIND_LOG_NOT_APPLIED -> "has stopped applying the Raft log";
+                case KIND_UNSPECIFIED, UNRECOGNIZED -> "reports";
+            };
+            table.row(
+                    "Problem",
+                    (problem.getMember().isEmpty() ? "the server" : problem.getMember()) + ' ' + what + ": "
+                            + problem.getReason());
+        }
+        for (ServiceRef service : report.getUnavailableServicesList()) {
+            table.row("Problem", "no healthy instance for subscribers of " + ServiceArgument.text(service));
+        }
+        if (report.getMoreServices()) {
+            table.row("Problem", "more services have no healthy instance for their subscribers");
+        }
     }
 }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -208,6 +209,7 @@ final class LogGroup {
                 .setHasLog(hasLog())
                 .setVersion(VersionTable.KNOWN.newest())
                 .setCommitted(info().isLeaderReady() ? division.getRaftLog().getLastCommittedIndex() : -1)
+                .setTerm(info().getCurrentTerm())
                 .build();
     }
 
@@ -237,6 +239,38 @@ final class LogGroup {
                 info().getCurrentTerm(),
                 bytes,
                 0);
+    }
+
+    /**
+     * An index that includes every entry that was committed before this call; -1 if none is known now. It is the
+     * leader's commit index, once a quorum has confirmed that there is no later term (Raft's read index).
+     */
+    long readIndex(AppliedDigests digests) throws IOException {
+        Map<String, LogStatus> statuses = statuses(peers, false);
+        statuses.put(peers.self(), status(digests));
+        String name = leader();
+        LogStatus leader = name == null ? null : statuses.get(name);
+        if (leader == null || leader.getCommitted() <= 0 || !isShared()) {
+            return -1;
+        }
+        Collection<RaftPeer> voters = present().voters();
+        List<LogStatus> answers = voters.stream()
+                .map(voter -> statuses.get(voter.getId().equals(self) ? peers.self() : voter.getAddress()))
+                .filter(Objects::nonNull)
+                .toList();
+        long confirming = answers.stream()
+                .filter(each -> each.getTerm() > 0 && each.getTerm() == leader.getTerm())
+                .count();
+        // Older releases name no term. Then all voters must answer, and no other one may claim to lead.
+        boolean isOnlyLeader = answers.size() == voters.size()
+                && answers.stream().anyMatch(each -> each.getTerm() == 0)
+                && answers.stream().filter(each -> each.getCommitted() > 0).count() == 1;
+        return confirming > voters.size() / 2 || isOnlyLeader ? leader.getCommitted() : -1;
+    }
+
+    /** The last entry that this server knows to be committed. */
+    long committed() {
+        return division.getRaftLog().getLastCommittedIndex();
     }
 
     /** Whether everything has been applied that was committed when the leader was first asked. */

@@ -19,6 +19,11 @@ final class LogHealth {
     private final LongSupplier nowNs;
     private volatile long heardNs;
 
+    /** The first committed entry that was not applied at the last look, or -1. Guarded by this, like the next field. */
+    private long awaited = -1;
+
+    private long awaitedSinceNs;
+
     /**
      * @param nowNs a monotonic clock
      */
@@ -40,6 +45,25 @@ final class LogHealth {
                 ? ""
                 : "no leader of the durable log has reached this server for "
                         + TimeUnit.MILLISECONDS.toSeconds(silentMs) + " s";
+    }
+
+    /** Notes how far the log is applied. Called regularly. */
+    synchronized void onCommitted(long committed) {
+        long applied = info.getLastAppliedIndex();
+        long next = applied < committed ? applied + 1 : -1;
+        if (next != awaited) {
+            awaited = next;
+            awaitedSinceNs = nowNs.getAsLong();
+        }
+    }
+
+    /** Names the committed entry that has waited for too long, as on a disk that hangs; empty if there is none. */
+    synchronized String stall() {
+        long waitedMs = TimeUnit.NANOSECONDS.toMillis(nowNs.getAsLong() - awaitedSinceNs);
+        return awaited <= info.getLastAppliedIndex() || waitedMs < SILENCE_MS
+                ? ""
+                : "the committed entry " + awaited + " has waited for " + TimeUnit.MILLISECONDS.toSeconds(waitedMs)
+                        + " s";
     }
 
     /** The addresses of servers that do not answer this one. Only the leader knows them. */

@@ -3,11 +3,14 @@
 package io.roster.server.durable.ratis;
 
 import io.roster.server.durable.CommandLog;
+import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.Threads;
 import java.io.File;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -39,7 +42,13 @@ final class LogMachine extends BaseStateMachine {
     /** What a command counts besides its length: a start must also apply many short commands quickly. */
     private static final long BYTES_PER_COMMAND = 1_600;
 
+    /** The pause after a failed snapshot doubles, because each attempt may fill the disk for a moment. */
+    private static final long FIRST_RETRY_MS = 2_000;
+
+    private static final long MAX_RETRY_MS = 300_000;
+
     private final CommandLog.Applier applier;
+    private final AtomicBoolean isRetryPlanned = new AtomicBoolean();
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
     private final AtomicLong bytesSinceSnapshot = new AtomicLong();
     private volatile long snapshotBytes;
@@ -48,7 +57,12 @@ final class LogMachine extends BaseStateMachine {
     /** The snapshot that is being written, if there is one. */
     private volatile CompletableFuture<?> writing = CompletableFuture.completedFuture(null);
 
-    private volatile Runnable written = () -> {};
+    private volatile Runnable request = () -> {};
+
+    /** Why the last snapshot has failed, or empty. One that the leader sends also ends the problem. */
+    private volatile String snapshotProblem = "";
+
+    private volatile long retryMs = FIRST_RETRY_MS;
     private final AppliedDigests digests = new AppliedDigests();
     private volatile boolean isClosing;
     private final CompletableFuture<IOException> failed = new CompletableFuture<>();
@@ -90,14 +104,19 @@ final class LogMachine extends BaseStateMachine {
         return isNeeded;
     }
 
+    /** Why the last snapshot has failed; empty if it has not. */
+    String snapshotProblem() {
+        return snapshotProblem;
+    }
+
     /** The size of the last snapshot and of the commands since then. */
     long bytes() {
         return snapshotBytes + bytesSinceSnapshot.get();
     }
 
-    /** Sets what runs after a snapshot was written. Ratis must then call {@link #takeSnapshot}, which returns its index. */
-    void whenWritten(Runnable task) {
-        written = task;
+    /** Sets how to let Ratis call {@link #takeSnapshot}: to learn the index of a written snapshot, or for a retry. */
+    void requestSnapshotsWith(Runnable task) {
+        request = task;
     }
 
     /** The next snapshot is the last one: {@link #takeSnapshot} waits until it is written. */
@@ -126,6 +145,7 @@ final class LogMachine extends BaseStateMachine {
         SingleFileSnapshotInfo latest = storage.loadLatestSnapshot();
         if (latest != null) {
             applier.load(latest.getFile().getPath(), latest.getIndex());
+            snapshotProblem = "";
             snapshotBytes = latest.getFile().getFileSize();
             digests.restart(latest.getIndex(), applier.digest());
             setLastAppliedTermIndex(latest.getTermIndex());
@@ -228,9 +248,32 @@ final class LogMachine extends BaseStateMachine {
     private void writeLater(CommandLog.Snapshot snapshot, TermIndex last) {
         try {
             write(snapshot, last);
-            written.run();
+            snapshotProblem = "";
+            retryMs = FIRST_RETRY_MS;
+            request.run();
         } catch (IOException | RuntimeException failure) {
             log.error("a snapshot of the durable data cannot be written; the log grows until the next one", failure);
+            snapshotProblem = failure instanceof IOException file ? PrivateFiles.problem(file) : failure.toString();
+            planRetry();
+        }
+    }
+
+    /** Without further commands, no snapshot would become due again. */
+    private void planRetry() {
+        if (isRetryPlanned.compareAndSet(false, true)) {
+            long pauseMs = retryMs;
+            retryMs = Math.min(2 * pauseMs, MAX_RETRY_MS);
+            CompletableFuture.delayedExecutor(
+                            pauseMs, TimeUnit.MILLISECONDS, Threads.oneEach("roster-durable-snapshot"))
+                    .execute(this::retry);
+        }
+    }
+
+    private void retry() {
+        isRetryPlanned.set(false);
+        if (!isClosing && !snapshotProblem.isEmpty()) {
+            isSnapshotDue = true;
+            request.run();
         }
     }
 

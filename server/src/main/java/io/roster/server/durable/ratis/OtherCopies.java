@@ -136,6 +136,14 @@ final class OtherCopies {
         });
     }
 
+    /** The last entry that a leader among the others has reported as committed; -1 if there is none. */
+    long committed() {
+        return statuses.values().stream()
+                .mapToLong(LogStatus::getCommitted)
+                .max()
+                .orElse(-1);
+    }
+
     /** The newest version that all members could apply once. */
     int commonVersion() {
         return Math.min(common, VersionTable.KNOWN.newest());

@@ -10,6 +10,7 @@ import io.roster.server.durable.DurableLogView;
 import io.roster.server.durable.LogPeers;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.Threads;
+import io.roster.server.outcome.Problem;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -60,6 +62,10 @@ public final class RatisLog implements CommandLog {
     /** The next leader must first have all entries. */
     static final long TRANSFER_TIMEOUT_MS = 3_000;
 
+    /** Long enough for an election. */
+    private static final long CURRENT_TIMEOUT_MS = 5_000;
+
+    private static final long PROGRESS_MS = 1_000;
     private static final long CHECK_MS = 300;
     private static final int CHECKS_PER_QUESTION = 10;
 
@@ -101,7 +107,7 @@ public final class RatisLog implements CommandLog {
         this.copies = new OtherCopies(peers, directory, machine.digests());
         this.writes = new Writes(server, group, peers, copies, applier);
         var unused = machine.failed().thenAccept(writes::fail);
-        machine.whenWritten(this::requestSnapshot);
+        machine.requestSnapshotsWith(this::requestSnapshot);
     }
 
     /** Ratis ignores a snapshot whose own checksum file is missing or damaged. Other servers compare the checksum. */
@@ -160,6 +166,7 @@ public final class RatisLog implements CommandLog {
             server.start();
             opened = new RatisLog(directory, identity, use, server, machine, applier);
             opened.awaitReady(isNew);
+            opened.watchProgress();
             // Ratis creates its files for everybody.
             PrivateFiles.restrictAll(directory);
             return opened;
@@ -264,6 +271,15 @@ public final class RatisLog implements CommandLog {
         return machine.failure() == null && info.isAlive() && health.problem().isEmpty();
     }
 
+    /** Uses the JDK's timer, because a standalone server has no threads for its group. Ends with the log. */
+    private void watchProgress() {
+        if (info.isAlive()) {
+            health.onCommitted(Math.max(group.committed(), info.isLeader() ? -1 : copies.committed()));
+            CompletableFuture.delayedExecutor(PROGRESS_MS, TimeUnit.MILLISECONDS, Runnable::run)
+                    .execute(this::watchProgress);
+        }
+    }
+
     private void check() {
         if (!isUsable()) {
             // A call from another member opens the log again.
@@ -303,7 +319,6 @@ public final class RatisLog implements CommandLog {
         return writes.add(command);
     }
 
-    /** On a full disk none is taken: the next one follows after as many bytes or commands. */
     private void takeSnapshotIfLong() {
         if (machine.needsSnapshot()) {
             requestSnapshot();
@@ -350,6 +365,42 @@ public final class RatisLog implements CommandLog {
         }
         String shortage = info.isLeaderReady() ? group.shortage() : null;
         return shortage == null ? health.problem() : shortage;
+    }
+
+    @Override
+    public Stream<Problem> problems() {
+        return Stream.concat(
+                Problem.Kind.RAFT_SNAPSHOT.because(machine.snapshotProblem()),
+                Problem.Kind.LOG_NOT_APPLIED.because(whyNotApplied()));
+    }
+
+    private String whyNotApplied() {
+        IOException failure = machine.failure();
+        if (failure != null) {
+            return String.valueOf(failure.getMessage());
+        } else if (!info.isAlive()) {
+            return "the Raft log has stopped; the server's log has the error";
+        } else if (!peers.difference().isEmpty() && !group.isShared()) {
+            return peers.difference();
+        }
+        String silence = health.problem();
+        return silence.isEmpty() ? health.stall() : silence;
+    }
+
+    @Override
+    public void awaitCurrent() throws IOException {
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CURRENT_TIMEOUT_MS);
+        long index = group.readIndex(machine.digests());
+        while (index < 0 || info.getLastAppliedIndex() < index) {
+            String reason = whyNotApplied();
+            if (!reason.isEmpty()) {
+                throw new IOException(reason);
+            } else if (System.nanoTime() - deadline > 0) {
+                throw new IOException(index < 0 ? "it reaches no leader with a quorum" : "it is behind the leader");
+            }
+            Threads.sleep(LogPreparation.JOIN_RETRY_MS, "waiting for the Raft log");
+            index = index < 0 ? group.readIndex(machine.digests()) : index;
+        }
     }
 
     @Override

@@ -385,6 +385,13 @@ public final class Exchange {
         return events;
     }
 
+    /** Answers with a file of this size. A later error ends the connection. */
+    public Download download(long bytes) {
+        Download download = response.sendFile(bytes);
+        forget();
+        return download;
+    }
+
     /** Answers without a body. */
     public void empty(int status) {
         forget();

@@ -34,7 +34,7 @@ final class ResponseWriter {
     private final HttpConnection connection;
     private final AtomicBoolean isAnswered = new AtomicBoolean();
 
-    /** Whether the response consists of events, which have no end of their own. */
+    /** Whether the response is sent in parts: events or a file. */
     private volatile boolean isStream;
 
     /** The headers that the response has beside the usual ones. */
@@ -68,7 +68,7 @@ final class ResponseWriter {
         }
     }
 
-    /** Whether no response has begun before. After an error among events, the connection ends. */
+    /** Whether no response has begun before. After an error among the parts of one, the connection ends. */
     private boolean begin() {
         if (isAnswered.compareAndSet(false, true)) {
             return true;
@@ -135,12 +135,29 @@ final class ResponseWriter {
         response.headers().set("X-Accel-Buffering", "no");
         // HTTP/1.0 has no chunks: the end of the connection ends the response.
         HttpUtil.setTransferEncodingChunked(response, ofClient.minorVersion() > 0);
+        beginStream(response);
+        return new EventStream(connection);
+    }
+
+    /** The same for a file. */
+    Download sendFile(long bytes) {
+        HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+        addTo(response.headers());
+        response.headers()
+                .set(HttpHeaderNames.CONTENT_TYPE, "application/octet-stream")
+                .set(HttpHeaderNames.CONTENT_LENGTH, bytes)
+                .set(HttpHeaderNames.CACHE_CONTROL, "no-store")
+                .set(SNIFFING, "nosniff");
+        beginStream(response);
+        return new Download(connection);
+    }
+
+    private void beginStream(HttpResponse response) {
         if (!isAnswered.compareAndSet(false, true)) {
             throw new IllegalStateException("the request has its answer already");
         }
         isStream = true;
         connection.begin(response, () -> {});
-        return new EventStream(connection);
     }
 
     private FullHttpResponse response(int status, ByteBuf body) {

@@ -9,8 +9,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.server.durable.CommandLog;
 import io.roster.server.durable.ratis.ConnectedLogs.Member;
+import io.roster.server.outcome.Problem;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,6 +32,7 @@ class LogHealthTest {
                     .findFirst()
                     .orElseThrow();
             logs.disconnect(lost);
+            assertThatThrownBy(lost.log()::awaitCurrent).isInstanceOf(IOException.class);
             eventually(() -> lost.log().view().problem().startsWith("no leader of the durable log has reached"));
             eventually(() -> logs.members().stream()
                     .anyMatch(member ->
@@ -37,6 +40,32 @@ class LogHealthTest {
             logs.reconnect();
             eventually(() -> logs.members().stream()
                     .allMatch(member -> member.log().view().trouble().isEmpty()));
+        }
+    }
+
+    @Test
+    void aMemberThatHangsSaysSoAndIsNotCurrent(@TempDir Path folder) throws Exception {
+        try (ConnectedLogs logs = new ConnectedLogs(folder, 3)) {
+            logs.openAll();
+            append(logs.members().get(0), "a");
+            List<Member> followers = logs.members().stream()
+                    .filter(member -> !member.self().equals(member.log().view().leader()))
+                    .toList();
+            Member hanging = followers.get(0);
+
+            // Applying a command needs this monitor.
+            synchronized (hanging.commands()) {
+                append(followers.get(1), "b");
+                assertThatThrownBy(hanging.log()::awaitCurrent).isInstanceOf(IOException.class);
+                eventually(() -> hanging.log()
+                        .problems()
+                        .anyMatch(each -> each.kind() == Problem.Kind.LOG_NOT_APPLIED
+                                && each.reason().contains("has waited")));
+            }
+
+            eventually(() -> hanging.log().problems().findAny().isEmpty());
+            hanging.log().awaitCurrent();
+            assertThat(hanging.applied()).contains("b");
         }
     }
 

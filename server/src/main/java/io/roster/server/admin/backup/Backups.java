@@ -1,0 +1,137 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.backup;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
+import io.roster.proto.v1.BackupPart;
+import io.roster.proto.v1.BackupSummary;
+import io.roster.proto.v1.BackupsGrpc;
+import io.roster.proto.v1.DownloadBackupRequest;
+import io.roster.server.admin.api.AdminContext;
+import io.roster.server.admin.api.Feature;
+import io.roster.server.durable.DurableStore;
+import io.roster.server.durable.LiveBackup;
+import io.roster.server.files.PrivateFiles;
+import io.roster.server.loop.Threads;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.Caller;
+import io.roster.server.security.Permission;
+import io.roster.server.transport.grpc.CallerAttributes;
+import io.roster.server.transport.grpc.GrpcServiceBuilder;
+import io.roster.server.transport.grpc.ProtectedService;
+import io.roster.server.transport.http.PlainApi;
+import io.roster.server.transport.http.Router;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends backups over gRPC and HTTP, each on a thread of its own. Thread: any. */
+public final class Backups implements Feature {
+
+    private static final Logger log = LoggerFactory.getLogger(Backups.class);
+    private static final String ACTION = "Backup";
+
+    /** Each holds a thread, references to all durable data, and one content. */
+    private static final int MAX_RUNNING = 2;
+
+    private static final long RETRY_MS = 10_000;
+
+    private final AdminContext context;
+    private final @Nullable DurableStore store;
+    private final Semaphore running = new Semaphore(MAX_RUNNING);
+
+    /** @param store null if the server keeps no durable data */
+    public Backups(AdminContext context, @Nullable DurableStore store) {
+        this.context = context;
+        this.store = store;
+    }
+
+    @Override
+    public List<ProtectedService> definitions() {
+        GrpcServiceBuilder service = new GrpcServiceBuilder(BackupsGrpc.getServiceDescriptor());
+        service.add(BackupsGrpc.getDownloadMethod(), (call, headers) -> {
+            Caller caller = CallerAttributes.of(context.access(), call.getAttributes());
+            return ServerCalls.<DownloadBackupRequest, BackupPart>asyncServerStreamingCall((request, stream) -> accept(
+                            caller, request.getAllowStale(), new GrpcTransfer((ServerCallStreamObserver<BackupPart>)
+                                    stream)))
+                    .startCall(call, headers);
+        });
+        return List.of(new ProtectedService(service.build(), Permission.OPERATE_ALL));
+    }
+
+    @Override
+    public void addRoutes(Router router) {
+        router.add(
+                "GET",
+                "/v1/roster/backup",
+                PlainApi.INSTANCE,
+                Permission.OPERATE_ALL,
+                exchange -> accept(
+                        exchange.caller(),
+                        exchange.parameters().flag("allowStale", false),
+                        new HttpTransfer(exchange)));
+    }
+
+    private void accept(Caller caller, boolean allowsStale, Transfer transfer) {
+        try {
+            context.authorize(caller, ACTION);
+            context.clients().usages().countRequest(caller.authenticatedName());
+            if (!running.tryAcquire()) {
+                throw RegistryException.exhausted("backups at once", MAX_RUNNING, "try again later")
+                        .retryAfter(RETRY_MS);
+            }
+        } catch (RegistryException refusal) {
+            transfer.fail(refusal);
+            return;
+        }
+        // Before any data leaves, in case the server stops meanwhile.
+        audit(caller, "requested");
+        Threads.oneEach("roster-backup").execute(() -> run(caller, allowsStale, transfer));
+    }
+
+    private void run(Caller caller, boolean allowsStale, Transfer transfer) {
+        RegistryException failure;
+        try {
+            send(allowsStale, transfer);
+            audit(caller, "OK");
+            transfer.end();
+            return;
+        } catch (RegistryException refusal) {
+            failure = refusal;
+        } catch (IOException broken) {
+            failure = RegistryException.unavailable("the backup has failed: " + PrivateFiles.problem(broken));
+        } catch (RuntimeException | Error unexpected) {
+            log.error("a backup has failed", unexpected);
+            failure = RegistryException.serverFailed();
+        }
+        audit(caller, String.valueOf(failure.getMessage()));
+        transfer.fail(failure);
+    }
+
+    private void send(boolean allowsStale, Transfer transfer) throws IOException {
+        try (LiveBackup backup = store().backUp(allowsStale)) {
+            transfer.begin(BackupSummary.newBuilder()
+                    .setBytes(backup.bytes())
+                    .setStale(backup.isStale())
+                    .build());
+            backup.writeTo(transfer);
+        } finally {
+            running.release();
+        }
+    }
+
+    private DurableStore store() {
+        if (store == null) {
+            throw RegistryException.precondition("this server has no durable data (expected: durable=true)");
+        }
+        return store;
+    }
+
+    private void audit(Caller caller, String outcome) {
+        context.access().auditOperation(caller, ACTION, "the server", outcome);
+    }
+}

@@ -1,0 +1,60 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.server;
+
+import io.roster.proto.v1.MemberProblem;
+import io.roster.proto.v1.ProblemReport;
+import io.roster.proto.v1.ServerSummary;
+import io.roster.proto.v1.ServiceRef;
+import io.roster.server.admin.api.AdminContext;
+import io.roster.server.admin.api.NativeEncoder;
+import io.roster.server.cluster.member.Answers;
+import io.roster.server.cluster.member.MemberView;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.outcome.Problem;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Combines the problems of this server with those that other members have reported. Thread: any but an event loop. */
+public final class ProblemReports {
+
+    /** The unavailable services that a report or a scrape names. Clients can subscribe to any number of names. */
+    public static final int MAX_NAMED_SERVICES = 100;
+
+    private ProblemReports() {}
+
+    static ProblemReport of(AdminContext context, Answers<ServerSummary> others) {
+        ProblemReport.Builder report = ProblemReport.newBuilder();
+        String self = context.members().all().stream()
+                .filter(member -> member.state() == MemberView.State.SELF)
+                .map(MemberView::name)
+                .findAny()
+                .orElse("");
+        for (Problem problem : context.server().problems().get()) {
+            report.addProblemsBuilder().setMember(self).setKind(kind(problem)).setReason(problem.reason());
+        }
+        Set<ServiceName> services = new TreeSet<>(context.fanouts().unavailableServices());
+        others.byServer().forEach((member, summary) -> {
+            if (!summary.hasProblemReport()) {
+                report.addOlderMembers(member);
+            }
+            ProblemReport other = summary.getProblemReport();
+            report.addAllProblems(other.getProblemsList())
+                    .setMoreServices(report.getMoreServices() || other.getMoreServices());
+            for (ServiceRef each : other.getUnavailableServicesList()) {
+                services.add(new ServiceName(each.getNamespace(), each.getGroup(), each.getName()));
+            }
+        });
+        services.stream().limit(MAX_NAMED_SERVICES).map(NativeEncoder::ref).forEach(report::addUnavailableServices);
+        return report.setMoreServices(report.getMoreServices() || services.size() > MAX_NAMED_SERVICES)
+                .build();
+    }
+
+    private static MemberProblem.Kind kind(Problem problem) {
+        return switch (problem.kind()) {
+            case RAFT_SNAPSHOT -> MemberProblem.Kind.KIND_RAFT_SNAPSHOT;
+            case REGISTRY_SNAPSHOT -> MemberProblem.Kind.KIND_REGISTRY_SNAPSHOT;
+            case LOG_NOT_APPLIED -> MemberProblem.Kind.KIND_LOG_NOT_APPLIED;
+        };
+    }
+}

@@ -1,0 +1,125 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.client;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.roster.proto.v1.BackupPart;
+import io.roster.proto.v1.BackupSummary;
+import io.roster.proto.v1.BackupsGrpc;
+import io.roster.proto.v1.DownloadBackupRequest;
+import io.roster.server.files.PrivateFiles;
+import io.roster.server.storage.NewerVersionException;
+import io.roster.server.storage.RecordFile;
+import io.roster.server.storage.UnusableRecordsException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.net.HttpURLConnection;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Iterator;
+import java.util.UUID;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The command {@code download-backup}. */
+@Command(
+        description = "Backs up the durable data over the network, from any member. The backup has every write that "
+                + "was acknowledged before. Needs the role operate in all namespaces.")
+final class DownloadBackupCommand extends ServerCommand {
+
+    @Parameters(
+            paramLabel = "FILE",
+            description = "The backup to write; only a complete one replaces an existing file.")
+    private Path file = Path.of("");
+
+    @Option(
+            names = "--allow-stale",
+            description = "Accept the data of a member that is behind or has no quorum, with a warning.")
+    private boolean allowsStale;
+
+    @Override
+    void run(Connection server, PrintWriter out) throws IOException {
+        if (Files.exists(file) && !Files.isRegularFile(file)) {
+            throw new CommandException(file + " is not a regular file");
+        }
+        // Hidden, and without the file's extension: a killed command must leave nothing that passes for a backup.
+        Path draft = file.resolveSibling(".roster-" + UUID.randomUUID() + ".part");
+        draft.toFile().deleteOnExit();
+        boolean isStale;
+        try {
+            isStale = download(server, draft);
+            check(draft);
+            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException failure) {
+            throw new IOException(file + " was not written: " + PrivateFiles.problem(failure), failure);
+        } finally {
+            Files.deleteIfExists(draft);
+        }
+        PrivateFiles.forceDirectoryOf(file);
+        if (isStale) {
+            invocation.warn("the backup may lack acknowledged writes: the member is behind or has no quorum");
+        }
+        long bytes = Files.size(file);
+        print(
+                BackupSummary.newBuilder().setBytes(bytes).setStale(isStale),
+                "wrote " + bytes + " bytes to " + file,
+                out);
+    }
+
+    /** Returns whether the backup is stale. */
+    private boolean download(Connection server, Path draft) throws IOException {
+        try (FileChannel channel = PrivateFiles.open(draft, StandardOpenOption.CREATE_NEW)) {
+            OutputStream target = Channels.newOutputStream(channel);
+            HttpURLConnection http = server.get("v1/roster/backup?allowStale=" + allowsStale);
+            boolean isStale = http == null ? overGrpc(server, target) : overHttp(http, target);
+            channel.force(true);
+            return isStale;
+        } catch (StatusRuntimeException refusal) {
+            if (refusal.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
+                throw new CommandException(
+                        "this server sends no backups: update it, or run roster backup on its machine");
+            }
+            throw refusal;
+        }
+    }
+
+    private boolean overHttp(HttpURLConnection http, OutputStream target) throws IOException {
+        try (InputStream body = http.getInputStream()) {
+            body.transferTo(target);
+        }
+        // A proxy may drop the header.
+        return allowsStale && !"false".equals(http.getHeaderField("Roster-Stale"));
+    }
+
+    private boolean overGrpc(Connection server, OutputStream target) throws IOException {
+        Iterator<BackupPart> parts = BackupsGrpc.newBlockingStub(server.channel())
+                .download(DownloadBackupRequest.newBuilder()
+                        .setAllowStale(allowsStale)
+                        .build());
+        boolean isStale = false;
+        while (parts.hasNext()) {
+            BackupPart part = parts.next();
+            isStale |= part.getSummary().getStale();
+            part.getData().writeTo(target);
+        }
+        return isStale;
+    }
+
+    private void check(Path draft) throws IOException {
+        try {
+            new RecordFile(draft).check();
+        } catch (NewerVersionException intact) {
+            invocation.warn("only a newer release, such as that of the server, can verify and restore this backup");
+        } catch (UnusableRecordsException damaged) {
+            throw new IOException("the transfer is incomplete or damaged: " + damaged.getMessage(), damaged);
+        }
+    }
+}
