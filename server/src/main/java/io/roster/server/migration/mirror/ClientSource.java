@@ -43,7 +43,8 @@ public interface ClientSource {
     record Users(List<Account> accounts, List<UserRole> roles, Multimap<String, String> leftOut) {}
 
     /**
-     * The names that clients other than the mirror listen or subscribe to. They need not exist.
+     * The names that clients listen or subscribe to. They need not exist. The mirror counts only if it has the address of a
+     * client.
      *
      * @param unknown why there may be more; empty if these are all
      */
@@ -62,7 +63,7 @@ public interface ClientSource {
         return null;
     }
 
-    /** Takes up to two requests for each client. What the source rejects is unknown, and no error. */
+    /** Can take 20 s. What the source rejects is unknown, and no error. */
     default Usage usage() throws IOException {
         return new Usage(Set.of(), Set.of(), "");
     }
@@ -83,7 +84,7 @@ public interface ClientSource {
         return new Users(List.of(), List.of(), ImmutableMultimap.of());
     }
 
-    /** Whether the mirror has logged in. */
+    /** Whether its clients must log in. */
     boolean needsLogin();
 
     /** A login token like those that its clients bring along; empty if they have none. */

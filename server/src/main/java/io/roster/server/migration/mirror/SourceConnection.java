@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.migration.mirror;
 
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Text;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,9 @@ final class SourceConnection implements AutoCloseable {
 
     private static final long RETRY_MS = 1_000;
 
+    /** The pauses after rejected logins; the last one repeats. A directory locks an account after a few failures. */
+    private static final List<Long> LOGIN_RETRY_MS = List.of(10_000L, 60_000L, 600_000L, 1_800_000L);
+
     private final Callable<Source> opener;
     private final LongSupplier clockMs;
     private final Runnable onConnected;
@@ -25,6 +30,7 @@ final class SourceConnection implements AutoCloseable {
     private volatile boolean hasFailed;
     private volatile boolean isClosed;
     private long nextAttemptMs = Long.MIN_VALUE;
+    private int rejections;
 
     SourceConnection(Callable<Source> opener, LongSupplier clockMs, Runnable onConnected) {
         this.opener = opener;
@@ -62,18 +68,25 @@ final class SourceConnection implements AutoCloseable {
             }
         } catch (Exception failure) {
             String text = Text.shown(String.valueOf(failure.getMessage()));
+            long pauseMs = RETRY_MS;
+            if (failure instanceof RegistryException refusal
+                    && refusal.code() == RegistryException.Code.PERMISSION_DENIED) {
+                pauseMs = LOGIN_RETRY_MS.get(Math.min(rejections++, LOGIN_RETRY_MS.size() - 1));
+                text += "; the next attempt follows after " + pauseMs / 1_000 + " s";
+            }
             if (!isClosed && (present != null || !text.equals(problem))) {
                 log.warn("the mirror cannot reach its source; all copies stay: {}", text);
             }
             problem = text;
             hasFailed = true;
-            nextAttemptMs = clockMs.getAsLong() + RETRY_MS;
+            nextAttemptMs = clockMs.getAsLong() + pauseMs;
             disconnect();
         }
     }
 
     private void connect() throws Exception {
         Source opened = opener.call();
+        rejections = 0;
         connectedMs = clockMs.getAsLong();
         source = opened;
         if (isClosed) {

@@ -5,14 +5,22 @@ package io.roster.server.migration.nacos;
 import static io.roster.server.migration.nacos.NacosHttp.text;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.ImmutableMultimap;
 import com.google.common.collect.Multimap;
 import com.google.common.collect.Streams;
 import com.google.common.collect.TreeMultimap;
+import io.roster.server.core.model.Copies;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.Namespace;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.migration.mirror.ClientSource;
+import io.roster.server.migration.mirror.ClientSource.Place;
 import io.roster.server.migration.mirror.ClientSource.Remote;
+import io.roster.server.migration.mirror.ClientSource.Usage;
+import io.roster.server.migration.mirror.Source;
 import io.roster.server.migration.mirror.SourceLoad;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.PermissionText;
@@ -22,16 +30,51 @@ import io.roster.server.security.PrincipalView;
 import io.roster.server.security.UserRole;
 import io.roster.server.text.Text;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The clients and the accounts of a Nacos. Each of its servers knows only its own connections. */
-record NacosClients(NacosHttp http, NacosConfigs configs) implements ClientSource {
+final class NacosClients implements ClientSource {
     private static final String HEARTBEATS = "#true";
     private static final int MAX_SERVERS = 100;
+
+    private final NacosSource source;
+    private final NacosHttp http;
+    private final NacosConfigs configs;
+    private final NacosNamespaces namespaces;
+
+    /** Before version 2.2: the registrations by client at the last call of {@link #all}. */
+    private volatile Multimap<String, Place> matched = ImmutableMultimap.of();
+
+    /** Before version 2.2: saves reading each service for each count. All its instances are of one kind. */
+    private final Cache<ServiceName, Boolean> persistent = CacheBuilder.newBuilder()
+            .maximumSize(200_000)
+            .expireAfterWrite(Duration.ofMinutes(1))
+            .build();
+
+    /**
+     * A gRPC connection.
+     *
+     * @param ip as the client states it
+     * @param peerIp as Nacos sees it
+     * @param module what it is used for, if the client says so
+     */
+    private record Connection(Remote client, String ip, String peerIp, String module) {}
+
+    NacosClients(NacosSource source, NacosConfigs configs, NacosNamespaces namespaces) {
+        this.source = source;
+        this.http = source.http;
+        this.configs = configs;
+        this.namespaces = namespaces;
+    }
 
     @Override
     public List<String> servers() throws IOException {
@@ -58,52 +101,171 @@ record NacosClients(NacosHttp http, NacosConfigs configs) implements ClientSourc
         if (http.api() == 1) {
             return null;
         }
-        List<Remote> all = new ArrayList<>();
+        List<Connection> connections = connections();
+        List<Remote> others = listsRegistrations() ? heartbeatSenders() : matchInstances(connections);
+        return Stream.concat(connections.stream().map(Connection::client), others.stream())
+                .toList();
+    }
+
+    private boolean listsRegistrations() {
+        return http.api() > 1 && !http.isBefore(2, 2, 0);
+    }
+
+    private List<Connection> connections() throws IOException {
+        List<Connection> all = new ArrayList<>();
         for (String server : servers()) {
-            for (JsonNode connection : http.at(server).get(path("core/loader/current"))) {
-                JsonNode meta = connection.path("metaInfo");
-                if (!text(meta.path("labels"), "source").equals("cluster")
-                        && !text(meta, "version").equals(SourceLoad.APP)) {
-                    all.add(new Remote(
-                            text(meta, "connectionId"),
-                            server,
-                            null,
-                            text(meta, "version"),
-                            ClientSource.followsReset(text(meta, "version"))));
-                }
+            JsonNode connections = http.at(server).get(path("core/loader/current"));
+            if (!connections.isObject()) {
+                throw RegistryException.precondition("the answer about connections has no list");
             }
-        }
-        for (JsonNode id : NacosHttp.list(http.get(path("ns/client/list")), "the list of clients")) {
-            int end = id.asText().indexOf(HEARTBEATS);
-            if (end >= 0) {
-                String address = id.asText().substring(0, end);
-                all.add(new Remote(id.asText(), http.server().toString(), address, "HTTP (1.x)", false));
+            for (JsonNode connection : connections) {
+                JsonNode meta = connection.path("metaInfo");
+                String version = text(meta, "version");
+                if (!text(meta.path("labels"), "source").equals("cluster") && !version.equals(SourceLoad.APP)) {
+                    all.add(new Connection(
+                            new Remote(
+                                    text(meta, "connectionId"),
+                                    server,
+                                    null,
+                                    version,
+                                    ClientSource.followsReset(version)),
+                            text(meta, "clientIp"),
+                            text(meta, "remoteIp"),
+                            text(meta.path("labels"), "module")));
+                }
             }
         }
         return all;
     }
 
+    private List<Remote> heartbeatSenders() throws IOException {
+        return Streams.stream(NacosHttp.list(http.get(path("ns/client/list")), "the list of clients"))
+                .map(JsonNode::asText)
+                .filter(id -> id.contains(HEARTBEATS))
+                .map(this::heartbeatSender)
+                .toList();
+    }
+
+    private Remote heartbeatSender(String id) {
+        return new Remote(id, http.server().toString(), id.substring(0, id.indexOf(HEARTBEATS)), "HTTP (1.x)", false);
+    }
+
+    /** Gives each instance to the connections from its IP address. Returns a client for each address without one. */
+    private List<Remote> matchInstances(List<Connection> connections) throws IOException {
+        Multimap<String, String> idsByIp = TreeMultimap.create();
+        for (Connection each : connections) {
+            if (!each.module().equals("config")) {
+                idsByIp.put(each.ip(), each.client().id());
+                idsByIp.put(each.peerIp(), each.client().id());
+            }
+        }
+        ImmutableMultimap.Builder<String, Place> places = ImmutableMultimap.builder();
+        Set<String> others = new TreeSet<>();
+        for (Namespace namespace : namespaces.all()) {
+            for (Place place : ephemeralInstances(namespace.id())) {
+                idsByIp.get(place.key().ip()).forEach(id -> places.put(id, place));
+                if (!idsByIp.containsKey(place.key().ip())) {
+                    String id = Text.address(place.key().ip(), place.key().port()) + HEARTBEATS;
+                    others.add(id);
+                    places.put(id, place);
+                }
+            }
+        }
+        matched = places.build();
+        return others.stream().map(this::heartbeatSender).toList();
+    }
+
+    /** Without copies. */
+    private List<Place> ephemeralInstances(String namespace) throws IOException {
+        List<Place> all = new ArrayList<>();
+        for (JsonNode row :
+                http.pages("/v1/ns/catalog/services", "", "namespaceId", namespace, "withInstances", true)) {
+            ServiceName service = NacosRequests.name(namespace, row);
+            for (Map.Entry<String, JsonNode> cluster : row.path("clusterMap").properties()) {
+                for (JsonNode host : cluster.getValue().path("hosts")) {
+                    if (!host.path("metadata").has(Copies.MARK) && !isPersistent(service)) {
+                        all.add(new Place(
+                                service,
+                                new InstanceKey(
+                                        text(host, "ip"), host.path("port").asInt(), cluster.getKey())));
+                    }
+                }
+            }
+        }
+        return all;
+    }
+
+    private boolean isPersistent(ServiceName service) throws IOException {
+        Boolean known = persistent.getIfPresent(service);
+        if (known == null) {
+            Source.Details details = source.details(service);
+            known = details != null && details.instances().stream().anyMatch(Instance::isPersistent);
+            persistent.put(service, known);
+        }
+        return known;
+    }
+
     @Override
-    public List<Place> registrations(Remote client) throws IOException {
-        JsonNode answer;
+    public Usage usage() throws IOException {
+        NacosUsage usage = new NacosUsage(http, configs);
+        // Nacos does not list the clients that listen over HTTP, but most of them have an instance.
+        Set<String> ips = new HashSet<>(source.providers());
+        if (http.api() == 1) {
+            usage.addUnknown("Nacos 1 cannot list its clients");
+        } else {
+            usage.attempt("clients", () -> {
+                for (Connection each : connections()) {
+                    ips.add(each.ip());
+                    if (listsRegistrations() && !each.module().equals("config")) {
+                        usage.addSubscriptionsOf(each.client());
+                    }
+                }
+            });
+        }
+        ips.forEach(usage::addListenersAt);
+        usage.attempt("services", () -> {
+            for (Namespace namespace : namespaces.all()) {
+                if (!listsRegistrations()) {
+                    source.catalog(namespace.id()).forEach(usage::addSubscribersOf);
+                }
+            }
+        });
+        if (!namespaces.problem().isEmpty()) {
+            usage.addUnknown(namespaces.problem());
+        }
+        return usage.read();
+    }
+
+    /** @param kind {@code publish} or {@code subscribe} */
+    static Stream<JsonNode> rows(NacosHttp http, Remote client, String kind) throws IOException {
+        String path = http.of("/v2", "/v3/admin") + "/ns/client/" + kind + "/list";
         try {
-            answer = http.at(client.server()).get(path("ns/client/publish/list"), "clientId", client.id());
+            return Streams.stream(NacosHttp.list(http.at(client.server()).get(path, "clientId", client.id()), path));
         } catch (RegistryException refusal) {
             // It has ended, or uses only configurations.
             if (refusal.text().contains("not exist")) {
-                return List.of();
+                return Stream.of();
             }
             throw refusal;
         }
-        return Streams.stream(NacosHttp.list(answer, "the registrations of a client"))
+    }
+
+    static ServiceName service(JsonNode row) {
+        return new ServiceName(
+                text(row, "namespaceId", "namespace"), text(row, "groupName", "group"), text(row, "serviceName"));
+    }
+
+    @Override
+    public List<Place> registrations(Remote client) throws IOException {
+        if (!listsRegistrations()) {
+            return List.copyOf(matched.get(client.id()));
+        }
+        return rows(http, client, "publish")
                 .map(each -> {
                     JsonNode instance = each.path(http.of("registeredInstance", "publisherInfo"));
                     String cluster = text(instance, "clusterName", "cluster");
                     return new Place(
-                            new ServiceName(
-                                    text(each, "namespaceId", "namespace"),
-                                    text(each, "groupName", "group"),
-                                    text(each, "serviceName")),
+                            service(each),
                             new InstanceKey(
                                     text(instance, "ip"),
                                     instance.path("port").asInt(),
@@ -170,12 +332,19 @@ record NacosClients(NacosHttp http, NacosConfigs configs) implements ClientSourc
 
     @Override
     public boolean needsLogin() {
-        return !http.token().isEmpty();
+        // By default, version 3 wants a login only for its admin routes.
+        return !token().isEmpty()
+                && http.needsToken(
+                        http.of("/v1/cs/configs", "/v3/client/cs/config"),
+                        "dataId",
+                        SourceLoad.APP,
+                        http.of("group", "groupName"),
+                        ServiceName.DEFAULT_GROUP);
     }
 
     @Override
     public String token() {
-        return http.token();
+        return http.login().token();
     }
 
     @Override
@@ -190,9 +359,22 @@ record NacosClients(NacosHttp http, NacosConfigs configs) implements ClientSourc
         } else {
             notes.add("copies last 2 to 3 minutes without the mirror; nacos.naming.client.expired.time raises that");
         }
+        if (http.isBefore(2, 1, 0)) {
+            notes.add("it cannot store the key of an encrypted configuration, so none is copied there");
+        }
+        if (http.api() == 2 && !listsRegistrations()) {
+            notes.add("it does not say which client has registered an instance, so they are matched by IP address");
+        }
+        if (!namespaces.problem().isEmpty()) {
+            notes.add(namespaces.problem());
+        }
         if (http.api() == 3) {
             notes.add(
-                    "it lists only the namespaces that were created; create others that programs use, on either side");
+                    "it does not list a namespace that was never created and has only services; create it on either side");
+        }
+        if (http.api() == 3 && http.isBefore(3, 1, 0)) {
+            notes.add(
+                    "if 2.x and 3.x clients listen to one configuration in public, it can notify 3.x clients 3 minutes late");
         }
         return notes;
     }

@@ -20,11 +20,14 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,25 +39,28 @@ final class NacosHttp {
     private static final int PAGE_SIZE = 10_000;
     private static final int MAX_PAGES = 100;
 
-    /** A refused call leads to a new login only if the last one is older. */
-    private static final long FRESH_S = 10;
+    /** Roster has the same routes, and another form of version. */
+    private static final Pattern RELEASE = Pattern.compile("([123])\\.(\\d{1,3})\\.(\\d{1,3}).*");
 
     private final SourceAddress address;
     private final HostAndPort server;
     private final SourceLoad load;
+    private final NacosLogin login;
 
     /** The major version whose routes it has; 0 until {@link #open} has found it. */
     private volatile int api;
 
-    private volatile String token;
-    private volatile long loginNanos;
-    private volatile long validS = Long.MAX_VALUE;
+    private volatile String version = "";
 
     NacosHttp(SourceAddress address, HostAndPort server, SourceLoad load) {
+        this(address, server, load, null);
+    }
+
+    private NacosHttp(SourceAddress address, HostAndPort server, SourceLoad load, @Nullable NacosLogin shared) {
         this.address = address;
         this.server = server;
         this.load = load;
-        this.token = address.user().isEmpty() ? address.password() : "";
+        this.login = shared != null ? shared : new NacosLogin(address, this::logIn);
     }
 
     /** Finds out the version, and logs in. Returns the state of the server. */
@@ -77,9 +83,8 @@ final class NacosHttp {
                         || "1".equals(address.options().get("api")))) {
             api = 1;
         }
-        if (!address.user().isEmpty() && loginNanos == 0) {
-            logIn();
-        }
+        version = text(state, "version");
+        login.renew();
         return state;
     }
 
@@ -97,10 +102,9 @@ final class NacosHttp {
 
     /** The same account at another server of the cluster. */
     NacosHttp at(String other) {
-        NacosHttp there = new NacosHttp(address, HostAndPort.fromString(other), load);
+        NacosHttp there = new NacosHttp(address, HostAndPort.fromString(other), load, login);
         there.api = api;
-        there.token = token;
-        there.loginNanos = loginNanos;
+        there.version = version;
         return there;
     }
 
@@ -110,6 +114,18 @@ final class NacosHttp {
 
     int api() {
         return api;
+    }
+
+    /** Whether it is a Nacos that is older than a release. */
+    boolean isBefore(int major, int minor, int patch) {
+        Matcher parts = RELEASE.matcher(version);
+        return parts.matches()
+                && Arrays.compare(
+                                IntStream.of(1, 2, 3)
+                                        .map(i -> Integer.parseInt(parts.group(i)))
+                                        .toArray(),
+                                new int[] {major, minor, patch})
+                        < 0;
     }
 
     /** What versions 1 and 2 call something, or what version 3 does. */
@@ -126,50 +142,28 @@ final class NacosHttp {
         return tenant.isEmpty() ? ServiceName.DEFAULT_NAMESPACE : tenant;
     }
 
-    /** Empty if there is none. */
-    String token() {
-        return token;
+    NacosLogin login() {
+        return login;
     }
 
-    /** The token, which is renewed before it expires. */
-    String validToken() throws IOException {
-        if (!address.user().isEmpty() && loginNanos != 0 && ageS() > validS / 2) {
-            logIn();
-        }
-        return token;
+    private JsonNode logIn() throws IOException {
+        return send(
+                "POST",
+                of("/v1/auth/login", "/v3/auth/user/login"),
+                Map.of(),
+                List.of("username", address.user(), "password", address.password()),
+                "");
     }
 
-    private long ageS() {
-        return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - loginNanos);
-    }
-
-    /** A call was refused for its token. Returns whether there is a new one. */
-    boolean logInAgain() throws IOException {
-        if (address.user().isEmpty() || (loginNanos != 0 && ageS() < FRESH_S)) {
-            return false;
-        }
-        logIn();
-        return true;
-    }
-
-    private void logIn() throws IOException {
+    /** Whether a read without a token is rejected for that reason; UNAVAILABLE if there is no response. */
+    boolean needsToken(String path, Object... parameters) {
         try {
-            JsonNode answer = send(
-                    "POST",
-                    of("/v1/auth/login", "/v3/auth/user/login"),
-                    Map.of(),
-                    List.of("username", address.user(), "password", address.password()));
-            if (!text(answer, "accessToken").matches("[!-~]+")) {
-                throw RegistryException.precondition("its answer has no token");
-            }
-            token = text(answer, "accessToken");
-            validS = answer.path("tokenTtl").asLong(60);
-            loginNanos = System.nanoTime();
+            send("GET", path, Map.of(), List.of(parameters), "");
+            return false;
         } catch (RegistryException refusal) {
-            throw RegistryException.of(
-                    RegistryException.Code.PERMISSION_DENIED,
-                    "the login of " + address.user() + " has failed (expected: its user and password): "
-                            + refusal.text());
+            return refusal.code() == RegistryException.Code.PERMISSION_DENIED;
+        } catch (IOException failure) {
+            throw RegistryException.unavailable(String.valueOf(failure.getMessage()));
         }
     }
 
@@ -212,17 +206,17 @@ final class NacosHttp {
     /** The data of the answer; a text node if it is no JSON. */
     JsonNode call(String method, String path, Map<String, String> headers, List<Object> parameters) throws IOException {
         try {
-            var unused = validToken();
-            return send(method, path, headers, parameters);
+            return send(method, path, headers, parameters, login.validToken());
         } catch (RegistryException refusal) {
-            if (refusal.code() == RegistryException.Code.PERMISSION_DENIED && logInAgain()) {
-                return send(method, path, headers, parameters);
+            if (refusal.code() == RegistryException.Code.PERMISSION_DENIED && login.renew()) {
+                return send(method, path, headers, parameters, login.validToken());
             }
             throw refusal;
         }
     }
 
-    private JsonNode send(String method, String path, Map<String, String> headers, List<Object> parameters)
+    private JsonNode send(
+            String method, String path, Map<String, String> headers, List<Object> parameters, String token)
             throws IOException {
         String form = Lists.partition(parameters, 2).stream()
                 .map(pair -> pair.get(0) + "=" + URLEncoder.encode(pair.get(1).toString(), StandardCharsets.UTF_8))
@@ -245,7 +239,7 @@ final class NacosHttp {
             http.setRequestProperty("User-Agent", SourceLoad.APP);
             http.setRequestProperty("Accept", "application/json, */*");
             headers.forEach(http::setRequestProperty);
-            if (!token.isEmpty() && !path.endsWith("/login")) {
+            if (!token.isEmpty()) {
                 http.setRequestProperty("Authorization", "Bearer " + token);
             }
             if (hasBody) {

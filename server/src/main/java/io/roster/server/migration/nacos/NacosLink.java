@@ -46,6 +46,12 @@ final class NacosLink implements StreamObserver<Payload>, AutoCloseable {
 
     private long checkedNanos = System.nanoTime();
 
+    /** Gives the connection of a namespace. */
+    @FunctionalInterface
+    interface Pool {
+        NacosLink link(String namespace) throws IOException;
+    }
+
     /** @param pushes gets the type and the body of each push; must not block */
     NacosLink(SourceAddress address, NacosHttp http, SourceLoad load, BiConsumer<String, JsonNode> pushes)
             throws IOException {
@@ -62,9 +68,10 @@ final class NacosLink implements StreamObserver<Payload>, AutoCloseable {
         return NacosHttp.JSON.createObjectNode();
     }
 
-    void open() throws IOException {
+    /** @param client the name and version under which Nacos lists the connection */
+    void open(String client) throws IOException {
         exchange("ServerCheckRequest", body());
-        ObjectNode setup = body().put("clientVersion", SourceLoad.APP);
+        ObjectNode setup = body().put("clientVersion", client);
         setup.putObject("labels").put("source", "sdk").put("module", "naming").put("AppName", SourceLoad.APP);
         setup.putObject("abilityTable").put("fuzzyWatch", true);
         synchronized (this) {
@@ -94,7 +101,7 @@ final class NacosLink implements StreamObserver<Payload>, AutoCloseable {
 
     JsonNode call(String type, ObjectNode request) throws IOException {
         JsonNode answer = exchange(type, request);
-        if (answer.path("errorCode").asInt() == 403 && http.logInAgain()) {
+        if (answer.path("errorCode").asInt() == 403 && http.login().renew()) {
             answer = exchange(type, request);
         }
         if (answer.path("errorCode").asInt() == UNREGISTERED) {
@@ -108,7 +115,7 @@ final class NacosLink implements StreamObserver<Payload>, AutoCloseable {
     }
 
     private JsonNode exchange(String type, ObjectNode request) throws IOException {
-        Payload payload = payload(type, request, http.validToken());
+        Payload payload = payload(type, request, http.login().validToken());
         load.beforeRequest();
         try {
             return read(RequestGrpc.newBlockingStub(channel)

@@ -13,6 +13,7 @@ import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.Namespace;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
+import io.roster.server.loop.Threads;
 import io.roster.server.migration.mirror.Source;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.GroupedName;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -44,32 +44,15 @@ abstract class NacosRequests implements Source {
 
     private static final Pattern CHINESE = Pattern.compile("[\\u4E00-\\u9FA5]");
 
+    /** Versions 2 and 3 show a registration after about 500 ms. */
+    private static final long SHOWN_PAUSE_MS = 300;
+
+    private static final int SHOWN_PAUSES = 4;
+
     final NacosHttp http;
 
     NacosRequests(NacosHttp http) {
         this.http = http;
-    }
-
-    @Override
-    public List<Namespace> namespaces() throws IOException {
-        String path = http.of("/v1/console/namespaces", "/v3/admin/core/namespace/list");
-        Map<String, Namespace> all = new TreeMap<>();
-        for (JsonNode each : NacosHttp.list(http.get(path), path)) {
-            String id = NacosHttp.namespace(text(each, "namespace"));
-            all.put(id, new Namespace(id, text(each, "namespaceShowName"), text(each, "namespaceDesc")));
-        }
-        if (http.api() < 3) {
-            try {
-                // Programs can register in namespaces that were never created.
-                JsonNode names = http.get("/v1/ns/service/names", "expr", "^$");
-                names.path(names.has("services") ? "services" : "META-INF/services")
-                        .fieldNames()
-                        .forEachRemaining(id -> all.putIfAbsent(id, new Namespace(id, id, "")));
-            } catch (RegistryException refusal) {
-                log.debug("only the created namespaces are known: {}", refusal.text());
-            }
-        }
-        return List.copyOf(all.values());
     }
 
     @Override
@@ -102,8 +85,7 @@ abstract class NacosRequests implements Source {
         }
     }
 
-    @Override
-    public Set<ServiceName> services(String namespace) throws IOException {
+    Set<ServiceName> catalog(String namespace) throws IOException {
         List<JsonNode> rows = http.pages(
                 http.of("/v1/ns/catalog/services", "/v3/admin/ns/service/list"),
                 http.of("serviceList", "pageItems"),
@@ -269,7 +251,11 @@ abstract class NacosRequests implements Source {
 
     @Override
     public void register(ServiceName service, Instance instance) throws IOException {
+        boolean isChange = http.api() > 1 && instance.isPersistent() && showsOtherValues(service, instance);
         http.change("POST", instancePath(), parameters(http, service, instance));
+        if (isChange && isOverridden(service, instance)) {
+            clients().override(service, instance);
+        }
         if (http.api() == 1 && instance.isPersistent()) {
             try {
                 // Version 1 keeps the health of an instance that is registered again.
@@ -278,6 +264,30 @@ abstract class NacosRequests implements Source {
                 log.debug("a health check decides about {}: {}", instance.key(), checked.text());
             }
         }
+    }
+
+    /**
+     * Whether values that an operator has set hide a registration. Nacos does not say so. An update without that reason would
+     * hide the later registrations of the application.
+     */
+    private boolean isOverridden(ServiceName service, Instance registered) throws IOException {
+        for (int pauses = 0; showsOtherValues(service, registered); pauses++) {
+            if (pauses == SHOWN_PAUSES) {
+                return true;
+            }
+            Threads.sleep(SHOWN_PAUSE_MS, "registering");
+        }
+        return false;
+    }
+
+    private boolean showsOtherValues(ServiceName service, Instance instance) throws IOException {
+        Details details = details(service);
+        return details != null
+                && details.instances().stream()
+                        .filter(shown -> shown.isPersistent() && shown.key().equals(instance.key()))
+                        .anyMatch(shown -> shown.weight() != instance.weight()
+                                || shown.isEnabled() != instance.isEnabled()
+                                || !shown.metadata().equals(instance.metadata()));
     }
 
     @Override

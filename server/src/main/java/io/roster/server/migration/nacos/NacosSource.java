@@ -9,6 +9,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
+import io.roster.server.core.model.Copies;
+import io.roster.server.core.model.Namespace;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.migration.mirror.ClientSource;
 import io.roster.server.migration.mirror.ConfigSource;
@@ -26,6 +28,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +47,8 @@ public final class NacosSource extends NacosRequests {
     private final Listener listener;
     private final String version;
     private final NacosConfigs configs;
+    private final NacosNamespaces finder;
+    private final NacosClients clients;
     private final Map<String, NacosLink> links = new ConcurrentHashMap<>();
     private final Map<ServiceName, Listing> lists = new ConcurrentHashMap<>();
 
@@ -64,7 +69,9 @@ public final class NacosSource extends NacosRequests {
         this.load = load;
         this.listener = listener;
         this.version = text(http.open(), "version");
-        this.configs = new NacosConfigs(http, listener);
+        this.configs = new NacosConfigs(http, this::link, listener);
+        this.finder = new NacosNamespaces(http, namespaces);
+        this.clients = new NacosClients(this, configs, finder);
     }
 
     public static Source open(SourceAddress address, SourceLoad load, Listener listener) throws IOException {
@@ -88,7 +95,7 @@ public final class NacosSource extends NacosRequests {
         if (link == null) {
             link = new NacosLink(address, http, load, (type, body) -> onPush(namespace, type, body));
             try {
-                link.open();
+                link.open(SourceLoad.APP);
                 links.put(namespace, link);
             } finally {
                 if (isClosed || !links.containsKey(namespace)) {
@@ -118,6 +125,7 @@ public final class NacosSource extends NacosRequests {
 
     @Override
     public void poll() throws IOException {
+        http.login().check();
         if (http.api() == 1) {
             pollLists();
             return;
@@ -132,7 +140,7 @@ public final class NacosSource extends NacosRequests {
             }
         }
         for (String namespace : configs.namespacesToListen()) {
-            configs.listen(namespace, link(namespace));
+            configs.listen(namespace);
         }
     }
 
@@ -168,14 +176,30 @@ public final class NacosSource extends NacosRequests {
                 listener.onService(service);
             }
         }
-        configs.poll();
+        for (String namespace : configs.namespacesToListen()) {
+            configs.poll(namespace);
+        }
         long endNanos = System.nanoTime();
         nextPollNanos = endNanos + Math.max(POLL_NANOS, 2 * (endNanos - startNanos));
     }
 
     @Override
+    public List<Namespace> namespaces() throws IOException {
+        return finder.all();
+    }
+
+    /** The IP addresses of the applications that have registered for a followed service. */
+    Set<String> providers() {
+        return lists.values().stream()
+                .flatMap(list -> list.instances().stream())
+                .filter(each -> !each.isPersistent() && !Copies.isCopy(each))
+                .map(each -> each.key().ip())
+                .collect(Collectors.toSet());
+    }
+
+    @Override
     public Set<ServiceName> services(String namespace) throws IOException {
-        Set<ServiceName> all = super.services(namespace);
+        Set<ServiceName> all = catalog(namespace);
         namespaces.add(namespace);
         return all;
     }
@@ -228,7 +252,7 @@ public final class NacosSource extends NacosRequests {
 
     @Override
     public ClientSource clients() {
-        return new NacosClients(http, configs);
+        return clients;
     }
 
     @Override
