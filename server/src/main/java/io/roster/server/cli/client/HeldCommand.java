@@ -2,96 +2,79 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.client;
 
-import io.roster.proto.v1.HeldChange;
-import io.roster.proto.v1.ListHeldChangesRequest;
-import io.roster.proto.v1.ListHeldChangesResponse;
-import io.roster.proto.v1.ResolveHeldChangesRequest;
-import io.roster.proto.v1.ResolveHeldChangesRequest.Decision;
-import io.roster.proto.v1.ResolveHeldChangesResponse;
+import io.roster.proto.v1.ListHeldRemovalsRequest;
+import io.roster.proto.v1.ListHeldRemovalsResponse;
+import io.roster.proto.v1.ResolveHeldRemovalsRequest;
+import io.roster.proto.v1.ServiceRef;
 import java.io.PrintWriter;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** The command {@code migrate held}. */
+/** The command {@code held}. */
 @Command(
-        description = "Lists or resolves the deletions and older values that the migration holds back as possible data "
-                + "loss. Exits with 1 if the list may be incomplete or a change cannot be resolved.")
+        description =
+                "Lists the evictions that self-preservation has suspended, or resolves those of one " + "service.")
 final class HeldCommand extends ServerCommand {
-    @Option(
-            names = "--keep",
-            paramLabel = "ID",
-            description = "Copy the value back to the side that lost it. Takes a listed ID, or all.")
-    private @Nullable String keep;
+
+    @Parameters(arity = "0..1", paramLabel = "SERVICE", description = "Only this service. Default: all.")
+    private String name = "";
+
+    @Mixin
+    private final GroupOptions group = new GroupOptions();
 
     @Option(
-            names = "--accept",
-            paramLabel = "ID",
-            description = "Delete the value on both sides, or take the older one. Takes a listed ID, or all.")
-    private @Nullable String accept;
+            names = "--decide",
+            paramLabel = "DECISION",
+            description = "Resolve the suspended evictions of SERVICE: remove (the instances are down) or keep "
+                    + "(network partition).")
+    private @Nullable Decision decision;
+
+    private enum Decision {
+        remove,
+        keep
+    }
 
     @Override
     void run(Connection server, PrintWriter out) {
-        if (keep != null && accept != null) {
-            throw new CommandException("--keep: not with --accept (expected: one of them)");
-        } else if (keep != null) {
-            resolve(server, Decision.DECISION_KEEP, keep, out);
-        } else if (accept != null) {
-            resolve(server, Decision.DECISION_ACCEPT, accept, out);
-        } else {
-            ListHeldChangesResponse held = server.move().listHeldChanges(ListHeldChangesRequest.getDefaultInstance());
-            print(held.toBuilder(), table("ID", held.getChangesList()), out);
-            if (!isJson() && held.getTotal() > held.getChangesCount()) {
-                out.println("and " + (held.getTotal() - held.getChangesCount()) + " more");
-            }
-            requireComplete(held.getProblem());
+        ServiceRef service = group.service(name);
+        if (decision != null) {
+            var resolved = server.operator()
+                    .resolveHeldRemovals(ResolveHeldRemovalsRequest.newBuilder()
+                            .setService(service)
+                            .setDecision(
+                                    decision == Decision.keep
+                                            ? ResolveHeldRemovalsRequest.Decision.DECISION_KEEP
+                                            : ResolveHeldRemovalsRequest.Decision.DECISION_REMOVE)
+                            .build());
+            out.println(json(resolved, true));
+            invocation.warnIfIncomplete(resolved.getProblem());
+            return;
         }
-    }
-
-    private void resolve(Connection server, Decision decision, String id, PrintWriter out) {
-        ResolveHeldChangesRequest.Builder request =
-                ResolveHeldChangesRequest.newBuilder().setDecision(decision);
-        if (id.equals("all")) {
-            request.setAll(true);
-        } else {
-            request.addIds(id);
+        if (name.isEmpty()) {
+            invocation.warnOfIgnored("without SERVICE: all namespaces and groups are listed", "--namespace", "--group");
         }
-        ResolveHeldChangesResponse last = server.move().resolveHeldChanges(request.build());
-        List<HeldChange> resolved = new ArrayList<>(last.getResolvedList());
-        try {
-            while (last.getRemaining() > 0 && last.getResolvedCount() > 0) {
-                last = server.move().resolveHeldChanges(request.build());
-                resolved.addAll(last.getResolvedList());
-            }
-        } finally {
-            // The earlier calls have had their effect, even if a later one fails.
-            print(
-                    last.toBuilder().clearResolved().addAllResolved(resolved),
-                    table(decision == Decision.DECISION_KEEP ? "KEPT" : "ACCEPTED", resolved),
-                    out);
+        ListHeldRemovalsRequest.Builder request = ListHeldRemovalsRequest.newBuilder();
+        ListHeldRemovalsResponse held =
+                server.operator().listHeldRemovals((name.isEmpty() ? request : request.setService(service)).build());
+        invocation.warnIfIncomplete(held.getProblem());
+        if (isJson()) {
+            out.println(json(held, true));
+            return;
         }
-        int left = last.getFailuresCount() + last.getRemaining();
-        if (left > 0) {
-            throw new CommandException(left + " not resolved"
-                    + last.getFailuresMap().entrySet().stream()
-                            .limit(3)
-                            .map(each -> "; " + each.getKey() + ": " + Table.printable(each.getValue()))
-                            .collect(Collectors.joining()));
+        Table table = new Table("SERVICE", "HELD", "ALIVE", "EXPECTED", "KEPT");
+        held.getHeldRemovalsList()
+                .forEach(each -> table.row(
+                        ServiceArgument.text(each.getService()),
+                        each.getHeld(),
+                        each.getAlive(),
+                        each.getExpected(),
+                        each.getKept() ? "yes" : "no"));
+        table.print(out);
+        if (held.getHeldRemovalsCount() > 0) {
+            out.println("EXPECTED is the recent number of instances; it falls to ALIVE as the window passes.");
         }
-        requireComplete(last.getProblem());
-    }
-
-    private static Table table(String first, List<HeldChange> changes) {
-        Table table = new Table(first, "DIRECTION", "REASON", "SUBJECT", "PART");
-        changes.forEach(each -> table.row(
-                each.getId(),
-                Table.words(each.getDirection()),
-                Table.words(each.getReason()),
-                each.getSubject(),
-                each.getPart()));
-        return table;
     }
 }
