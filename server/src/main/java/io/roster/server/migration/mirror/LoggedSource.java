@@ -84,7 +84,15 @@ final class LoggedSource implements Source {
     @Override
     public void deregister(ServiceName service, Instance instance) throws IOException {
         if (instance.isPersistent()) {
-            replaceInstance(service, instance.key(), null, () -> source.deregister(service, instance));
+            replaceInstance(service, instance.key(), null, () -> {
+                // No source has a conditional deregistration, and recording it has taken a while.
+                Target target = Target.of(Kind.KIND_INSTANCE, service, instance.key());
+                SourceValue present = target.read(source);
+                if (present != null && target.digest(present) != ValueKind.INSTANCE.digest(instance)) {
+                    throw RegistryException.aborted("it has just changed in the source");
+                }
+                source.deregister(service, instance);
+            });
         } else {
             log.info("deregistering in {}: {}", address, ephemeral(service, instance.key()));
             source.deregister(service, instance);

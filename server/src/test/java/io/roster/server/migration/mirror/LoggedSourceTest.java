@@ -88,6 +88,16 @@ class LoggedSourceTest {
         assertThat(configs.read(key)).containsKey("");
     }
 
+    @Test
+    void aDeregistrationLeavesAnInstanceThatHasChangedSinceItWasRead() throws IOException {
+        ServiceName service = new ServiceName("public", "g", "orders");
+        Instance read = Instance.of("127.0.0.9", 1).asPersistent();
+        source.register(service, read.withWeight(2));
+
+        assertThatThrownBy(() -> source.deregister(service, read)).hasMessageContaining("just changed");
+        assertThat(Objects.requireNonNull(source.details(service)).instances()).hasSize(1);
+    }
+
     private static Version version(String content) {
         return new Version(content, ConfigAttributes.NONE, null, new ConfigChange("", "", "", 0));
     }
