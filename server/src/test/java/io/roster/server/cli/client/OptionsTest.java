@@ -126,6 +126,7 @@ class OptionsTest {
         Set<String> accepted = new HashSet<>();
         for (String line : forms()) {
             String form = line.replace("REVISION", revision)
+                    .replace("WRITE_ID", line.contains("WRITE_ID") ? latestWrite() : "")
                     .replace("SOURCE", "nacos://127.0.0.1:" + source.port() + "?grpc=" + source.port());
             String name = nameIn(form);
             if (name.equals("held")) {
@@ -303,6 +304,10 @@ class OptionsTest {
         return Objects.requireNonNull(ClientCommands.nameIn(List.of(form.split(" ", -1))), form);
     }
 
+    private String latestWrite() {
+        return works("migrate writes").out().lines().toList().get(1).split(" ", 2)[0];
+    }
+
     private String sample(OptionSpec option) {
         String name = option.longestName();
         if (option.arity().max() == 0) {
@@ -313,7 +318,9 @@ class OptionsTest {
         }
         return name
                 + '='
-                + (option.type().isEnum() ? option.type().getEnumConstants()[0] : VALUES.getOrDefault(name, "7"));
+                + (option.type().isEnum()
+                        ? option.type().getEnumConstants()[0]
+                        : VALUES.getOrDefault(name.equals("--since") ? "--at" : name, "7"));
     }
 
     /** Runs a command against the server. With exit code 3, it has worked and found something. */
