@@ -4,11 +4,13 @@ package io.roster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.client.RosterClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -57,6 +59,30 @@ class ScriptedCommandsIT {
                   --addresses 127.17.0.0/16=Connection --token-file token
                 roster drain orders 127.0.0.1:1 --timeout 10s; echo exit $?
                 """)).contains("90s", "127.17.0.0/16=connection", "not registered", "exit 1");
+    }
+
+    /** The program {@code script} gives a command a terminal. */
+    @Test
+    @Tag("long")
+    void onlyATerminalIsAskedBeforeANamespaceInUseIsDeleted() throws IOException {
+        try (RosterClient client = SERVER.client().namespace("kid").build()) {
+            client.subscribe("orders", event -> {});
+            assertThat(output("""
+                    roster namespace create kid
+                    echo | script -qec 'roster namespace delete kid' /dev/null; echo declined $?
+                    echo y | script -qec 'roster namespace delete kid' /dev/null; echo confirmed $?
+                    roster namespace create kid
+                    echo n | roster namespace delete kid; echo unasked $?
+                    """))
+                    .containsSubsequence(
+                            "service orders",
+                            "[y/N]",
+                            "declined 1",
+                            "[y/N]",
+                            "confirmed 0",
+                            "service orders",
+                            "unasked 0");
+        }
     }
 
     private String output(String script) throws IOException {

@@ -77,7 +77,7 @@ public record Admin(
         Members members = context.members();
         ConfigOperations configs = new ConfigOperations(store, access, configClients, members);
         Deregistrations deregistrations = new Deregistrations(registry, propagation, members);
-        NamespaceOperations namespaceOperations = new NamespaceOperations(namespaces, registry, configs, access);
+        NamespaceOperations namespaceOperations = new NamespaceOperations(context, namespaces, configs);
         return new Admin(
                 context,
                 new ServerOperations(context, checks, configs, deregistrations),

@@ -57,6 +57,11 @@ public final class ListeningClients implements ConfigListener {
             return null;
         }
 
+        /** The names and prefixes of a client that was added with a predicate. */
+        default Collection<ConfigKey> selectors() {
+            return List.of();
+        }
+
         /** Whether the client is between two long polls. */
         default boolean isAbsent() {
             return false;
@@ -171,6 +176,30 @@ public final class ListeningClients implements ConfigListener {
             answers.forEach(reports::putAll);
             return reports;
         });
+    }
+
+    /** The clients that listen in a namespace, each with one data id or prefix. Not for an event loop. */
+    public Map<ConfigClient, String> in(String namespace) {
+        Map<Waiter, ConfigKey> waiters = new HashMap<>();
+        byKey.forEach((key, clients) -> {
+            if (key.namespace().equals(namespace)) {
+                clients.keySet().forEach(client -> waiters.putIfAbsent(client, key));
+            }
+        });
+        for (Waiter client : byPrefix.keySet()) {
+            client.selectors().stream()
+                    .filter(key -> key.namespace().equals(namespace))
+                    .findFirst()
+                    .ifPresent(key -> waiters.put(client, key));
+        }
+        Map<ConfigClient, String> found = new HashMap<>();
+        waiters.forEach((waiter, key) -> {
+            ListeningClient listening = waiter.describe(key, "");
+            if (listening != null) {
+                found.put(listening.client(), key.dataId() + (byPrefix.containsKey(waiter) ? "*" : ""));
+            }
+        });
+        return found;
     }
 
     /** What the clients at an address have of each configuration to which they listen by its name. */

@@ -13,6 +13,7 @@ import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -199,6 +200,19 @@ public final class Fanout implements SnapshotListener {
                 .filter(subscription -> subscription.outbox().client() == client)
                 .map(SubscriptionView::of)
                 .toList();
+    }
+
+    /** One subscription of each client that has any in a namespace. */
+    List<SubscriptionView> subscribersIn(String namespace) {
+        assert loop.inLoop();
+        Map<Client, SubscriptionState> first = new HashMap<>();
+        for (ServiceFeed feed : feeds.values()) {
+            if (feed.service().namespace().equals(namespace)) {
+                feed.subscriptions()
+                        .forEach(each -> first.putIfAbsent(each.outbox().client(), each));
+            }
+        }
+        return first.values().stream().map(SubscriptionView::of).toList();
     }
 
     private void drain() {

@@ -87,6 +87,11 @@ public final class Fanouts {
         all.forEach(Fanout::updateZones);
     }
 
+    /** At least one subscription of each client that has any in a namespace. */
+    public CompletableFuture<List<SubscriptionView>> subscribersIn(String namespace) {
+        return EventLoop.gather(all, Fanout::loop, fanout -> fanout.subscribersIn(namespace));
+    }
+
     /** All subscriptions of a client. */
     public CompletableFuture<List<SubscriptionView>> subscriptionsOf(Client client) {
         return EventLoop.gather(all, Fanout::loop, fanout -> fanout.subscriptionsOf(client));

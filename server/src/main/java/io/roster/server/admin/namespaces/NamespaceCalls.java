@@ -3,7 +3,9 @@
 package io.roster.server.admin.namespaces;
 
 import com.google.common.collect.Lists;
+import io.roster.proto.v1.DeleteNamespaceResponse;
 import io.roster.proto.v1.ListNamespacesResponse;
+import io.roster.proto.v1.NamespaceUse;
 import io.roster.proto.v1.OperatorGrpc;
 import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.NativeDecoder;
@@ -40,15 +42,32 @@ public final class NamespaceCalls {
             return Futures.<@Nullable Void>applied(ack -> namespaces.execute(caller, put, ack))
                     .thenApply(done -> encoded(namespace.withParent(parentOf(namespaces, caller, namespace))));
         });
-        methods.empty(OperatorGrpc.getDeleteNamespaceMethod(), (request, caller) -> {
-            context.authorize(caller, "DeleteNamespace");
-            if (request.getId().isEmpty()) {
-                throw RegistryException.invalid("id", "", "the id of a namespace");
-            }
-            NamespaceCommand remove =
-                    new NamespaceCommand.Remove(decoder.limits().namespace(request.getId()));
-            return Futures.<@Nullable Void>applied(ack -> namespaces.execute(caller, remove, ack));
+        methods.later(OperatorGrpc.getGetNamespaceUseMethod(), (request, caller) -> {
+            context.authorize(caller, "GetNamespaceUse");
+            return namespaces.use(id(decoder, request.getId()));
         });
+        methods.later(OperatorGrpc.getDeleteNamespaceMethod(), (request, caller) -> {
+            context.authorize(caller, "DeleteNamespace");
+            NamespaceCommand remove = new NamespaceCommand.Remove(id(decoder, request.getId()));
+            // Clients may stop when they lose what they inherit, so they are looked up first.
+            return namespaces
+                    .use(remove.id())
+                    .thenCompose(use -> Futures.<@Nullable Void>applied(ack -> namespaces.execute(caller, remove, ack))
+                            .thenApply(done -> deleted(use)));
+        });
+    }
+
+    private static String id(NativeDecoder decoder, String id) {
+        if (id.isEmpty()) {
+            throw RegistryException.invalid("id", "", "the id of a namespace");
+        }
+        return decoder.limits().namespace(id);
+    }
+
+    private static DeleteNamespaceResponse deleted(NamespaceUse use) {
+        return use.equals(NamespaceUse.getDefaultInstance())
+                ? DeleteNamespaceResponse.getDefaultInstance()
+                : DeleteNamespaceResponse.newBuilder().setUse(use).build();
     }
 
     /** The parent that a namespace has now, or empty. */

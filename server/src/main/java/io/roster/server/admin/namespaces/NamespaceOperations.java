@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.namespaces;
 
+import io.roster.proto.v1.NamespaceUse;
+import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
@@ -19,11 +21,16 @@ import io.roster.server.text.Suggestion;
 import java.util.Iterator;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The operations about namespaces. A refusal is thrown as a {@link RegistryException}. Thread: any; no method blocks. */
 public final class NamespaceOperations {
+
+    private static final Logger log = LoggerFactory.getLogger(NamespaceOperations.class);
 
     private static final Namespace DEFAULT_NAMESPACE =
             new Namespace(ServiceName.DEFAULT_NAMESPACE, ServiceName.DEFAULT_NAMESPACE, "Default Namespace");
@@ -31,17 +38,20 @@ public final class NamespaceOperations {
     /** The most namespaces that one answer contains. */
     private static final int MAX_NAMESPACES = 1_000;
 
+    private static final int MAX_LOGGED_CLIENTS = 10;
+
     private final Namespaces namespaces;
     private final Registry registry;
     private final ConfigOperations configs;
     private final AccessControl access;
+    private final NamespaceClients clients;
 
-    public NamespaceOperations(
-            Namespaces namespaces, Registry registry, ConfigOperations configs, AccessControl access) {
+    public NamespaceOperations(AdminContext context, Namespaces namespaces, ConfigOperations configs) {
         this.namespaces = namespaces;
-        this.registry = registry;
+        this.registry = context.registry();
         this.configs = configs;
-        this.access = access;
+        this.access = context.access();
+        this.clients = new NamespaceClients(context, configs);
     }
 
     /**
@@ -90,7 +100,33 @@ public final class NamespaceOperations {
         namespaces.execute(command, outcome -> {
             access.auditOperation(caller, action, command.id(), outcome.text());
             ack.done(outcome);
+            if (command instanceof NamespaceCommand.Remove && outcome.isApplied()) {
+                var unused = use(command.id()).thenAccept(use -> warnOfClients(command.id(), use));
+            }
         });
+    }
+
+    /** The clients that subscribe or listen in a namespace. The caller must be authorized already. */
+    CompletableFuture<NamespaceUse> use(String namespace) {
+        return clients.of(namespace);
+    }
+
+    /** The responses of the Nacos API have no place for them. */
+    private static void warnOfClients(String namespace, NamespaceUse use) {
+        if (use.getClientsCount() > 0) {
+            log.warn(
+                    "the deleted namespace {} still has {} clients, for example on {}",
+                    namespace,
+                    use.getClientsCount() + use.getOmitted(),
+                    use.getClientsList().stream()
+                            .map(NamespaceUse.Client::getHost)
+                            .distinct()
+                            .limit(MAX_LOGGED_CLIENTS)
+                            .toList());
+        }
+        if (!use.getProblem().isEmpty()) {
+            log.warn("the deleted namespace {} may have unknown clients: {}", namespace, use.getProblem());
+        }
     }
 
     private void checkEmpty(String namespace) {

@@ -2,10 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.client;
 
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.roster.proto.v1.DeleteNamespaceRequest;
+import io.roster.proto.v1.DeleteNamespaceResponse;
+import io.roster.proto.v1.GetNamespaceUseRequest;
 import io.roster.proto.v1.ListNamespacesRequest;
 import io.roster.proto.v1.ListNamespacesResponse;
 import io.roster.proto.v1.Namespace;
+import io.roster.proto.v1.NamespaceUse;
 import io.roster.proto.v1.SetNamespaceRequest;
 import java.io.PrintWriter;
 import org.jspecify.annotations.Nullable;
@@ -62,20 +67,70 @@ final class NamespaceCommands {
         }
     }
 
-    @Command(description = "Deletes an empty namespace.")
+    @Command(
+            description =
+                    "Deletes an empty namespace. If clients still use it, names them and, on a terminal, asks first.")
     static final class Delete extends ServerCommand {
+
         @Parameters(paramLabel = "NAMESPACE", description = "The namespace id.")
         private String id = "";
 
+        @Option(
+                names = {"-y", "--yes"},
+                description = "Do not ask; name the clients after the deletion.")
+        private boolean isConfirmed;
+
         @Override
         void run(Connection server, PrintWriter out) {
-            print(
-                    server.operator()
-                            .deleteNamespace(DeleteNamespaceRequest.newBuilder()
-                                    .setId(id)
-                                    .build()),
-                    "Deleted.",
-                    out);
+            if (!isConfirmed) {
+                NamespaceUse use = use(server);
+                warnOf(use);
+                if (!use.equals(NamespaceUse.getDefaultInstance()) && Terminal.declines("Delete it anyway?")) {
+                    throw new CommandException("nothing was deleted");
+                }
+            }
+            DeleteNamespaceResponse deleted = server.operator()
+                    .deleteNamespace(
+                            DeleteNamespaceRequest.newBuilder().setId(id).build());
+            if (isConfirmed) {
+                warnOf(deleted.getUse());
+            }
+            print(deleted, "Deleted.", out);
+        }
+
+        private NamespaceUse use(Connection server) {
+            try {
+                return server.operator()
+                        .getNamespaceUse(
+                                GetNamespaceUseRequest.newBuilder().setId(id).build());
+            } catch (StatusRuntimeException failure) {
+                // Over HTTP, an older server answers an unknown call with NOT_FOUND.
+                Status.Code code = failure.getStatus().getCode();
+                if (code != Status.Code.UNIMPLEMENTED && code != Status.Code.NOT_FOUND) {
+                    throw failure;
+                }
+                return NamespaceUse.newBuilder()
+                        .setProblem("this older server cannot list them")
+                        .build();
+            }
+        }
+
+        private void warnOf(NamespaceUse use) {
+            for (NamespaceUse.Client each : use.getClientsList()) {
+                invocation.warn(id + " is used by " + (each.getApp().isEmpty() ? "a client" : each.getApp()) + " on "
+                        + each.getHost() + detail("user", each.getUser()) + detail("service", each.getService())
+                        + detail("configuration", each.getConfig()) + detail("server", each.getServer()));
+            }
+            if (use.getOmitted() > 0) {
+                invocation.warn(id + " is used by " + use.getOmitted() + " more clients");
+            }
+            if (!use.getProblem().isEmpty()) {
+                invocation.warn(id + " may have unknown clients: " + use.getProblem());
+            }
+        }
+
+        private static String detail(String name, String value) {
+            return value.isEmpty() ? "" : ", " + name + ' ' + value;
         }
     }
 }

@@ -20,6 +20,24 @@ public final class Terminal {
         return System.console() != null;
     }
 
+    /** Whether a person answers a question with anything but yes. A script is not asked. */
+    static boolean declines(String question) {
+        Console console = System.console();
+        if (console == null || !isTerminal(console)) {
+            return false;
+        }
+        String answer = console.readLine("%s [y/N] ", question);
+        return answer == null || !answer.strip().matches("(?i)y|yes");
+    }
+
+    private static boolean isTerminal(Console console) {
+        try {
+            return Boolean.TRUE.equals(Console.class.getMethod("isTerminal").invoke(console));
+        } catch (ReflectiveOperationException beforeJava22) {
+            return true;
+        }
+    }
+
     /** Reads a password without echo, else a line of standard input. Empty if there is none. */
     public static String password(String prompt) throws IOException {
         Console console = System.console();

@@ -32,6 +32,7 @@ import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
 import io.roster.server.transport.grpc.CallerAttributes;
 import io.roster.server.transport.grpc.StreamCall;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -314,6 +315,11 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
                 wanted.gray(),
                 isCurrent,
                 false);
+    }
+
+    @Override
+    public Collection<ConfigKey> selectors() {
+        return selected.keys();
     }
 
     private boolean wasSent(ConfigKey key, ResolvedConfig wanted) {

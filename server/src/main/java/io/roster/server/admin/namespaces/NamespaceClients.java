@@ -1,0 +1,88 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.namespaces;
+
+import io.roster.proto.v1.GetNamespaceUseRequest;
+import io.roster.proto.v1.NamespaceUse;
+import io.roster.proto.v1.OperatorGrpc;
+import io.roster.server.admin.api.AdminContext;
+import io.roster.server.admin.api.Question;
+import io.roster.server.admin.configs.ConfigOperations;
+import io.roster.server.client.ClientInfo;
+import io.roster.server.push.SubscriptionView;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/** Finds the clients of all members that subscribe or listen in a namespace. Thread: any. */
+final class NamespaceClients {
+
+    private static final int MAX_PER_SERVER = 100;
+    private static final Comparator<Identity> ORDER = Comparator.comparing(Identity::app)
+            .thenComparing(Identity::host)
+            .thenComparing(Identity::process)
+            .thenComparing(Identity::user);
+
+    private final ConfigOperations configs;
+    private final Question<GetNamespaceUseRequest, NamespaceUse> question;
+
+    private record Identity(String app, String host, String process, String user) {
+        Identity {
+            app = ClientInfo.isAppName(app) ? app : "";
+        }
+
+        NamespaceUse.Client.Builder encoded() {
+            return NamespaceUse.Client.newBuilder()
+                    .setApp(app)
+                    .setHost(host)
+                    .setProcess(process)
+                    .setUser(user);
+        }
+    }
+
+    NamespaceClients(AdminContext context, ConfigOperations configs) {
+        this.configs = configs;
+        this.question = new Question<>(
+                context,
+                OperatorGrpc.getGetNamespaceUseMethod(),
+                request -> context.fanouts()
+                        .subscribersIn(request.getId())
+                        .thenApplyAsync(subscribers -> here(request.getId(), subscribers), configs.searches()));
+    }
+
+    /** The caller must be authorized already. */
+    CompletableFuture<NamespaceUse> of(String namespace) {
+        return question.askAll(
+                        GetNamespaceUseRequest.newBuilder().setId(namespace).build())
+                .thenApply(answers -> {
+                    NamespaceUse.Builder all = NamespaceUse.newBuilder().setProblem(answers.problem());
+                    answers.byServer().forEach((server, use) -> {
+                        use.getClientsList()
+                                .forEach(client ->
+                                        all.addClients(client.toBuilder().setServer(server)));
+                        all.setOmitted(all.getOmitted() + use.getOmitted());
+                    });
+                    return all.build();
+                });
+    }
+
+    private NamespaceUse here(String namespace, List<SubscriptionView> subscribers) {
+        Map<Identity, NamespaceUse.Client.Builder> clients = new TreeMap<>(ORDER);
+        for (SubscriptionView each : subscribers) {
+            ClientInfo info = each.client().info();
+            Identity identity =
+                    new Identity(each.client().application(), info.ownHost(), info.process(), info.principal());
+            clients.computeIfAbsent(identity, Identity::encoded)
+                    .setService(each.service().name());
+        }
+        configs.clients().in(namespace).forEach((client, dataId) -> {
+            Identity identity = new Identity(client.app(), client.hosts().own(), client.process(), client.user());
+            clients.computeIfAbsent(identity, Identity::encoded).setConfig(dataId);
+        });
+        NamespaceUse.Builder use = NamespaceUse.newBuilder();
+        clients.values().stream().limit(MAX_PER_SERVER).forEach(use::addClients);
+        return use.setOmitted(clients.size() - use.getClientsCount()).build();
+    }
+}
