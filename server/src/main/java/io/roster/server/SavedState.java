@@ -3,6 +3,7 @@
 package io.roster.server;
 
 import io.roster.proto.storage.v1.Record;
+import io.roster.server.admin.api.ServerVersion;
 import io.roster.server.client.EarlierState;
 import io.roster.server.durable.DurableCommands;
 import io.roster.server.files.DirectoryLock;
@@ -10,6 +11,7 @@ import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.snapshot.SnapshotStore;
+import io.roster.server.snapshot.UpgradeSnapshot;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -69,6 +71,7 @@ final class SavedState implements AutoCloseable {
         DirectoryLock lock = null;
         try {
             lock = DirectoryLock.take(config.dataDirectory(), "registry.lock");
+            UpgradeSnapshot.keep(config.dataDirectory(), ServerVersion.text());
             SnapshotStore store = new SnapshotStore(
                     config.dataDirectory(),
                     node.registry(),

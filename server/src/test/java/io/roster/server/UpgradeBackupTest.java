@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.server.durable.DurableFiles;
 import io.roster.server.durable.ratis.RatisLog;
 import io.roster.server.settings.Setting;
+import io.roster.server.snapshot.UpgradeSnapshot;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -44,6 +45,29 @@ class UpgradeBackupTest {
         files.restore(data.resolve("nightly"), data);
         register(5);
         assertThat(backup).as("after restore").hasBinaryContent(ofOne);
+
+        Files.writeString(data.resolve("durable/opened-by"), "");
+        register(6);
+        assertThat(backup).as("after damage to the marker").hasBinaryContent(ofOne);
+
+        Files.writeString(data.resolve("durable/opened-by"), "0.0.2");
+        register(7);
+        assertThat(data.resolve("before-upgrade.backup.previous")).hasBinaryContent(ofOne);
+    }
+
+    @Test
+    void onlyAnotherVersionReplacesTheCopyOfTheRegistrySnapshot() throws IOException {
+        Path copy = data.resolve("registry.before-upgrade");
+        Path snapshot = Files.writeString(data.resolve("registry.snapshot"), "released");
+        UpgradeSnapshot.keep(data, "0.2.0");
+        Files.writeString(snapshot, "of 0.2.0");
+        UpgradeSnapshot.keep(data, "0.2.0");
+        Files.delete(data.resolve("registry.opened-by"));
+        UpgradeSnapshot.keep(data, "0.2.0");
+        assertThat(copy).hasContent("released");
+
+        UpgradeSnapshot.keep(data, "0.3.0");
+        assertThat(copy).hasContent("of 0.2.0");
     }
 
     /** Starts a server, registers a persistent instance and stops the server. */

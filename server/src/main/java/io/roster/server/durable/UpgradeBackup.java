@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,7 +19,7 @@ public final class UpgradeBackup {
 
     private static final Logger log = LoggerFactory.getLogger(UpgradeBackup.class);
 
-    /** The backup in the data directory. The next version replaces it. */
+    /** The backup in the data directory. The next version renames it. */
     private static final String BACKUP = "before-upgrade.backup";
 
     /** The version that has opened the log last. Servers that do not know this file leave it out when they restore data. */
@@ -45,9 +46,11 @@ public final class UpgradeBackup {
     /** Opens a log, after a backup if another version has opened it last. */
     public CommandLog open(Path directory, CommandLog.Applier applier, CommandLog.Opener opener) throws IOException {
         Path openedBy = directory.resolve(OPENED_BY);
-        String last = Files.exists(openedBy) ? new String(Files.readAllBytes(openedBy), StandardCharsets.UTF_8) : "";
+        String last = versionIn(openedBy);
+        boolean isDamaged = last.isEmpty() && Files.exists(openedBy);
+        boolean keepsBackup = last.equals(RESTORED) || (isDamaged && Files.exists(data.resolve(BACKUP)));
         boolean isNew = !last.equals(version);
-        if (isNew && !last.equals(RESTORED) && Files.exists(directory.resolve(CommandLog.ROLE_FILE))) {
+        if (isNew && !keepsBackup && Files.exists(directory.resolve(CommandLog.ROLE_FILE))) {
             write(data.resolve(BACKUP));
         }
         CommandLog opened = opener.open(directory, applier);
@@ -55,6 +58,12 @@ public final class UpgradeBackup {
             PrivateFiles.write(openedBy, version.getBytes(StandardCharsets.UTF_8));
         }
         return opened;
+    }
+
+    /** The version in a marker file; empty if the file is missing or damaged. */
+    public static String versionIn(Path marker) throws IOException {
+        String text = Files.exists(marker) ? Files.readString(marker, StandardCharsets.ISO_8859_1) : "";
+        return text.matches(RESTORED + "|dev|[0-9]+\\.[0-9]+\\.[0-9][\\w.+-]*") ? text : "";
     }
 
     /** Keeps the next start from taking a restored log for an upgrade. */
@@ -71,7 +80,10 @@ public final class UpgradeBackup {
 
     /** A server that cannot write the backup starts all the same: its clients need it now. */
     private void write(Path backup) throws IOException {
-        Files.deleteIfExists(backup);
+        // Under its name, the former backup would pass for the new one if that cannot be written.
+        if (Files.exists(backup)) {
+            Files.move(backup, backup.resolveSibling(BACKUP + ".previous"), StandardCopyOption.REPLACE_EXISTING);
+        }
         try {
             String content = files.backUp(data, backup);
             log.info("another version has written the durable data; saved {} to {}", content, backup);
