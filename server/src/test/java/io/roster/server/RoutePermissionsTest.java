@@ -176,6 +176,7 @@ class RoutePermissionsTest {
             "grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo",
             "roster.v1.Config/Export",
             "roster.v1.Config/List",
+            "roster.v1.Config/ListDeleted",
             "roster.v1.Config/ListQuotas",
             "roster.v1.Config/ListRollouts",
             "roster.v1.Registry/Connect",

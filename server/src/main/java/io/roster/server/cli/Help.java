@@ -26,7 +26,7 @@ final class Help {
           subscribers, callers            which clients have the current list; consumers of a service
           unused, addresses, versions     unused services; wrong addresses; clients with known bugs
         Configuration management
-          config get|put|edit|list|listeners|history|diff|rollback|delete|import|export|apply
+          config get|put|edit|list|listeners|history|diff|rollback|delete|undelete|import|export|apply
           rollout start|status|list|pause|resume|exclude|promote|abort     canary rollouts
         Administration
           status, members, clients        server status; cluster members; connected clients

@@ -40,6 +40,21 @@ public record ConfigEntry(
         return current == null ? 0 : current.revision();
     }
 
+    /** The removal of the stable version; null if there is a stable version, or the history has none. */
+    public @Nullable ConfigVersion deletion() {
+        return current != null
+                ? null
+                : Iterables.find(history, version -> version.gray().isEmpty() && version.isRemoval(), null);
+    }
+
+    /** The revision of the version that {@link #deletion} has removed; 0 if the history lacks it. */
+    public long deletedRevision() {
+        ConfigVersion last = current != null
+                ? null
+                : Iterables.find(history, version -> version.gray().isEmpty() && !version.isRemoval(), null);
+        return last == null ? 0 : last.revision();
+    }
+
     /** The running rollout, or null. One in the released form is among the gray versions instead. */
     public @Nullable Rollout runningRollout() {
         return rollout != null && rollout.isRunning() ? rollout : null;

@@ -46,7 +46,7 @@ public final class ConfigState {
     private volatile boolean hasInherited;
 
     /** The number of entries: the map would count them each time. */
-    private int size;
+    private final AtomicInteger size = new AtomicInteger();
 
     private volatile long digest;
 
@@ -281,7 +281,7 @@ public final class ConfigState {
             count(entry, -1);
             if (kept.isEmpty()) {
                 entries.remove(entry.key());
-                size--;
+                size.decrementAndGet();
             } else {
                 ConfigEntry shorter = entry.withHistory(kept);
                 entries.put(entry.key(), shorter);
@@ -321,7 +321,7 @@ public final class ConfigState {
         ConfigEntry before = entries.put(entry.key(), entry);
         count(before, -1);
         count(entry, 1);
-        size += before == null ? 1 : 0;
+        size.addAndGet(before == null ? 1 : 0);
         int added = (entry.current() == null ? 0 : 1) - (before == null || before.current() == null ? 0 : 1);
         count.addAndGet(added);
         quotas.add(entry.key(), added);
@@ -345,9 +345,17 @@ public final class ConfigState {
         return digest;
     }
 
-    /** The number of entries, with those that were removed lately. Only for the thread that changes them. */
+    /** The number of entries, with those that were removed lately. */
     int size() {
-        return size;
+        return size.get();
+    }
+
+    /** Whether a command may drop a deleted version from the history. Any command may cause the hourly expiry. */
+    public boolean mayDropDeleted(ConfigCommand command) {
+        return size() > count()
+                || command instanceof ConfigCommand.Remove
+                || (command instanceof ConfigCommand.Batch batch
+                        && batch.commands().stream().anyMatch(this::mayDropDeleted));
     }
 
     /** How many configurations exist. */
@@ -411,7 +419,7 @@ public final class ConfigState {
         quotas.clear();
         rollouts.clear();
         count.set(0);
-        size = 0;
+        size.set(0);
         revision = 0;
         changedRevision = 0;
         changedMs = 0;

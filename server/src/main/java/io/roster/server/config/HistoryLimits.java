@@ -4,23 +4,40 @@ package io.roster.server.config;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
  * How many versions of one configuration are kept, and for how long. The one in force is always kept. Each command has its own
  * limits, so that all servers of a cluster keep the same versions.
+ *
+ * @param keepsDeleted whether a deleted version ages from its deletion. Released servers count from its publication,
+ *     so they drop an old content at the moment when it is deleted.
  */
-public record HistoryLimits(int versions, long ageMs) {
+public record HistoryLimits(int versions, long ageMs, boolean keepsDeleted) {
 
     public static final HistoryLimits DEFAULT = new HistoryLimits(100, TimeUnit.DAYS.toMillis(30));
+
+    public HistoryLimits(int versions, long ageMs) {
+        this(versions, ageMs, false);
+    }
+
+    public HistoryLimits keepingDeleted() {
+        return new HistoryLimits(versions, ageMs, true);
+    }
 
     /** The versions that are not too many or too old, and those in force. An owned entry remembers its removal. */
     List<ConfigVersion> kept(ConfigEntry entry, long nowMs) {
         List<ConfigVersion> kept = new ArrayList<>(entry.history().size());
+        ConfigVersion deletion = keepsDeleted ? entry.deletion() : null;
+        Set<Long> undoable = deletion != null && deletion.change().atMs() >= nowMs - ageMs
+                ? Set.of(deletion.revision(), entry.deletedRevision())
+                : Set.of();
         for (ConfigVersion version : entry.history()) {
             if ((kept.size() < versions && version.change().atMs() >= nowMs - ageMs)
                     || (kept.isEmpty() && entry.ownership() != null)
-                    || entry.isInForce(version.revision())) {
+                    || entry.isInForce(version.revision())
+                    || undoable.contains(version.revision())) {
                 kept.add(version);
             }
         }

@@ -61,6 +61,9 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     private static final String CONTENTS = "configs";
     private static final String JOURNAL = "move.changes";
 
+    /** The format version that has {@link HistoryLimits#keepsDeleted}. */
+    private static final int KEEPS_DELETED_SINCE = 3;
+
     private final Path directory;
     private final CommandLog.Opener opener;
     private final boolean isOnDisk;
@@ -356,16 +359,19 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
 
     @Override
     public void execute(ConfigCommand command, Ack<@Nullable Void> ack) {
+        HistoryLimits limits = configs().mayDropDeleted(command) && (!isShared || commands.accepts(KEEPS_DELETED_SINCE))
+                ? configHistory.keepingDeleted()
+                : configHistory;
         Budget.Reservation reserved;
         try {
-            reserved = configs().reserve(command, configHistory);
+            reserved = configs().reserve(command, limits);
         } catch (RegistryException refusal) {
             ack.doneSafely(Outcome.refused(refusal));
             return;
         }
         submit(
-                CommandMapper.stored(command, configHistory).setRequestKey(ack.requestKey()),
-                CommandMapper.change(command, configHistory),
+                CommandMapper.stored(command, limits).setRequestKey(ack.requestKey()),
+                CommandMapper.change(command, limits),
                 outcome -> {
                     reserved.end();
                     ack.done(outcome);

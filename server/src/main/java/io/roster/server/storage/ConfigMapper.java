@@ -98,13 +98,14 @@ public final class ConfigMapper {
         return stored(command).toBuilder()
                 .setMaxVersions(limits.versions())
                 .setMaxAgeMs(limits.ageMs())
+                .setKeepsDeleted(limits.keepsDeleted())
                 .build();
     }
 
     public static HistoryLimits limits(StoredConfigCommand stored) {
         return stored.getMaxVersions() == 0
                 ? HistoryLimits.DEFAULT
-                : new HistoryLimits(stored.getMaxVersions(), stored.getMaxAgeMs());
+                : new HistoryLimits(stored.getMaxVersions(), stored.getMaxAgeMs(), stored.getKeepsDeleted());
     }
 
     private static StoredConfigCommand stored(ConfigCommand command) {

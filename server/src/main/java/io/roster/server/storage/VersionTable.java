@@ -79,6 +79,7 @@ public final class VersionTable {
             Map.entry("roster.storage.v1.StoredConfigCommand.update_rollout", 3),
             Map.entry("roster.storage.v1.StoredConfigCommand.migrate_rollout", 3),
             Map.entry("roster.storage.v1.StoredConfigCommand.own", 3),
+            Map.entry("roster.storage.v1.StoredConfigCommand.keeps_deleted", 3),
             Map.entry("roster.storage.v1.StoredOwnership.owner", 3),
             Map.entry("roster.storage.v1.StoredOwnership.sha256", 3),
             Map.entry("roster.storage.v1.StoredRollout.version", 3),

@@ -69,6 +69,7 @@ public final class ClientCommands {
         ALL.put("config diff", ConfigDiffCommand.class);
         ALL.put("config rollback", ConfigChanges.Rollback.class);
         ALL.put("config delete", ConfigChanges.Delete.class);
+        ALL.put("config undelete", ConfigChanges.Undelete.class);
         ALL.put("config apply", ConfigApplyCommand.class);
         ALL.put("config import", ConfigImportCommand.class);
         ALL.put("config export", ConfigQueries.Export.class);

@@ -159,6 +159,34 @@ final class ConfigChanges {
         }
     }
 
+    @Command(description = "Restores a deleted configuration with its last content and attributes.")
+    static final class Undelete extends ConfigCommand {
+
+        @Option(
+                names = {"-m", "--message"},
+                paramLabel = "TEXT",
+                description = WHY)
+        private String message = "";
+
+        @Override
+        void run(Connection server, PrintWriter out) {
+            Configuration last = versions(server).stream()
+                    .filter(each -> !each.getRemoved())
+                    .findFirst()
+                    .orElseThrow(() -> new CommandException("not found: the history has no content of "
+                            + key().getDataId() + "; see roster config list --deleted"));
+            print(
+                    server.configs()
+                            .rollback(RollbackConfigRequest.newBuilder()
+                                    .setKey(key())
+                                    .setToRevision(last.getRevision())
+                                    .setExpectedRevision(0)
+                                    .setMessage(message)
+                                    .build()),
+                    out);
+        }
+    }
+
     @Command(description = "Deletes a configuration. Its history is kept.")
     static final class Delete extends ConfigCommand {
         @Option(

@@ -5,12 +5,14 @@ package io.roster.server.cli.client;
 import io.roster.proto.v1.ConfigHistoryResponse;
 import io.roster.proto.v1.ConfigListener;
 import io.roster.proto.v1.Configuration;
+import io.roster.proto.v1.DeletedConfig;
 import io.roster.proto.v1.ExportConfigsRequest;
 import io.roster.proto.v1.ExportConfigsResponse;
 import io.roster.proto.v1.ListConfigListenersRequest;
 import io.roster.proto.v1.ListConfigListenersResponse;
 import io.roster.proto.v1.ListConfigsRequest;
 import io.roster.proto.v1.ListConfigsResponse;
+import io.roster.proto.v1.ListDeletedConfigsResponse;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.text.Text;
 import java.io.IOException;
@@ -40,13 +42,23 @@ final class ConfigQueries {
         @Mixin
         private final GroupFilter filter = new GroupFilter();
 
+        @Option(names = "--deleted", description = "List the deleted configurations that are still in the history.")
+        private boolean listsDeleted;
+
         @Override
         void run(Connection server, PrintWriter out) {
-            Table table = new Table("NAMESPACE", "GROUP", "CONFIG", "TYPE", "REVISION", "CHANGED", "BY");
             ListConfigsRequest.Builder request = ListConfigsRequest.newBuilder()
                     .setNamespace(filter.namespace)
                     .setGroup(filter.group)
                     .setDataIdPrefix(prefix);
+            Table table = listsDeleted ? deleted(server, request, out) : existing(server, request, out);
+            if (!isJson()) {
+                table.print(out);
+            }
+        }
+
+        private Table existing(Connection server, ListConfigsRequest.Builder request, PrintWriter out) {
+            Table table = new Table("NAMESPACE", "GROUP", "CONFIG", "TYPE", "REVISION", "CHANGED", "BY");
             do {
                 ListConfigsResponse page = server.configs().list(request.build());
                 if (isJson()) {
@@ -63,9 +75,30 @@ final class ConfigQueries {
                                 author(each)));
                 request.setPageToken(page.getNextPageToken());
             } while (!request.getPageToken().isEmpty());
-            if (!isJson()) {
-                table.print(out);
-            }
+            return table;
+        }
+
+        private Table deleted(Connection server, ListConfigsRequest.Builder request, PrintWriter out) {
+            Table table = new Table("NAMESPACE", "GROUP", "CONFIG", "LAST REVISION", "DELETED", "BY", "WHY");
+            do {
+                ListDeletedConfigsResponse page = server.configs().listDeleted(request.build());
+                if (isJson()) {
+                    out.println(json(page, true));
+                }
+                for (DeletedConfig each : page.getConfigsList()) {
+                    Configuration deletion = each.getDeletion();
+                    table.row(
+                            deletion.getKey().getNamespace(),
+                            deletion.getKey().getGroup(),
+                            deletion.getKey().getDataId(),
+                            each.getLastRevision() == 0 ? "expired" : Long.toString(each.getLastRevision()),
+                            Table.time(deletion.getChangedAtMs()),
+                            author(deletion),
+                            deletion.getMessage());
+                }
+                request.setPageToken(page.getNextPageToken());
+            } while (!request.getPageToken().isEmpty());
+            return table;
         }
     }
 

@@ -404,6 +404,11 @@ public final class RatisLog implements CommandLog {
     }
 
     @Override
+    public boolean accepts(int version) {
+        return copies.obstacle(version, 0) == null;
+    }
+
+    @Override
     public boolean isUsable() {
         return info.isAlive() && machine.failure() == null && !promotion.needsRestart();
     }

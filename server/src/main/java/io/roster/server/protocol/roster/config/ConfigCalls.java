@@ -10,8 +10,6 @@ import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.DeleteConfigRequest;
 import io.roster.proto.v1.DeleteConfigResponse;
 import io.roster.proto.v1.GetConfigRequest;
-import io.roster.proto.v1.ListConfigsRequest;
-import io.roster.proto.v1.ListConfigsResponse;
 import io.roster.proto.v1.PublishConfigRequest;
 import io.roster.proto.v1.PublishConfigResponse;
 import io.roster.proto.v1.RollbackConfigRequest;
@@ -41,16 +39,13 @@ import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
 import io.roster.server.text.Text;
 import io.roster.server.transport.grpc.OutboundMarshaller;
-import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The Config service and its calls about one configuration. Thread: any. */
 public final class ConfigCalls {
 
-    private static final int MAX_PAGE = 1_000;
     private static final String PUBLISH = "Config.Publish";
 
     private final ConfigOperations configs;
@@ -74,7 +69,7 @@ public final class ConfigCalls {
         methods.later(ConfigGrpc.getDeleteMethod(), calls::delete);
         methods.later(ConfigGrpc.getRollbackMethod(), calls::rollBack);
         methods.now(ConfigGrpc.getHistoryMethod(), calls::history);
-        methods.slow(ConfigGrpc.getListMethod(), configs.searches(), calls::list);
+        new ConfigListCalls(configs).addTo(methods);
         methods.slow(
                 ConfigGrpc.getImportMethod(),
                 configs.transfers().imports(),
@@ -222,44 +217,5 @@ public final class ConfigCalls {
                             ConfigEncoder.version(key, gray.version()).setRule(ConfigEncoder.rule(gray.rule()))));
         }
         return response.build();
-    }
-
-    private CompletableFuture<ListConfigsResponse> list(ListConfigsRequest request, Caller caller) {
-        int size = request.getPageSize() <= 0 ? MAX_PAGE : Math.min(MAX_PAGE, request.getPageSize());
-        Predicate<ConfigKey> readable = configs.readable(caller);
-        ListConfigsResponse.Builder response = ListConfigsResponse.newBuilder();
-        for (ConfigEntry entry : entriesOf(request)) {
-            ConfigKey key = entry.key();
-            if (!request.getNamespace().isEmpty() && !key.namespace().equals(request.getNamespace())) {
-                break;
-            }
-            ConfigVersion current = entry.current();
-            if (current == null
-                    || (!request.getGroup().isEmpty() && !key.group().equals(request.getGroup()))
-                    || !key.dataId().startsWith(request.getDataIdPrefix())
-                    || !readable.test(key)) {
-                continue;
-            }
-            if (response.getConfigsCount() == size) {
-                io.roster.proto.v1.ConfigKey last =
-                        response.getConfigs(size - 1).getKey();
-                response.setNextPageToken(last.getNamespace() + '/' + last.getGroup() + '/' + last.getDataId());
-                break;
-            }
-            response.addConfigs(ConfigEncoder.version(key, current));
-        }
-        return CompletableFuture.completedFuture(response.build());
-    }
-
-    /** The configurations after the last one of the page before. */
-    private Collection<ConfigEntry> entriesOf(ListConfigsRequest request) {
-        if (request.getPageToken().isEmpty()) {
-            return configs.all().after(new ConfigKey(request.getNamespace(), "", ""));
-        }
-        String[] parts = request.getPageToken().split("/", 3);
-        if (parts.length < 3) {
-            throw RegistryException.invalid("page_token", request.getPageToken(), "the token of the page before");
-        }
-        return configs.all().after(new ConfigKey(parts[0], parts[1], parts[2]));
     }
 }

@@ -1,0 +1,108 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.roster.config;
+
+import io.roster.proto.v1.ConfigGrpc;
+import io.roster.proto.v1.ListConfigsRequest;
+import io.roster.proto.v1.ListConfigsResponse;
+import io.roster.proto.v1.ListDeletedConfigsResponse;
+import io.roster.server.admin.api.UnaryMethods;
+import io.roster.server.admin.configs.ConfigOperations;
+import io.roster.server.config.ConfigEntry;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ConfigVersion;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.Caller;
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The calls of the Config service that list configurations. Thread: any. */
+final class ConfigListCalls {
+
+    private static final int MAX_PAGE = 1_000;
+
+    private final ConfigOperations configs;
+
+    ConfigListCalls(ConfigOperations configs) {
+        this.configs = configs;
+    }
+
+    void addTo(UnaryMethods methods) {
+        methods.slow(ConfigGrpc.getListMethod(), configs.searches(), this::list);
+        methods.slow(ConfigGrpc.getListDeletedMethod(), configs.searches(), this::listDeleted);
+    }
+
+    private CompletableFuture<ListConfigsResponse> list(ListConfigsRequest request, Caller caller) {
+        ListConfigsResponse.Builder response = ListConfigsResponse.newBuilder();
+        String next = visitPage(
+                request,
+                caller,
+                ConfigEntry::current,
+                (entry, current) -> response.addConfigs(ConfigEncoder.version(entry.key(), current)));
+        return CompletableFuture.completedFuture(response.setNextPageToken(next).build());
+    }
+
+    private CompletableFuture<ListDeletedConfigsResponse> listDeleted(ListConfigsRequest request, Caller caller) {
+        ListDeletedConfigsResponse.Builder response = ListDeletedConfigsResponse.newBuilder();
+        String next = visitPage(
+                request,
+                caller,
+                ConfigEntry::deletion,
+                (entry, deletion) -> response.addConfigsBuilder()
+                        .setDeletion(ConfigEncoder.version(entry.key(), deletion))
+                        .setLastRevision(entry.deletedRevision()));
+        return CompletableFuture.completedFuture(response.setNextPageToken(next).build());
+    }
+
+    /**
+     * Returns the token of the next page, or an empty one.
+     *
+     * @param listed the version that stands for an entry; null leaves the entry out
+     */
+    private String visitPage(
+            ListConfigsRequest request,
+            Caller caller,
+            Function<ConfigEntry, @Nullable ConfigVersion> listed,
+            BiConsumer<ConfigEntry, ConfigVersion> visitor) {
+        int room = request.getPageSize() <= 0 ? MAX_PAGE : Math.min(MAX_PAGE, request.getPageSize());
+        Predicate<ConfigKey> readable = configs.readable(caller);
+        String token = "";
+        for (ConfigEntry entry : entriesOf(request)) {
+            ConfigKey key = entry.key();
+            if (!request.getNamespace().isEmpty() && !key.namespace().equals(request.getNamespace())) {
+                break;
+            }
+            ConfigVersion version = listed.apply(entry);
+            if (version == null
+                    || (!request.getGroup().isEmpty() && !key.group().equals(request.getGroup()))
+                    || !key.dataId().startsWith(request.getDataIdPrefix())
+                    || !readable.test(key)) {
+                continue;
+            }
+            if (room == 0) {
+                return token;
+            }
+            visitor.accept(entry, version);
+            if (--room == 0) {
+                token = key.namespace() + '/' + key.group() + '/' + key.dataId();
+            }
+        }
+        return "";
+    }
+
+    /** The configurations after the last one of the page before. */
+    private Collection<ConfigEntry> entriesOf(ListConfigsRequest request) {
+        if (request.getPageToken().isEmpty()) {
+            return configs.all().after(new ConfigKey(request.getNamespace(), "", ""));
+        }
+        String[] parts = request.getPageToken().split("/", 3);
+        if (parts.length < 3) {
+            throw RegistryException.invalid("page_token", request.getPageToken(), "the token of the page before");
+        }
+        return configs.all().after(new ConfigKey(parts[0], parts[1], parts[2]));
+    }
+}
