@@ -455,7 +455,32 @@ const scenarios = {
     await page.getByLabel('Id').fill('staging');
     await click('Save');
     await confirm('Delete staging', 'Delete');
-    await page.getByLabel('Delete staging').waitFor({ state: 'detached' });
+    await page.getByRole('button', { name: 'Delete staging' }).waitFor({ state: 'detached' });
+
+    await http('POST', '/nacos/v1/console/namespaces', { customNamespaceId: 'used', namespaceName: 'used' });
+    const listener = new AbortController();
+    const poll = fetch(`${base}/nacos/v1/cs/configs/listener`, {
+      method: 'POST',
+      headers: { 'Long-Pulling-Timeout': '120000' },
+      body: new URLSearchParams({ 'Listening-Configs': 'ledger\x02DEFAULT_GROUP\x02\x02used\x01' }),
+      signal: listener.signal,
+    });
+    await page.reload();
+    await click('Delete used');
+    await page.getByRole('dialog').getByRole('cell', { name: 'ledger' }).waitFor();
+    await checkAccessibility('a namespace in use');
+    listener.abort();
+    await assert.rejects(poll);
+    await click('Delete anyway');
+    await page.getByRole('button', { name: 'Delete used' }).waitFor({ state: 'detached' });
+
+    await publish('mistake.yaml', 'limit: 7');
+    await http('DELETE', '/nacos/v1/cs/configs?group=DEFAULT_GROUP&dataId=mistake.yaml');
+    await open('configs');
+    await page.getByLabel('Only deleted').check();
+    await confirm('Restore mistake.yaml', 'Restore');
+    await page.getByRole('link', { name: 'mistake.yaml' }).waitFor({ state: 'detached' });
+    assert.equal(await read('mistake.yaml'), 'limit: 7');
   },
 
   /** Texts that clients register are shown and never run. */

@@ -98,17 +98,48 @@ function save(base64, name) {
   URL.revokeObjectURL(link.href);
 }
 
+function ExistingConfigs({ request, pages }) {
+  const { data, error } = useCall('Config/List', request, 'tick');
+  const rows = (data?.configs ?? []).map((each) => ({ ...each, id: each.key, key: pathOf(each.key) }));
+  return html`<${Failure} error=${error} />
+    ${data && html`<${Table} caption=${t('Configurations')} rows=${rows} empty=${t('There is no such configuration.')} columns=${[
+      [t('Configuration'), (row) => html`<a href=${row.key}>${row.id.dataId}</a><span class="meta">${row.description}</span>`],
+      [t('Group'), (row) => row.id.group],
+      [t('Namespace'), (row) => row.id.namespace],
+      [t('Type'), (row) => row.type],
+      [t('Changed'), (row) => clock(row.changedAtMs)],
+      [t('Who'), (row) => row.author || row.address],
+    ]} />`}
+    <${Pages} ...${pages(data?.nextPageToken)} />`;
+}
+
+function DeletedConfigs({ request, pages }) {
+  const { data, error, reload } = useCall('Config/ListDeleted', request, 'tick');
+  const restore = (row) => () => call('Config/Rollback', { key: row.id, toRevision: row.lastRevision, expectedRevision: 0 }).then(reload);
+  const rows = (data?.configs ?? []).map(({ deletion, lastRevision }) => ({ ...deletion, lastRevision, id: deletion.key, key: pathOf(deletion.key) }));
+  return html`<${Failure} error=${error} />
+    ${data && html`<${Table} caption=${t('Configurations')} rows=${rows} empty=${t('There is no such configuration.')} columns=${[
+      [t('Configuration'), (row) => html`<a href=${row.key}>${row.id.dataId}</a><span class="meta">${row.message}</span>`],
+      [t('Group'), (row) => row.id.group],
+      [t('Namespace'), (row) => row.id.namespace],
+      [t('Deleted'), (row) => clock(row.changedAtMs)],
+      [t('Who'), (row) => row.author || row.address],
+      ['', (row) => (row.lastRevision
+        ? html`<${Action} label=${t('Restore {0}', row.id.dataId)} question=${t('Listeners get its last content again.')} run=${restore(row)}>${t('Restore')}<//>`
+        : t('content expired')), 'actions'],
+    ]} />`}
+    <${Pages} ...${pages(data?.nextPageToken)} />`;
+}
+
 export function Configs() {
   const filter = useFilter();
   const selection = { namespace: filter.get('namespace'), group: filter.get('group'), dataIdPrefix: filter.get('name') };
   const [dialog, setDialog] = useState(null);
-  const { data, error } = useCall('Config/List', { ...selection, pageSize: PAGE, pageToken: filter.after }, 'tick');
   const download = async () => {
     const { archive } = await call('Config/Export', selection);
     if (!archive) throw new Error(t('There is no such configuration.'));
     save(archive, `roster-configs-${selection.namespace || 'public'}.zip`);
   };
-  const rows = (data?.configs ?? []).map((each) => ({ ...each, id: each.key, key: pathOf(each.key) }));
   return html`<div class="head"><h1>${t('Configurations')}</h1>
       <div class="row"><button type="button" class="main" onClick=${() => setDialog({ Content: NewConfig })}>${t('New configuration')}</button>
         <button type="button" onClick=${() => setDialog({ Content: Import })}>${t('Import')}</button>
@@ -119,17 +150,9 @@ export function Configs() {
         <label>${t('Name prefix')}<input type="search" value=${selection.dataIdPrefix} onInput=${filter.set('name')} /></label>
         <${NamespaceField} value=${selection.namespace} onChange=${filter.set('namespace')} />
         <label>${t('Group')}<input value=${selection.group} placeholder=${t('all')} onInput=${filter.set('group')} /></label>
+        <label class="inline"><input type="checkbox" checked=${filter.get('deleted') !== ''} onChange=${filter.set('deleted')} />${t('Only deleted')}</label>
       </div>
-      <${Failure} error=${error} />
-      ${data && html`<${Table} caption=${t('Configurations')} rows=${rows} empty=${t('There is no such configuration.')} columns=${[
-        [t('Configuration'), (row) => html`<a href=${row.key}>${row.id.dataId}</a><span class="meta">${row.description}</span>`],
-        [t('Group'), (row) => row.id.group],
-        [t('Namespace'), (row) => row.id.namespace],
-        [t('Type'), (row) => row.type],
-        [t('Changed'), (row) => clock(row.changedAtMs)],
-        [t('Who'), (row) => row.author || row.address],
-      ]} />`}
-      <${Pages} ...${filter.pages(data?.nextPageToken)} />
+      <${filter.get('deleted') ? DeletedConfigs : ExistingConfigs} request=${{ ...selection, pageSize: PAGE, pageToken: filter.after }} pages=${filter.pages} />
     </section>
     ${dialog && html`<${dialog.Content} onClose=${() => setDialog(null)} />`}`;
 }

@@ -188,6 +188,7 @@ const commands = {
     : ['undrain', ...selecting(selector)]),
   'Registry/Search': ({ text, problems, ...rest }) => !/(^| )-/.test(text) && ['search', ...text.split(' ').filter(Boolean), ...(problems ? ['--problems'] : []), ...inGroup(rest)],
   'Config/List': ({ dataIdPrefix, ...rest }) => !dataIdPrefix && ['config', 'list', ...inGroup(rest)],
+  'Config/ListDeleted': ({ dataIdPrefix, ...rest }) => !dataIdPrefix && ['config', 'list', '--deleted', ...inGroup(rest)],
   'Config/History': ofConfig('history'),
   'Config/ListListeners': ofConfig('listeners'),
 };

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Pages about the whole server: held removals, namespaces, cluster, settings.
-import { html } from './preact.js';
+import { html, useState } from './preact.js';
 import { call, incomplete, useCall } from './api.js';
-import { Action, Failure, Form, ServiceLink, Table } from './parts.js';
+import { Action, Dialog, Failure, Form, ServiceLink, Table } from './parts.js';
 import { bytes, count, duration, t } from './text.js';
 
 export function HeldRemovals() {
@@ -27,7 +27,29 @@ export function HeldRemovals() {
     ]} />`}</section>`;
 }
 
+/** Shows the clients of a namespace before it can be deleted. */
+function DeleteNamespace({ id, remove, onClose }) {
+  const { data, error } = useCall('Operator/GetNamespaceUse', { id }, 'never');
+  const rows = (data?.clients ?? []).map((each) => ({ ...each, key: JSON.stringify(each) }));
+  const isUnused = data && !rows.length && !data.problem;
+  return html`<${Dialog} title=${t('Delete {0}', id)} onClose=${onClose}>
+    <${Failure} error=${error ?? incomplete(data)} />
+    ${isUnused && html`<p>${t('No client subscribes or listens in this namespace.')}</p>`}
+    ${rows.length > 0 && html`<p>${t('Clients that use this namespace: {0}. They lose everything that it inherits.', count(rows.length + (data.omitted ?? 0)))}</p>
+      <${Table} caption=${t('Clients')} rows=${rows} empty="" columns=${[
+        [t('Application'), (row) => row.app],
+        [t('Address'), (row) => row.host],
+        [t('User'), (row) => row.user],
+        [t('Service'), (row) => row.service],
+        [t('Configuration'), (row) => row.config],
+        [t('Server'), (row) => row.server ?? t('this server')],
+      ]} />`}
+    ${(data || error) && html`<${Action} main=${isUnused} run=${() => remove().then(onClose)}>${isUnused ? t('Delete') : t('Delete anyway')}<//>`}
+  <//>`;
+}
+
 export function Namespaces() {
+  const [deleting, setDeleting] = useState(null);
   const { data, error, reload } = useCall('Operator/ListNamespaces');
   const change = (method, request) => async () => {
     await call(method, request);
@@ -40,8 +62,9 @@ export function Namespaces() {
       [t('Name'), (row) => row.name],
       [t('Description'), (row) => row.description],
       [t('Inherits from'), (row) => row.parent],
-      ['', (row) => row.id !== 'public' && html`<${Action} label=${t('Delete {0}', row.id)} question=${t('This cannot be undone.')} run=${change('Operator/DeleteNamespace', { id: row.id })}>${t('Delete')}<//>`, 'actions'],
+      ['', (row) => row.id !== 'public' && html`<button type="button" aria-label=${t('Delete {0}', row.id)} onClick=${() => setDeleting(row.id)}>${t('Delete')}</button>`, 'actions'],
     ]} />`}
+    ${deleting && html`<${DeleteNamespace} id=${deleting} remove=${change('Operator/DeleteNamespace', { id: deleting })} onClose=${() => setDeleting(null)} />`}
     <${Form} submit=${({ parent, ...namespace }) => change('Operator/SetNamespace', { namespace: parent === 'keep it' ? namespace : { ...namespace, parent } })()} button=${t('Save')}>
       <label>${t('Id')}<input name="id" required maxlength="64" /></label>
       <label>${t('Name')}<input name="name" /></label>
