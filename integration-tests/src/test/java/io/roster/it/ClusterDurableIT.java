@@ -2,10 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.it;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -59,23 +55,5 @@ class ClusterDurableIT {
             writers.check();
             System.out.println("round " + round + ": " + writers.changes() + " changes so far");
         }
-    }
-
-    @Test
-    void aMemberThatHasLostItsDataGetsItFromTheOthers() throws Exception {
-        writers.put(1, "orders", 1);
-        for (int lost = 0; lost < SIZE; lost++) {
-            cluster.kill(lost);
-            cluster.loseData(lost);
-            cluster.restart(lost);
-            writers.reconnect();
-            assertThat(writers.calls(lost, "orders").all()).containsOnlyKeys(1);
-        }
-        // All copies are new ones now. They still decide together.
-        writers.calls(1, "orders").put(1, 2);
-        cluster.kill(0);
-        writers.put(1, "orders", 3);
-        await().atMost(Timeouts.EVENT)
-                .until(() -> writers.calls(2, "orders").all().equals(Map.of(1, 3)));
     }
 }

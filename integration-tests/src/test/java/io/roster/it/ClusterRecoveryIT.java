@@ -10,17 +10,12 @@ import io.roster.client.RosterClient;
 import io.roster.it.faults.CloseMode;
 import io.roster.it.faults.Link;
 import io.roster.proto.v1.AckLevel;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -151,70 +146,6 @@ class ClusterRecoveryIT {
 
     private static boolean hasLogged(ClusterProcesses cluster, int server, String text) {
         return cluster.server(server).output().stream().anyMatch(line -> line.contains(text));
-    }
-
-    @Test
-    void aServerWithoutItsDataIsUnavailableUntilItHasACopy() throws Exception {
-        String config = "/nacos/v1/cs/configs?dataId=db.yml&group=DEFAULT_GROUP";
-        try (ClusterProcesses cluster = new ClusterProcesses(3)) {
-            try (RosterClient client =
-                    cluster.server(1).client().timeout(Duration.ofSeconds(10)).build()) {
-                await().atMost(Timeouts.PROCESS)
-                        .ignoreExceptions()
-                        .until(() -> client.configs().publish("db.yml", "one") > 0);
-            }
-            for (int port : cluster.ports()) {
-                await().atMost(Timeouts.EVENT).until(() -> get(port, config).equals("200 one"));
-            }
-            int port = cluster.ports().get(0);
-            cluster.kill(0);
-            cluster.loseData(0);
-            // A new copy needs a majority.
-            cluster.kill(2);
-
-            CompletableFuture<Void> started =
-                    CompletableFuture.runAsync(() -> cluster.restart(0), task -> new Thread(task).start());
-            try {
-                // Longer than one attempt to get a copy.
-                await().atMost(Timeouts.PROCESS)
-                        .during(Duration.ofSeconds(20))
-                        .pollInterval(Duration.ofSeconds(1))
-                        .ignoreExceptions()
-                        .untilAsserted(() -> {
-                            assertThat(get(port, "/health/ready"))
-                                    .startsWith("503")
-                                    .contains("waiting for a copy");
-                            assertThat(get(port, config)).startsWith("503");
-                        });
-            } finally {
-                cluster.restart(2);
-                started.join();
-            }
-
-            assertThat(get(port, config)).isEqualTo("200 one");
-
-            for (int server = 0; server < 3; server++) {
-                cluster.kill(server);
-            }
-            cluster.loseData(0);
-            cluster.restart(0);
-            assertThat(get(port, config)).as("before it reaches the others").startsWith("503");
-            cluster.restart(1);
-            await().atMost(Timeouts.EVENT)
-                    .until(() -> get(port, "/health/ready").startsWith("503"));
-            assertThat(get(port, config)).startsWith("503");
-            cluster.restart(2);
-            await().atMost(Timeouts.PROCESS).until(() -> get(port, config).equals("200 one"));
-        }
-    }
-
-    private static String get(int port, String path) throws Exception {
-        HttpResponse<String> answer = HttpClient.newHttpClient()
-                .send(
-                        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                                .build(),
-                        HttpResponse.BodyHandlers.ofString());
-        return answer.statusCode() + " " + answer.body();
     }
 
     private static void cut(Link link) {

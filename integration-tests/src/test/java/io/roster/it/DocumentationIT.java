@@ -28,6 +28,8 @@ class DocumentationIT {
                         .anyMatch(block -> block.language().equals("sh")))
                 // Its commands take minutes. BenchIT runs every workload.
                 .filter(document -> !document.path().endsWith("BENCHMARKS.md"))
+                // Its commands need failures, which RunbookIT causes.
+                .filter(document -> !document.path().equals(Runbook.PAGE))
                 .toList();
     }
 

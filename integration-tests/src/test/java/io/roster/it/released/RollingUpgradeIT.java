@@ -58,10 +58,33 @@ class RollingUpgradeIT {
 
     @ParameterizedTest
     @MethodSource("withoutClusters")
-    void aServerAloneIsReplaced(ReleasedState state) throws Exception {
+    void aServerAloneIsReplacedAndGoesBack(ReleasedState state) throws Exception {
         servers.start(state, 1);
         startPrograms();
+        overrideInstances();
         upgrade(0);
+
+        stopPrograms();
+        servers.goBack(state);
+        assertThatOverridesApply(0);
+    }
+
+    /** A standalone 83492b7 has configurations in its Raft log, but these overrides in its registry snapshot. */
+    @Test
+    void aStandaloneServerGoesBackWithBothOfItsStores() throws Exception {
+        ReleasedState state = new ReleasedState(ReleasedState.ALL.resolve("83492b7"));
+        servers.start(state, 1);
+        await("the log is open")
+                .atMost(Timeouts.PROCESS)
+                .untilAsserted(() -> assertThatItWorks(0, publication("first", "1")));
+        overrideInstances();
+        servers.upgrade(0);
+        assertThatOverridesApply(0);
+
+        servers.goBack(state);
+
+        assertThatOverridesApply(0);
+        assertThatItWorks(0, "GET /nacos/v1/cs/configs?group=G&dataId=first");
     }
 
     @ParameterizedTest
@@ -69,6 +92,8 @@ class RollingUpgradeIT {
     void threeServersAreReplacedAndGoBack(ReleasedState state) throws Exception {
         servers.start(state, 3);
         createLog();
+        overrideInstances();
+        awaitLogOnAll();
 
         upgradeCluster(state);
 
@@ -78,6 +103,7 @@ class RollingUpgradeIT {
         String read = "GET /nacos/v1/cs/configs?group=G&dataId=";
         assertThatItWorks(2, read + "first");
         assertThat(servers.client(2).call(read + "all-new0").status()).isEqualTo("404");
+        assertThatOverridesApply(2);
     }
 
     /** Only a log of 83492b7 has no id. It must get one even if the server that has created it is gone. */
@@ -102,6 +128,31 @@ class RollingUpgradeIT {
                 .until(() -> members(1).toString(), view -> !view.contains(removed));
 
         upgradeCluster(state);
+    }
+
+    private void overrideInstances() throws Exception {
+        registerOverridden(0);
+        String override = "roster.v1.Operator/SetOverride {service:{name:'overridden'},instance:{ip:'127.0.0.9',port:";
+        assertThatItWorks(0, override + "1},enabled:false}");
+        assertThatItWorks(0, override + "2},weight:5}");
+    }
+
+    private void registerOverridden(int server) throws Exception {
+        for (int port : List.of(1, 2)) {
+            assertThatItWorks(
+                    server,
+                    "POST /nacos/v1/ns/instance serviceName=overridden&ip=127.0.0.9&port=" + port
+                            + "&metadata=preserved.heart.beat.timeout%3D600000,preserved.ip.delete.timeout%3D600000");
+        }
+    }
+
+    private void assertThatOverridesApply(int server) throws Exception {
+        registerOverridden(server);
+        JsonNode list = servers.client(server).require("GET /nacos/v1/ns/instance/list?serviceName=overridden");
+        assertThat(list.path("hosts"))
+                .extracting(host ->
+                        host.path("port") + " weighs " + host.path("weight").asInt())
+                .containsExactly("2 weighs 5");
     }
 
     private JsonNode members(int server) throws Exception {

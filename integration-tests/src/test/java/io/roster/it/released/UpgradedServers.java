@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.roster.it.MemberCalls;
 import io.roster.it.RosterProcess;
+import io.roster.it.Runbook;
 import io.roster.it.Timeouts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -74,20 +75,37 @@ final class UpgradedServers implements AutoCloseable {
         awaitConnections();
     }
 
-    /** Returns to a released version with the backup of the first server, as upgrading.md says. */
-    void goBack(ReleasedState state) throws IOException, InterruptedException {
-        stop(servers);
-        for (int i = 0; i < size(); i++) {
-            Path aside = Files.move(data(i), folder.resolve("new-data-" + i));
-            Files.copy(
-                    aside.resolve("token.key"), Files.createDirectory(data(i)).resolve("token.key"));
-        }
-        String backup = folder.resolve("new-data-0/before-upgrade.backup").toString();
-        try (RosterProcess restore = RosterProcess.run(released(state), "restore", backup, "--data-dir=" + data(0))) {
-            assertThat(restore.exitCode()).as("%s", restore.output()).isZero();
-        }
-        run(servers.subList(0, 1), released(state));
-        run(servers.subList(1, size()), released(state));
+    /** Returns to a released version with the backup of the first server, by the commands of the manual. */
+    void goBack(ReleasedState state) throws Exception {
+        List<String> steps = new ArrayList<>(Runbook.steps("Downgrade"));
+        // The page says who skips these.
+        steps.removeIf(step -> step.contains("roster restore") && !state.hasBackup());
+        steps.removeIf(step -> step.contains("registry.before-upgrade") && size() > 1);
+        new Runbook(withVersion(state), state.server(), folder).follow(steps, 0);
+    }
+
+    private Runbook.Servers withVersion(ReleasedState state) {
+        return new Runbook.Servers() {
+            @Override
+            public List<Integer> ports() {
+                return servers.stream().map(Server::port).toList();
+            }
+
+            @Override
+            public Path data(int server) {
+                return servers.get(server).data();
+            }
+
+            @Override
+            public void stop(List<Integer> some) throws InterruptedException {
+                UpgradedServers.this.stop(some.stream().map(servers::get).toList());
+            }
+
+            @Override
+            public void start(List<Integer> some) {
+                run(some.stream().map(servers::get).toList(), released(state));
+            }
+        };
     }
 
     /** Stops the last server for good. */
