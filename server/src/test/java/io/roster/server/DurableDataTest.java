@@ -194,19 +194,27 @@ class DurableDataTest {
         for (int i = 0; i < 10; i++) {
             register();
         }
-        long revision = operator().setService(change).getSettingsRevision();
+        operator().setService(change);
         DurableFiles files = new DurableFiles(RatisLog::open, RatisLog::read, RatisLog::lock);
         Path backup = folder.resolve("backup");
         files.backUp(folder, backup);
+        long discarded = operator()
+                .setService(change.toBuilder().setProtectionThreshold(0.6).build())
+                .getSettingsRevision();
         stop();
         Files.move(folder.resolve("durable"), folder.resolve("old"));
         files.restore(backup, folder);
         start();
+        long next = operator()
+                .setService(change.toBuilder().setProtectionThreshold(0.5).build())
+                .getSettingsRevision();
+        assertThat(next).isGreaterThan(discarded);
+        stop();
+        start();
         assertThat(operator()
-                        .setService(
-                                change.toBuilder().setProtectionThreshold(0.5).build())
+                        .setService(change.toBuilder().setExpectedRevision(next).build())
                         .getSettingsRevision())
-                .isGreaterThan(revision);
+                .isGreaterThan(next);
     }
 
     @Test

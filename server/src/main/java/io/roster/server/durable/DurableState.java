@@ -204,7 +204,7 @@ final class DurableState {
             if (change != null) {
                 revision = change.applyTo(this, index);
             } else {
-                services.apply(CommandMapper.command(stored), index);
+                services.apply(CommandMapper.command(stored), stored.getRevisionBase() + index);
             }
             requests.add(stored.getRequestKey(), revision);
         } catch (RegistryException refused) {

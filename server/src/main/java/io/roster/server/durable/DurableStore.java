@@ -10,6 +10,7 @@ import io.roster.server.config.ConfigListener;
 import io.roster.server.config.ConfigState;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ContentStore;
+import io.roster.server.config.Histories;
 import io.roster.server.config.HistoryLimits;
 import io.roster.server.core.command.DrainCommand;
 import io.roster.server.core.command.DurableCommand;
@@ -321,12 +322,16 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
 
     /** Writes a command to the disk and applies it. It is refused at once if it is too long or too many wait. */
     <T extends @Nullable Object> void submit(DurableCommand<T> command, Ack<T> ack) {
+        StoredCommand.Builder stored = CommandMapper.stored(command);
+        boolean changesSettings = stored.hasConfigure() || stored.hasConfigureCluster() || stored.hasDeclare();
+        long revision = configs().revision();
+        long base = changesSettings && Histories.isRestored(revision) ? revision : 0;
         submit(
-                CommandMapper.stored(command)
+                stored.setRevisionBase(base)
                         .setAtMs(services().mayStart(command) ? applier.wallClockMs() : 0)
                         .setRequestKey(ack.requestKey()),
                 CommandLog.MAX_CHANGE_BYTES,
-                new WaitingCommands.Waiting((index, key) -> applier.apply(command, index, key, ack), ack));
+                new WaitingCommands.Waiting((index, key) -> applier.apply(command, base + index, key, ack), ack));
     }
 
     /** The same for a command about drains. */

@@ -157,7 +157,11 @@ final class LogApplier implements CommandLog.Applier {
             listeners.show(state);
         } else {
             // The client has already received an answer: the outcome is unknown.
-            return apply(CommandMapper.command(stored), index, stored.getRequestKey(), Ack.ignored());
+            return apply(
+                    CommandMapper.command(stored),
+                    stored.getRevisionBase() + index,
+                    stored.getRequestKey(),
+                    Ack.ignored());
         }
         if (submitted != null) {
             submitted.refuse(RegistryException.unavailable("the log was opened again; the change has taken effect"));

@@ -68,6 +68,7 @@ public final class VersionTable {
             Map.entry("roster.storage.v1.StoredServiceKeys.service", 3),
             Map.entry("roster.storage.v1.StoredServiceKeys.keys", 3),
             Map.entry("roster.storage.v1.StoredCommand.at_ms", 3),
+            Map.entry("roster.storage.v1.StoredCommand.revision_base", 3),
             Map.entry("roster.storage.v1.StoredService.traffic", 3),
             Map.entry("roster.storage.v1.StoredTraffic.key", 3),
             Map.entry("roster.storage.v1.StoredTraffic.in_traffic_since_ms", 3),
