@@ -73,13 +73,7 @@ final class RosterLink implements AutoCloseable {
     /** The channel with a valid token. */
     Channel authenticated() throws IOException {
         if (!address.user().isEmpty() && System.nanoTime() - renewalNanos >= 0) {
-            LoginResponse login = send(
-                    channel,
-                    AuthGrpc.getLoginMethod(),
-                    LoginRequest.newBuilder()
-                            .setUser(address.user())
-                            .setPassword(address.password())
-                            .build());
+            LoginResponse login = logIn();
             token = login.getAccessToken().replaceAll("[^!-~]", "");
             renewalNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(login.getExpiresInMs() / 2);
         }
@@ -88,6 +82,23 @@ final class RosterLink implements AutoCloseable {
             headers.put(AUTHORIZATION, "Bearer " + token);
         }
         return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    /** A rejected login ends the connection, so that each call does not repeat it. */
+    private LoginResponse logIn() throws IOException {
+        check();
+        try {
+            return send(
+                    channel,
+                    AuthGrpc.getLoginMethod(),
+                    LoginRequest.newBuilder()
+                            .setUser(address.user())
+                            .setPassword(address.password())
+                            .build());
+        } catch (RegistryException refusal) {
+            end(refusal.text());
+            throw refusal;
+        }
     }
 
     private <Q, R> R send(Channel through, MethodDescriptor<Q, R> method, Q request) throws IOException {
