@@ -22,6 +22,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -115,6 +117,14 @@ class PrometheusIT {
             Process prometheus = startPrometheus(server.port());
             try {
                 awaitResult("up{job=\"roster\"} == 1");
+                awaitResult("ALERTS{alertname=\"RosterServiceUnavailable\", service_name=\"orders\"}");
+                // Each kind of problem has its alert.
+                List<String> kinds = Pattern.compile("kind=~?\"(.*?)\"")
+                        .matcher(Files.readString(MONITORING.resolve("alerts.yml")))
+                        .results()
+                        .flatMap(found -> Stream.of(found.group(1).split("\\|")))
+                        .toList();
+                assertThat(query("roster_problem").findValuesAsText("kind")).containsExactlyInAnyOrderElementsOf(kinds);
                 // The server itself is the instance: it has metrics to read.
                 client.registerInstance("orders", Instance.of("127.0.0.1", server.port()));
                 awaitResult("up{job=\"discovered\"} == 1");

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.ManagedChannel;
-import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.roster.proto.v1.RegistryGrpc;
 import io.roster.proto.v1.SetHealthRequest;
@@ -29,8 +28,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** What {@code roster status} and the metrics show while something fails, and afterwards. */
+@Timeout(180)
 class ProblemsTest extends Sites {
 
     private static String metrics(Site site) {
@@ -175,7 +176,7 @@ class ProblemsTest extends Sites {
         Path obstacle = Files.createFile(folder.resolve("one/configs"));
         // Up to 64 MiB of contents wait in memory for their files.
         assertThatThrownBy(() -> IntStream.range(0, 20).forEach(i -> site.publish("c" + i, i + "x".repeat(4 << 20))))
-                .isInstanceOf(StatusRuntimeException.class);
+                .hasMessageContaining("may still take effect");
         String series = "roster_problem{kind=\"log-not-applied\"}";
         awaitProblem(site, "has stopped applying the Raft log", series);
         site.roster("download-backup", folder.resolve("rescued").toString());
