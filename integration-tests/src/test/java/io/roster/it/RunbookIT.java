@@ -43,7 +43,7 @@ class RunbookIT {
     private static final String CONFIGS = "/nacos/v1/cs/configs?group=DEFAULT_GROUP&dataId=";
     private static final String ORDERS = CONFIGS + "orders.yaml";
     private static final String INHERITED = ORDERS + "&tenant=preview";
-    private static final String OPERATOR = "/v1/roster/Operator/";
+    private static final String OPERATOR = "/roster.v1.Operator/";
     private static final String READY = "/health/ready";
 
     private final HttpClient http =
