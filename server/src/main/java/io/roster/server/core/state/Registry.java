@@ -263,6 +263,12 @@ public final class Registry {
         return state != null && (isPersistent ? state.hasPersistent() : state.hasEphemeral());
     }
 
+    /** The same without the replicas of another site, which are ephemeral whatever their originals are. */
+    public boolean hasOwnKind(ServiceName service, boolean isPersistent) {
+        ServiceState state = shardOf(service).find(service);
+        return state != null && (isPersistent ? state.hasPersistent() : state.hasOwnEphemeral());
+    }
+
     /**
      * Checks that the limits of the server allow further durable data. Other commands may use up the room meanwhile.
      *

@@ -44,10 +44,13 @@ public final class ServiceState {
     /** The number of registrations that are a reserve. */
     private int reserves;
 
+    private int reserveCopies;
+
     /** Whether consumers see them. */
     private boolean isReserveListed;
 
     private volatile boolean hasEphemeral;
+    private volatile boolean hasOwnEphemeral;
     private volatile boolean hasPersistent;
     private volatile Controls controls = Controls.NONE;
 
@@ -225,11 +228,19 @@ public final class ServiceState {
     }
 
     private void countKind(Registration claim, int more) {
-        reserves += Copies.isReserve(claim.instance()) ? more : 0;
+        if (Copies.isReserve(claim.instance())) {
+            reserves += more;
+            reserveCopies +=
+                    Copies.isCopy(claim.instance()) && !claim.instance().isPersistent() ? more : 0;
+        }
         persistent += claim.instance().isPersistent() ? more : 0;
         boolean hasEphemeralNow = claims > persistent;
         if (hasEphemeral != hasEphemeralNow) {
             hasEphemeral = hasEphemeralNow;
+        }
+        boolean hasOwnEphemeralNow = claims > persistent + reserveCopies;
+        if (hasOwnEphemeral != hasOwnEphemeralNow) {
+            hasOwnEphemeral = hasOwnEphemeralNow;
         }
         boolean hasPersistentNow = persistent > 0;
         if (hasPersistent != hasPersistentNow) {
@@ -247,6 +258,11 @@ public final class ServiceState {
     /** Whether an instance is registered that ends with its client. Any thread. */
     boolean hasEphemeral() {
         return hasEphemeral;
+    }
+
+    /** The same without the replicas of another site. Any thread. */
+    boolean hasOwnEphemeral() {
+        return hasOwnEphemeral;
     }
 
     /** Whether a persistent instance is registered. Any thread. */

@@ -22,7 +22,7 @@ public record InstanceKinds(Registry registry, boolean isSingle, boolean hasPers
      * @throws RegistryException FAILED_PRECONDITION with the text of Nacos
      */
     public void check(ServiceName service, boolean isPersistent) {
-        if (isSingle && registry.hasKind(service, !isPersistent) && !registry.hasKind(service, isPersistent)) {
+        if (isSingle && registry.hasOwnKind(service, !isPersistent) && !registry.hasOwnKind(service, isPersistent)) {
             String present = isPersistent ? "ephemeral" : "persistent";
             String wanted = isPersistent ? "persistent" : "ephemeral";
             throw RegistryException.precondition("errCode: 400, errMsg: Current service " + GroupedName.of(service)
