@@ -48,8 +48,10 @@ record ServerAddress(String hostPort, @Nullable TrustManagerFactory trust) {
                 || defaultPort == null
                 || !typed.host().matches("[\\w:.%-]+")
                 || !IGNORED_PATH.matcher(typed.path()).matches()) {
+            // More than a host, a port and a path may include a password.
+            String shown = text.matches("[^@?#;=]*") ? text : "an address with a user or parameters";
             throw new CommandException(
-                    "--server: " + text + " (expected: HOST:PORT or a URL, such as http://127.0.0.1:8848)");
+                    "--server: " + shown + " (expected: HOST:PORT or a URL, such as http://127.0.0.1:8848)");
         }
         boolean isHttps = typed.scheme().equals("https");
         return new ServerAddress(

@@ -59,11 +59,10 @@ public record SourceAddress(
     static SourceAddress of(CheckSourceRequest request, Set<String> schemes, CheckedNetworks networks) {
         String text = request.getSource().strip();
         Matcher parts = FORM.matcher(text.length() > MAX_LENGTH ? "" : text);
-        // The text may have a password.
-        RegistryException wrong = RegistryException.invalid(
+        RegistryException wrong = malformed(
                 "source",
-                text.replaceAll("[^/]*@", "…@"),
-                schemes.stream().sorted().map(each -> each + "://HOST:PORT").collect(Collectors.joining(" or ")));
+                schemes.stream().sorted().map(each -> each + "://HOST:PORT").collect(Collectors.joining(" or "))
+                        + ", without user or password");
         if (!parts.matches() || !schemes.contains(parts.group(1))) {
             throw wrong;
         }
@@ -98,6 +97,11 @@ public record SourceAddress(
         } catch (IllegalArgumentException malformed) {
             throw wrong;
         }
+    }
+
+    /** The error does not repeat the address: any part of a malformed one may be a password. */
+    static RegistryException malformed(String field, String expected) {
+        return RegistryException.invalidText(field, field + ": malformed address (expected: " + expected + ")");
     }
 
     private static HostAndPort server(String text) {
