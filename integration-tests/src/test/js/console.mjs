@@ -105,7 +105,14 @@ const scenarios = {
     await checkAccessibility('a check');
     await shot('move-check');
     await page.getByLabel('In a conflict, keep').selectOption('theirs');
-    await click('Start migration');
+    await click('Start read-only migration');
+    await see('is listed only here; the migration is read-only');
+    assert.equal(await read('orders.yaml'), 'limit: 9');
+    await http('DELETE', '/nacos/v1/cs/configs?dataId=orders.yaml&group=DEFAULT_GROUP');
+    await checkAccessibility('a read-only migration');
+    await click('Enable writes');
+    await see('deleted here while read-only');
+    await confirm('Keep value', 'Keep value');
     await see('without a difference');
     await see('1 / 2');
     assert.equal(await read('orders.yaml'), 'limit: 9');

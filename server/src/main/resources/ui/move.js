@@ -19,19 +19,20 @@ function Findings({ caption, findings = [], empty }) {
 }
 
 function Source({ source, act }) {
-  const submit = ({ only, ...rest }) => act('CheckSource', { ...rest, namespaces: only.split(/[ ,]+/).filter(Boolean) });
+  const submit = ({ only, readOnly, ...rest }) => act(readOnly ? 'CheckSourceReadOnly' : 'CheckSource', { ...rest, namespaces: only.split(/[ ,]+/).filter(Boolean) });
   return html`<section class="card"><p>${t('The check is a dry run: it shows what the source registry contains and what would differ here.')}</p>
     <${Form} submit=${submit} button=${t('Check')}>
       <label>${t('Address')}<input name="source" size="32" defaultValue=${source} placeholder="nacos://10.0.0.1:8848" required /></label>
       <label>${t('User')}<input name="user" autocomplete="off" /></label>
       <label>${t('Password')}<input name="password" type="password" autocomplete="new-password" /></label>
       <label>${t('Namespaces')}<input name="only" placeholder=${t('all')} /></label>
+      <label class="inline"><input type="checkbox" name="readOnly" defaultChecked />${t('Never write to the source registry')}</label>
     <//></section>`;
 }
 
-function Checked({ status: { source, check }, act }) {
+function Checked({ status: { source, check, readOnly }, act }) {
   const has = (kind) => check.findings?.some((each) => each.kind === kind);
-  const start = ({ conflicts, history, reserve }) => act('StartMove', { conflicts, history: Boolean(history), reserve: Boolean(reserve) });
+  const start = ({ conflicts, history, reserve }) => act(readOnly ? 'StartMoveReadOnly' : 'StartMove', { conflicts, history: Boolean(history), reserve: Boolean(reserve) });
   const column = (title, field) => [title, (row) => count(row[field]), 'number'];
   return html`${check.product && html`<section class="card"><h2>${check.product}</h2>
       <${Table} caption=${t('Namespaces')} rows=${(check.namespaces ?? []).map((each) => ({ ...each, key: each.id }))} empty="" columns=${[
@@ -45,12 +46,54 @@ function Checked({ status: { source, check }, act }) {
       ]} />
       <ul class="plain">${Object.entries(check.clients ?? {}).sort().map(([version, clients]) => html`<li>${version}: ${count(clients)}</li>`)}</ul></section>`}
     <${Findings} caption=${t('Findings')} findings=${check.findings} empty=${t('Nothing would be different.')} />
-    ${!has('KIND_PROBLEM') && html`<section class="card"><${Form} submit=${start} button=${t('Start migration')}>
+    ${!has('KIND_PROBLEM') && html`<section class="card"><${Form} submit=${start} button=${readOnly ? t('Start read-only migration') : t('Start migration')}>
       ${has('KIND_CONFLICT') && html`<label>${t('In a conflict, keep')}<select name="conflicts" required><option value=""></option>
         <option value="CONFLICTS_THEIRS">${t('theirs')}</option><option value="CONFLICTS_OURS">${t('ours')}</option><option value="CONFLICTS_NEWEST">${t('the newest')}</option></select></label>`}
       <label class="inline"><input type="checkbox" name="history" />${t('Copy earlier versions, too')}</label>
       ${source.startsWith('roster:') && html`<label class="inline"><input type="checkbox" name="reserve" />${t('Multi-datacenter failover')}</label>`}
     <//></section>`}`;
+}
+
+function Finish({ status, act }) {
+  const isUnknown = status.clientsThereUnknown || status.clientsHereUnknown || status.usageUnknown;
+  return html`<${Action} question=${t('Syncing stops, and the replicated instances are removed.')} run=${() => act('FinishMove')}>${t('Finish')}<//>
+    ${isUnknown && html`<${Action} question=${t('Syncing stops even if the registries differ or both have clients.')} run=${() => act('FinishMove', { force: true })}>${t('Force finish')}<//>`}`;
+}
+
+function ReadOnly({ status, act }) {
+  return html`<section class="card"><h2>${t('Read-only migration')}</h2>
+    <p>${t('Nothing is written to the source registry. Enable writes before the cut-over: the changes made here, listed as differences below, are then sent, and deletions are held.')}</p>
+    <${Form} submit=${(account) => act('EnableWrites', account)} button=${t('Enable writes')}>
+      <label>${t('User')}<input name="user" autocomplete="off" placeholder=${t('the same account')} /></label>
+      <label>${t('Password')}<input name="password" type="password" autocomplete="new-password" /></label>
+    <//>
+    <p class="row"><${Finish} status=${status} act=${act} /></p></section>`;
+}
+
+const heldReasons = () => ({
+  REASON_MISSING_IN_SOURCE: t('missing in the source registry'),
+  REASON_OLDER_IN_SOURCE: t('older in the source registry'),
+  REASON_DELETED_WHILE_READ_ONLY: t('deleted here while read-only'),
+  REASON_DELETED_IN_COPIED_DIRECTORY: t('deleted here before the data directory was copied'),
+});
+
+function Held() {
+  const { data: held, error, reload } = useCall('Move/ListHeldChanges', {}, 'tick');
+  const resolve = (id, decision) => async () => {
+    const result = await call('Move/ResolveHeldChanges', { ids: [id], decision });
+    if (!result.resolved?.length) throw new Error(result.failures?.[id] ?? result.problem);
+    await reload();
+  };
+  const effect = (row) => (row.direction === 'DIRECTION_TO_SOURCE' ? t('The value is deleted in the source registry.') : t('The value here is deleted, or replaced with the older one.'));
+  if (!held?.changes?.length) return html`<${Failure} error=${error} />`;
+  return html`<section class="card"><h2>${t('Held changes')} (${count(held.total)})</h2><${Failure} error=${error} />
+    ${held.problem && html`<p class="bad">${fromServer(held.problem)}</p>`}
+    <${Table} caption=${t('Held changes')} rows=${held.changes.map((each) => ({ ...each, key: each.id }))} empty="" columns=${[
+      [t('Target'), (row) => `${fromServer(row.subject)}, ${fromServer(row.part)}`],
+      [t('Reason'), (row) => heldReasons()[row.reason]],
+      [t('Decision'), (row) => html`<${Action} question=${t('The value is copied back to the side that lost it.')} run=${resolve(row.id, 'DECISION_KEEP')}>${t('Keep value')}<//>
+        <${Action} question=${effect(row)} run=${resolve(row.id, 'DECISION_ACCEPT')}>${t('Accept change')}<//>`],
+    ]} /></section>`;
 }
 
 function Clients({ status, act }) {
@@ -74,7 +117,7 @@ function Clients({ status, act }) {
       <${Action} question=${slowly} disabled=${sending?.running} run=${send(true)}>${t('Roll back cut-over')}<//>
       <${Action} disabled=${!sending?.running} run=${() => act('StopSending')}>${t('Stop cut-over')}<//>
       <${Action} question=${t('For ten minutes, instances stay listed while their clients cut over by themselves.')} run=${() => act('ExpectClients', { minutes: 10 })}>${t('Prepare DNS cut-over')}<//>
-      <${Action} question=${t('Syncing stops, and the replicated instances are removed.')} run=${() => act('FinishMove')}>${t('Finish')}<//></p></section>`;
+      <${Finish} status=${status} act=${act} /></p></section>`;
 }
 
 function Running({ status, act }) {
@@ -82,11 +125,12 @@ function Running({ status, act }) {
   const sum = (...fields) => rows.reduce((all, row) => all + fields.reduce((own, field) => own + number(row[field]), 0), 0);
   const tile = (value, text, kind) => html`<div class="tile"><strong class=${kind}>${value}</strong><span>${text}</span></div>`;
   const instances = (row) => number(row.instancesHere) + number(row.instancesThere);
-  return html`${status.problem && html`<div class="notice" role="status">${fromServer(status.problem)}</div>`}
+  const clients = (value, whyUnknown, text) => (whyUnknown ? tile(t('unknown'), `${text}: ${fromServer(whyUnknown)}`, 'bad') : tile(count(value), text));
+  return html`${status.usageUnknown && html`<div class="notice" role="status">${t('What the clients there use is unknown: {0}', fromServer(status.usageUnknown))}</div>`}
     <div class="tiles">
       ${status.equalMs === undefined ? tile(count(sum('differentServices', 'differentConfigs', 'waiting')), t('differ, or were not compared yet'), 'bad') : tile(duration(status.equalMs), t('without a difference'), 'good')}
-      ${tile(count(status.clientsThere), t('clients there'))}
-      ${tile(count(status.clientsHere), t('clients here'))}
+      ${clients(status.clientsThere, status.clientsThereUnknown, t('clients there'))}
+      ${clients(status.clientsHere, status.clientsHereUnknown, t('clients here'))}
       ${tile(count(status.load?.requestsPerSecond), t('requests a second to {0}', status.source))}
     </div>
     <section class="card"><h2>${t('Namespaces')}</h2><${Table} caption=${t('Namespaces')} rows=${rows} empty=${t('Neither side has anything yet.')} columns=${[
@@ -96,7 +140,8 @@ function Running({ status, act }) {
       [t('Configurations in sync'), (row) => count(row.equalConfigs), 'number'],
       [t('Different'), (row) => count(number(row.differentServices) + number(row.differentConfigs)), 'number'],
     ]} /></section>
-    <${Clients} status=${status} act=${act} />
+    ${status.differences?.length > 0 && html`<${Held} />`}
+    <${status.readOnly ? ReadOnly : Clients} status=${status} act=${act} />
     <${Findings} caption=${t('Differences')} findings=${status.differences} empty=${t('There are none.')} />`;
 }
 
@@ -105,6 +150,7 @@ export function Move() {
   const act = (method, request) => call(`Move/${method}`, request).then(reload);
   const state = status?.state;
   return html`<div class="head"><h1>${t('Migration')}</h1></div><${Failure} error=${error} />
+    ${status?.problem && html`<div class="notice" role="status">${fromServer(status.problem)}</div>`}
     ${state === 'STATE_FINISHED' && html`<p class="good" role="status">${t('The migration is finished: syncing has stopped.')}</p>`}
     ${status && state !== 'STATE_RUNNING' && html`<${Source} source=${status.source} act=${act} />`}
     ${state === 'STATE_CHECKING' && html`<p role="status">${t('The check is running.')}</p>`}

@@ -11,8 +11,10 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.google.common.collect.Maps;
+import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import com.google.common.primitives.Bytes;
 import io.roster.proto.cluster.v1.SavedMove;
 import io.roster.proto.v1.DeleteNamespaceRequest;
 import io.roster.proto.v1.MoveStatus;
@@ -359,11 +361,12 @@ class MoveDataLossTest extends Sites {
         Path plan = directory(Api.ROSTER, "newer").resolve(PLAN);
         SavedMove saved = SavedMove.parseFrom(Files.readAllBytes(plan));
         assertThat(saved.getFormatVersion()).isEqualTo(3);
-        byte[] later = saved.toBuilder().setFormatVersion(4).build().toByteArray();
+        byte[] later = withChecksum(saved.toBuilder().setFormatVersion(4));
         Files.write(plan, later);
 
         try (Site here = site("here")) {
             assertThat(here.status().getState()).isNotEqualTo(MoveStatus.State.STATE_RUNNING);
+            assertThat(here.status().getProblem()).contains(plan + " has format version 4", "newer version");
         }
         assertThat(plan).hasBinaryContent(later);
     }
@@ -418,7 +421,17 @@ class MoveDataLossTest extends Sites {
     private static void redirect(Path data, Api api, TcpProxy way) throws IOException {
         SavedMove.Builder saved = SavedMove.parseFrom(Files.readAllBytes(data.resolve(PLAN))).toBuilder();
         saved.getPlanBuilder().getSourceBuilder().setSource(api.at(way.port()));
-        Files.write(data.resolve(PLAN), saved.build().toByteArray());
+        Files.write(data.resolve(PLAN), withChecksum(saved));
+    }
+
+    private static byte[] withChecksum(SavedMove.Builder saved) {
+        byte[] body = saved.clearChecksum().build().toByteArray();
+        return Bytes.concat(
+                SavedMove.newBuilder()
+                        .setChecksum(Hashing.crc32c().hashBytes(body).asInt())
+                        .build()
+                        .toByteArray(),
+                body);
     }
 
     private static Path lastSegment(Path log) throws IOException {

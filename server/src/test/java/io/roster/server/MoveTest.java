@@ -41,6 +41,10 @@ import io.roster.server.security.ApiToken;
 import io.roster.server.security.UsersText;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -352,9 +356,20 @@ class MoveTest extends Sites {
     void wrongRequestsChangeNothing() throws IOException {
         Site here = site("here");
         TcpProxy closed = opened(new TcpProxy(0));
-        assertThatThrownBy(() -> here.check("nacos://admin:secret@127.0.0.1"))
-                .hasMessageContaining("expected: nacos://HOST:PORT or roster://HOST:PORT")
-                .hasMessageNotContaining("secret");
+        for (String secret : List.of(
+                "nacos://admin:secret@127.0.0.1",
+                "nacos://admin:secret/x@127.0.0.1",
+                "nacos://127.0.0.1?username=admin&password=secret",
+                "secret")) {
+            assertThatThrownBy(() -> here.check(secret))
+                    .hasMessageContaining("expected: nacos://HOST:PORT or roster://HOST:PORT")
+                    .hasMessageNotContaining("secret");
+            assertThatThrownBy(() -> here.roster("migrate", "back", "--to", secret))
+                    .hasMessageNotContaining("secret");
+        }
+        assertThat(here.roster("call", "ListAuditEvents", "{}"))
+                .contains("CheckSource", "SendClients")
+                .doesNotContain("secret");
         for (String wrong : List.of(
                 "",
                 "127.0.0.1:8848",
@@ -444,5 +459,39 @@ class MoveTest extends Sites {
         assertThat(lists).doesNotContain(Set.of());
         there.deregister("orders", 1, true);
         there.awaitPorts("orders", 4);
+    }
+
+    @Test
+    void aPersistentInstanceComesBackBesideTheReserve() throws IOException {
+        Site there = site("there");
+        Site here = site("here");
+        there.register("db", persistent(1));
+        here.register("db", persistent(2));
+        there.register("orders", 3);
+        here.check(Api.ROSTER.at(there.port()));
+        here.start(StartMoveRequest.newBuilder().setReserve(true));
+        eventually(() -> assertThat(here.roster("migrate", "status")).contains("; 1 client there, 0 here"));
+
+        for (Site side : List.of(there, here)) {
+            int port = side == there ? 1 : 2;
+            side.deregister("db", port, false);
+            side.awaitPorts("db", 3 - port);
+            assertThat(registerOverNacos(side, port, false)).isEqualTo("ok");
+            side.awaitPorts("db", port);
+            assertThat(registerOverNacos(side, 9, true)).contains("is persistent service");
+        }
+    }
+
+    private static String registerOverNacos(Site site, int port, boolean isEphemeral) {
+        URI uri = URI.create("http://127.0.0.1:" + site.port() + "/nacos/v1/ns/instance?serviceName=db&ip=127.0.0.9"
+                + "&metadata=roster.check%3Dnone&port=" + port + "&ephemeral=" + isEphemeral);
+        return HttpClient.newHttpClient()
+                .sendAsync(
+                        HttpRequest.newBuilder(uri)
+                                .POST(HttpRequest.BodyPublishers.noBody())
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString())
+                .join()
+                .body();
     }
 }

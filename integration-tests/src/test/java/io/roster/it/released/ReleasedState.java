@@ -8,6 +8,7 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
@@ -28,6 +29,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
@@ -217,7 +219,20 @@ record ReleasedState(Path folder) {
         DynamicMessage.Builder address = DynamicMessage.newBuilder(message("SavedMove"));
         TextFormat.merge("plan { source { source: '" + source + "' } }", address);
         DynamicMessage saved = DynamicMessage.parseFrom(address.getDescriptorForType(), Files.readAllBytes(plan));
-        Files.write(plan, saved.toBuilder().mergeFrom(address.build()).build().toByteArray());
+        DynamicMessage.Builder changed = saved.toBuilder().mergeFrom(address.build());
+        DynamicMessage.Builder header = saved.newBuilderForType();
+        FieldDescriptor checksum = saved.getDescriptorForType().findFieldByName("checksum");
+        if (checksum != null) {
+            CRC32C crc = new CRC32C();
+            crc.update(changed.clearField(checksum).build().toByteArray());
+            header.setField(checksum, (int) crc.getValue());
+        }
+        Files.write(
+                plan,
+                header.build()
+                        .toByteString()
+                        .concat(changed.build().toByteString())
+                        .toByteArray());
     }
 
     /** Writes the data directory of the migration's source registry to a folder. */

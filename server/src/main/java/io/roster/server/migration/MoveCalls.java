@@ -15,6 +15,7 @@ import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** The Move service. Thread: any. */
 final class MoveCalls {
@@ -34,8 +35,15 @@ final class MoveCalls {
     /** The service with all its calls. */
     static ServerServiceDefinition definition(AdminContext context, Moves moves) {
         MoveCalls calls = new MoveCalls(context, moves);
-        calls.add(MoveGrpc.getCheckSourceMethod(), request -> moves.check(checked(request)));
-        calls.add(MoveGrpc.getStartMoveMethod(), moves::start);
+        calls.add(MoveGrpc.getCheckSourceMethod(), request -> moves.check(checked(request), false));
+        calls.add(MoveGrpc.getCheckSourceReadOnlyMethod(), request -> moves.check(checked(request), true));
+        calls.add(MoveGrpc.getStartMoveMethod(), request -> moves.start(request, false));
+        calls.add(MoveGrpc.getStartMoveReadOnlyMethod(), request -> moves.start(request, true));
+        calls.add(
+                MoveGrpc.getEnableWritesMethod(),
+                moves::enableWrites,
+                request -> !request.getDryRun(),
+                response -> "the move");
         calls.add(MoveGrpc.getGetMoveMethod(), request -> moves.status());
         calls.add(
                 MoveGrpc.getSendClientsMethod(),
@@ -65,17 +73,22 @@ final class MoveCalls {
     }
 
     private <Q> void add(MethodDescriptor<Q, MoveStatus> method, Function<Q, MoveStatus> body) {
+        add(method, body, request -> !method.isSafe(), MoveStatus::getSource);
+    }
+
+    private <Q, R> void add(
+            MethodDescriptor<Q, R> method, Function<Q, R> body, Predicate<Q> isAudited, Function<R, String> subject) {
         String action = String.valueOf(method.getBareMethodName());
         methods.later(method, (request, caller) -> {
             context.authorize(caller, action);
             return CompletableFuture.supplyAsync(() -> body.apply(request), moves.threads())
-                    .whenComplete((status, failure) -> {
-                        if (!method.isSafe()) {
+                    .whenComplete((response, failure) -> {
+                        if (isAudited.test(request)) {
                             context.access()
                                     .auditOperation(
                                             caller,
                                             action,
-                                            failure == null ? status.getSource() : "the move",
+                                            failure == null ? subject.apply(response) : "the move",
                                             failure == null
                                                     ? "OK"
                                                     : String.valueOf(Futures.cause(failure)

@@ -99,6 +99,7 @@ public final class ClientCommands {
         for (String word : List.of("migrate", "move")) {
             ALL.put(word + " check", MoveCommands.Check.class);
             ALL.put(word + " start", MoveCommands.Start.class);
+            ALL.put(word + " enable-writes", MoveCommands.EnableWrites.class);
             ALL.put(word + " status", MoveCommands.Status.class);
             ALL.put(word + " clients", MoveCommands.Clients.class);
             ALL.put(word + " back", MoveCommands.Back.class);

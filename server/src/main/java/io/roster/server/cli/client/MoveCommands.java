@@ -2,8 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.client;
 
+import io.grpc.Status.Code;
+import io.grpc.StatusRuntimeException;
 import io.roster.proto.v1.CheckSourceRequest;
 import io.roster.proto.v1.ClientSending;
+import io.roster.proto.v1.EnableWritesRequest;
+import io.roster.proto.v1.EnableWritesResponse;
 import io.roster.proto.v1.ExpectClientsRequest;
 import io.roster.proto.v1.FinishMoveRequest;
 import io.roster.proto.v1.GetMoveRequest;
@@ -22,6 +26,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -31,7 +36,7 @@ import picocli.CommandLine.Parameters;
 
 /** The commands {@code move ...}. */
 final class MoveCommands {
-    private static final String PASSWORD = "ROSTER_SOURCE_PASSWORD";
+
     private static final long POLL_MS = 300;
 
     private MoveCommands() {}
@@ -49,6 +54,29 @@ final class MoveCommands {
             status = status(server);
         }
         return status;
+    }
+
+    /** Waits a while for the first comparison. */
+    private static MoveStatus awaitCompared(Connection server, MoveStatus first) throws IOException {
+        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(Connection.TIMEOUT_S);
+        return await(
+                server,
+                first,
+                each -> each.getState() == MoveStatus.State.STATE_RUNNING
+                        && !each.hasEqualMs()
+                        && each.getDifferencesCount() == 0
+                        && System.nanoTime() - endNanos < 0);
+    }
+
+    private static <T> T ifSupported(Supplier<T> readOnlyCall) {
+        try {
+            return readOnlyCall.get();
+        } catch (StatusRuntimeException failure) {
+            if (failure.getStatus().getCode() == Code.UNIMPLEMENTED) {
+                throw new CommandException("the server is too old for a read-only migration; upgrade it");
+            }
+            throw failure;
+        }
     }
 
     /** A command that ends with the status. */
@@ -75,7 +103,8 @@ final class MoveCommands {
                 names = "--source-user",
                 paramLabel = "NAME",
                 description = "Log in to the source registry as this user. The password is read from the variable "
-                        + PASSWORD + " or the terminal. Without a user, the variable holds an API token.")
+                        + SourcePassword.VARIABLE
+                        + " or the terminal. Without a user, the variable holds an API token.")
         private String user = "";
 
         @Option(
@@ -85,24 +114,24 @@ final class MoveCommands {
                 description = "Migrate only these namespaces. Default: all.")
         private List<String> only = new ArrayList<>();
 
+        @Option(
+                names = "--read-only",
+                description = "Send only reads to the source registry, and do not test write access.")
+        private boolean readOnly;
+
         @Override
         void run(Connection server, PrintWriter out) throws IOException {
-            String password = System.getenv(PASSWORD);
-            if (password == null && !user.isEmpty() && !Terminal.isPresent()) {
-                throw new CommandException("--source-user: no password (expected: the variable " + PASSWORD + ")");
-            }
             CheckSourceRequest request = CheckSourceRequest.newBuilder()
                     .setSource(source)
                     .setUser(user)
                     .addAllNamespaces(only)
-                    .setPassword(
-                            password != null
-                                    ? password
-                                    : user.isEmpty() ? "" : Terminal.password("Password of " + user + " at " + source))
+                    .setPassword(SourcePassword.read(user, "the source registry"))
                     .build();
             MoveStatus status = await(
                     server,
-                    server.move().checkSource(request),
+                    readOnly
+                            ? ifSupported(() -> server.move().checkSourceReadOnly(request))
+                            : server.move().checkSource(request),
                     each -> each.getState() == MoveStatus.State.STATE_CHECKING);
             print(status, out);
             if (MoveText.has(status.getCheck(), MoveFinding.Kind.KIND_PROBLEM)) {
@@ -131,6 +160,11 @@ final class MoveCommands {
                         + "while it has no healthy one itself.")
         private boolean reserve;
 
+        @Option(
+                names = "--read-only",
+                description = "Only copy from the source registry, and never write to it until migrate enable-writes.")
+        private boolean readOnly;
+
         private enum Choice {
             theirs,
             ours,
@@ -145,16 +179,47 @@ final class MoveCommands {
                 request.setConflicts(StartMoveRequest.Conflicts.valueOf(
                         "CONFLICTS_" + conflicts.name().toUpperCase(Locale.ROOT)));
             }
-            long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(Connection.TIMEOUT_S);
-            print(
-                    await(
-                            server,
-                            server.move().startMove(request.build()),
-                            each -> each.getState() == MoveStatus.State.STATE_RUNNING
-                                    && !each.hasEqualMs()
-                                    && each.getDifferencesCount() == 0
-                                    && System.nanoTime() - endNanos < 0),
-                    out);
+            MoveStatus first = readOnly
+                    ? ifSupported(() -> server.move().startMoveReadOnly(request.build()))
+                    : server.move().startMove(request.build());
+            print(awaitCompared(server, first), out);
+        }
+    }
+
+    @Command(
+            description = "Makes a read-only migration two-way: tests write access, then lists and sends the changes "
+                    + "that were made in Roster.")
+    static final class EnableWrites extends ServerCommand {
+
+        @Option(
+                names = "--source-user",
+                paramLabel = "NAME",
+                description =
+                        "Log in to the source registry as in migrate check. Default: the running migration's account.")
+        private String user = "";
+
+        @Option(names = "--dry-run", description = "Only list what would be sent. Does not test the account.")
+        private boolean dryRun;
+
+        @Override
+        void run(Connection server, PrintWriter out) throws IOException {
+            EnableWritesRequest request = EnableWritesRequest.newBuilder()
+                    .setUser(user)
+                    .setPassword(SourcePassword.read(user, "the source registry"))
+                    .setDryRun(dryRun)
+                    .build();
+            EnableWritesResponse response = ifSupported(() -> server.move().enableWrites(request));
+            if (isJson()) {
+                out.println(json(response, true));
+            } else {
+                MoveText.printPending(response, out);
+                out.println(
+                        dryRun ? "Nothing was changed." : "The migration is two-way now. Next: roster migrate status");
+            }
+            if (!dryRun) {
+                out.flush();
+                awaitCompared(server, status(server));
+            }
         }
     }
 
@@ -168,6 +233,8 @@ final class MoveCommands {
             print(status, out);
             if (status.getState() == MoveStatus.State.STATE_RUNNING && !status.hasEqualMs()) {
                 throw new CommandException("the sides are not equal");
+            } else if (!status.getProblem().isEmpty()) {
+                throw new CommandException("the migration has stopped");
             }
         }
     }
@@ -300,7 +367,9 @@ final class MoveCommands {
 
     @Command(description = "Finishes the migration and stops syncing. All clients must be on one registry.")
     static final class Finish extends Printing {
-        @Option(names = "--force", description = "Finish even if the registries differ, or both have clients.")
+        @Option(
+                names = "--force",
+                description = "Finish even if the registries differ, both have clients, or their clients are unknown.")
         private boolean force;
 
         @Override

@@ -3,6 +3,7 @@
 package io.roster.server.cli.client;
 
 import io.roster.proto.v1.ClientSending;
+import io.roster.proto.v1.EnableWritesResponse;
 import io.roster.proto.v1.MoveFinding;
 import io.roster.proto.v1.MoveLoad;
 import io.roster.proto.v1.MoveStatus;
@@ -20,11 +21,15 @@ final class MoveText {
     static void print(MoveStatus status, PrintWriter out) {
         switch (status.getState()) {
             case STATE_CHECKING -> line(out, "The check of " + status.getSource() + " runs.");
-            case STATE_CHECKED -> print(status.getSource(), status.getCheck(), out);
+            case STATE_CHECKED -> printCheck(status, out);
             case STATE_RUNNING -> printMirror(status, out);
             case STATE_FINISHED -> line(out, "The migration is finished: syncing has stopped.");
             case STATE_UNSPECIFIED, UNRECOGNIZED ->
-                line(out, "There is no migration. Begin with: roster migrate check nacos://HOST:8848");
+                line(
+                        out,
+                        status.getProblem().isEmpty()
+                                ? "There is no migration. Begin with: roster migrate check nacos://HOST:8848 --read-only"
+                                : "problem: " + status.getProblem());
         }
     }
 
@@ -40,12 +45,23 @@ final class MoveText {
         return check.getFindingsList().stream().anyMatch(finding -> finding.getKind() == kind);
     }
 
-    private static void print(String source, SourceCheck check, PrintWriter out) {
+    private static String users(SourceCheck check) {
+        if (check.getUsersUnknown()) {
+            return "unknown number of users";
+        }
+        return check.getLogin() || check.getUsers() > 0 ? count(check.getUsers(), "user") + " to copy" : "no login";
+    }
+
+    private static void printCheck(MoveStatus status, PrintWriter out) {
+        SourceCheck check = status.getCheck();
         if (!check.getProduct().isEmpty()) {
             line(
                     out,
-                    check.getProduct() + " at " + source + ": " + count(check.getServers(), "server") + ", "
-                            + (check.getLogin() ? count(check.getUsers(), "user") + " to copy" : "no login"));
+                    check.getProduct() + " at " + status.getSource() + ": "
+                            + (check.getServersUnknown()
+                                    ? "unknown number of servers"
+                                    : count(check.getServers(), "server"))
+                            + ", " + users(check));
             Table namespaces =
                     new Table("NAMESPACE", "SERVICES", "EPHEMERAL", "PERSISTENT", "CONFIGS", "VERSIONS", "GRAY");
             check.getNamespacesList()
@@ -64,13 +80,11 @@ final class MoveText {
             new TreeMap<>(check.getClientsMap()).forEach((version, number) -> clients.row(number, version));
             clients.print(out);
         }
-        check.getFindingsList()
-                .forEach(each ->
-                        line(out, Table.words(each.getKind()) + ": " + each.getSubject() + ": " + each.getText()));
+        printFindings(check.getFindingsList(), out);
         if (!has(check, MoveFinding.Kind.KIND_PROBLEM)) {
             line(
                     out,
-                    "Nothing was changed. Next: roster migrate start"
+                    "Nothing was changed. Next: roster migrate start" + (status.getReadOnly() ? " --read-only" : "")
                             + (has(check, MoveFinding.Kind.KIND_CONFLICT) ? " --conflicts theirs|ours|newest" : ""));
         }
     }
@@ -92,8 +106,7 @@ final class MoveText {
                         + (status.hasEqualMs()
                                 ? " for " + Table.duration(status.getEqualMs())
                                 : waiting > 0 ? ", " + waiting + " not compared yet" : "")
-                        + "; " + count(status.getClientsThere(), "client") + " there, "
-                        + String.format(Locale.ROOT, "%,d", status.getClientsHere()) + " here");
+                        + "; " + clients(status));
         Table table = new Table("NAMESPACE", "SERVICES", "CONFIGS", "DIFFER", "INSTANCES THERE", "HERE");
         all.forEach(each -> table.row(
                 each.getId(),
@@ -109,6 +122,12 @@ final class MoveText {
                 "Load on " + status.getSource() + ": " + count(load.getSubscriptions(), "subscription") + ", "
                         + count(load.getRequestsPerSecond(), "request") + " a second, from "
                         + count(status.getServers(), "server"));
+        if (status.getReadOnly()) {
+            line(out, "Read-only: nothing is written to the source. Next: roster migrate enable-writes");
+        }
+        printUnknown("clients there", status.getClientsThereUnknown(), out);
+        printUnknown("clients here", status.getClientsHereUnknown(), out);
+        printUnknown("what the clients there use", status.getUsageUnknown(), out);
         if (status.hasSending()) {
             line(out, of(status.getSending()));
         }
@@ -122,6 +141,40 @@ final class MoveText {
             line(out, "problem: " + status.getProblem());
         }
         status.getDifferencesList().forEach(each -> line(out, each.getSubject() + ": " + each.getText()));
+    }
+
+    private static String clients(MoveStatus status) {
+        String there = status.getClientsThereUnknown().isEmpty()
+                ? count(status.getClientsThere(), "client")
+                : "unknown number of clients";
+        String here = status.getClientsHereUnknown().isEmpty()
+                ? String.format(Locale.ROOT, "%,d", status.getClientsHere())
+                : "unknown number";
+        return there + " there, " + here + " here";
+    }
+
+    private static void printUnknown(String what, String reason, PrintWriter out) {
+        if (!reason.isEmpty()) {
+            line(out, "unknown: " + what + ": " + reason);
+        }
+    }
+
+    static void printPending(EnableWritesResponse response, PrintWriter out) {
+        line(
+                out,
+                "To send to the source: " + count(response.getInstances(), "instance replica") + " and "
+                        + count(response.getPendingTotal(), "pending change")
+                        + ". Deletions are held; see roster migrate held.");
+        response.getPendingList().forEach(each -> line(out, "  " + each));
+        if (response.getPendingTotal() > response.getPendingCount()) {
+            line(out, "  and " + (response.getPendingTotal() - response.getPendingCount()) + " more");
+        }
+        printFindings(response.getFindingsList(), out);
+    }
+
+    private static void printFindings(List<MoveFinding> findings, PrintWriter out) {
+        findings.forEach(
+                each -> line(out, Table.words(each.getKind()) + ": " + each.getSubject() + ": " + each.getText()));
     }
 
     static String of(ClientSending sending) {

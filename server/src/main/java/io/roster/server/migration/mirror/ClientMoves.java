@@ -43,7 +43,7 @@ public final class ClientMoves {
             throw RegistryException.invalid("batch", request.getBatch(), "1 to " + MAX_BATCH);
         }
         if (!request.getTo().matches("|([\\w.-]{1,253}|\\[[\\p{XDigit}:.]{2,45}]):([1-5]?\\d{1,4}|6[0-4]\\d{3})")) {
-            throw RegistryException.invalid("to", request.getTo(), "HOST:PORT, with the main port");
+            throw SourceAddress.malformed("to", "HOST:PORT, with the main port");
         }
         Source source = reachedSource();
         Moves.checkEqual(reader.read(), request.getForce());
@@ -83,6 +83,8 @@ public final class ClientMoves {
         Source source = moves.worker().source();
         if (status.getState() != State.STATE_RUNNING) {
             throw RegistryException.precondition("no mirror runs (expected: roster migrate start)");
+        } else if (status.getReadOnly()) {
+            throw ReadOnlySource.rejection();
         } else if (source == null) {
             throw RegistryException.unavailable("this server does not reach the source"
                     + (status.getProblem().isEmpty() ? "" : ": " + status.getProblem()));

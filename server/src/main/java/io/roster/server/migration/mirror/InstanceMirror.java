@@ -121,7 +121,7 @@ final class InstanceMirror extends Item implements SnapshotListener {
             claims = own.claims(service);
         }
         Map<InstanceKey, Instance> there = isOwned ? marked(copies.there(), mirror.mark()) : Map.of();
-        if (isOwned && mirror.mayWrite()) {
+        if (isOwned && mirror.mayWrite() && !mirror.plan().getReadOnly()) {
             long nowMs = mirror.nowMs();
             remote.update(source, now, there, mirror.mayRemove(), nowMs);
             if (remote.isWaiting(nowMs)) {
@@ -291,7 +291,12 @@ final class InstanceMirror extends Item implements SnapshotListener {
     }
 
     private String reason(@Nullable Instance here, @Nullable Instance there) {
-        if ((here != null && here.isPersistent()) || (there != null && there.isPersistent())) {
+        if (there == null
+                && here != null
+                && !Copies.isCopy(here)
+                && mirror.plan().getReadOnly()) {
+            return ReadOnlySource.REASON;
+        } else if ((here != null && here.isPersistent()) || (there != null && there.isPersistent())) {
             return "it is persistent, and each side checks its health";
         } else if (here != null && there != null && !Copies.isCopy(here) && !Copies.isCopy(there)) {
             return "it is registered on both sides";

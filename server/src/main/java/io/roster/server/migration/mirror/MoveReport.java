@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Adds up the items of one server, and the parts of all servers. Used by one thread. */
@@ -99,15 +100,20 @@ final class MoveReport {
         MoveStatus.Builder status = all.status()
                 .setLoad(load)
                 .setServers(parts.size())
-                .setProblem(parts.stream()
-                        .map(MoveStatus::getProblem)
-                        .filter(each -> !each.isEmpty())
-                        .findFirst()
-                        .orElse(""));
+                .setProblem(first(parts, MoveStatus::getProblem))
+                .setUsageUnknown(first(parts, MoveStatus::getUsageUnknown));
         return parts.stream().allMatch(MoveStatus::hasEqualMs)
                 ? status.setEqualMs(
                         parts.stream().mapToLong(MoveStatus::getEqualMs).min().orElse(0))
                 : status;
+    }
+
+    private static String first(List<MoveStatus> parts, Function<MoveStatus, String> text) {
+        return parts.stream()
+                .map(text)
+                .filter(each -> !each.isEmpty())
+                .findFirst()
+                .orElse("");
     }
 
     private static void add(Message part, Message.Builder sum) {

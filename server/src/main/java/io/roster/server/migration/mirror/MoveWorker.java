@@ -20,8 +20,6 @@ import io.roster.server.core.state.ServiceNamesListener;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.RegistryException;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -47,7 +45,7 @@ final class MoveWorker implements AutoCloseable {
     private static final long SILENT_MS = 8_000;
 
     private final OwnSide own;
-    private final Map<String, Source.Opener> openers;
+    private final Sources sources;
     private final SharedPlan shared;
     private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1, Threads.named("roster-move"));
 
@@ -61,9 +59,9 @@ final class MoveWorker implements AutoCloseable {
     private boolean isListening;
     private int rounds;
 
-    MoveWorker(OwnSide own, Map<String, Source.Opener> openers, @Nullable Path file) {
+    MoveWorker(OwnSide own, Sources sources, @Nullable PlanFile file) {
         this.own = own;
-        this.openers = openers;
+        this.sources = sources;
         this.shared = new SharedPlan(own.members(), own.journal(), file, this::answer, this::onPlan);
         thread.setKeepAliveTime(10, TimeUnit.SECONDS);
         thread.allowCoreThreadTimeOut(true);
@@ -129,11 +127,8 @@ final class MoveWorker implements AutoCloseable {
     }
 
     private void start(MovePlan plan) {
-        SourceAddress address = SourceAddress.of(
-                plan.getSource(), openers.keySet(), own.registry().limits().checked());
-        SourceMirror started = new SourceMirror(
-                own, shared, address, Objects.requireNonNull(openers.get(address.scheme())), shared.agreed());
-        log.info("mirroring {}", address);
+        SourceMirror started = new SourceMirror(own, shared, sources, plan);
+        log.info("mirroring {}{}", plan.getSource().getSource(), plan.getReadOnly() ? ", read-only" : "");
         if (!isListening) {
             isListening = true;
             listen();

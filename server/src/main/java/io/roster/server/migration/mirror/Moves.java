@@ -5,6 +5,8 @@ package io.roster.server.migration.mirror;
 import io.roster.proto.cluster.v1.MovePlan;
 import io.roster.proto.cluster.v1.MoveQuestion;
 import io.roster.proto.v1.CheckSourceRequest;
+import io.roster.proto.v1.EnableWritesRequest;
+import io.roster.proto.v1.EnableWritesResponse;
 import io.roster.proto.v1.MoveFinding;
 import io.roster.proto.v1.MoveFinding.Kind;
 import io.roster.proto.v1.MoveStatus;
@@ -16,11 +18,9 @@ import io.roster.proto.v1.UndoSourceWritesResponse;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.RegistryException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -42,8 +42,8 @@ public final class Moves implements AutoCloseable {
     private static final long CHECK_VALID_MS = 3_600_000;
 
     private final OwnSide own;
-    private final Map<String, Source.Opener> openers;
-    private final @Nullable Path file;
+    private final Sources sources;
+    private final @Nullable PlanFile file;
     private final OwnAddresses addresses;
     private final StatusReader reader;
     private final HeldChanges held;
@@ -74,8 +74,8 @@ public final class Moves implements AutoCloseable {
         this.own = own;
         WriteLog writeLog = new WriteLog(directory, own.members()::wallClockMs);
         this.writes = new SourceWrites(writeLog, own.members(), answers);
-        this.openers = LoggedSource.around(openers, writeLog);
-        this.file = directory == null ? null : directory.resolve("move.plan");
+        this.sources = new Sources(LoggedSource.around(openers, writeLog), own.registry());
+        this.file = directory == null ? null : new PlanFile(directory.resolve("move.plan"));
         this.addresses = new OwnAddresses(own.members(), mainPort);
         this.held = new HeldChanges(own, this::worker, pool(2));
         this.reader = new StatusReader(own, this::worker);
@@ -98,12 +98,9 @@ public final class Moves implements AutoCloseable {
 
     /** Goes on with a move that an earlier run has saved. Called once, when the server accepts clients. */
     public synchronized void resume() {
-        if (worker != null || (file != null && Files.exists(file))) {
+        if (worker != null || (file != null && file.isExpected())) {
             shared().updateJournal();
             worker().serve();
-        } else {
-            // Its plan may have been removed.
-            own.journal().end();
         }
         isServing = true;
     }
@@ -121,7 +118,7 @@ public final class Moves implements AutoCloseable {
 
     synchronized MoveWorker worker() {
         if (worker == null) {
-            worker = new MoveWorker(own, openers, file);
+            worker = new MoveWorker(own, sources, file);
             if (isServing && !isClosed) {
                 worker.serve();
             }
@@ -139,7 +136,7 @@ public final class Moves implements AutoCloseable {
         return shared().change(change);
     }
 
-    public MoveStatus check(CheckSourceRequest request) {
+    public MoveStatus check(CheckSourceRequest request, boolean isReadOnly) {
         SourceAddress address = address(request);
         if (addresses.contains(address)) {
             throw RegistryException.invalid(
@@ -152,33 +149,33 @@ public final class Moves implements AutoCloseable {
         List<String> only = request.getNamespacesList().stream()
                 .map(own.registry().limits()::namespace)
                 .toList();
-        String id = change(plan -> {
-                    if (plan.getState() == State.STATE_RUNNING) {
-                        throw RegistryException.precondition("the mirror of "
-                                + plan.getSource().getSource() + " runs (expected: it is finished first)");
-                    }
-                    if (plan.getState() == State.STATE_CHECKING && nowMs() - plan.getSinceMs() < SharedPlan.SILENT_MS) {
-                        throw RegistryException.precondition(
-                                "the check of " + plan.getSource().getSource() + " still runs");
-                    }
-                    String finished = plan.getFinishedId();
-                    reader.forget();
-                    plan.clear()
-                            .setFinishedId(finished)
-                            .setId(UUID.randomUUID().toString().substring(0, 8))
-                            .setState(State.STATE_CHECKING)
-                            .setSinceMs(nowMs())
-                            .setSource(CheckSourceRequest.newBuilder()
-                                    .setSource(address.text())
-                                    .setUser(address.user())
-                                    .setPassword(address.password())
-                                    .addAllNamespaces(only));
-                })
-                .getId();
+        MovePlan checked = change(plan -> {
+            if (plan.getState() == State.STATE_RUNNING) {
+                throw RegistryException.precondition(
+                        "the mirror of " + plan.getSource().getSource() + " runs (expected: it is finished first)");
+            }
+            if (plan.getState() == State.STATE_CHECKING && nowMs() - plan.getSinceMs() < SharedPlan.SILENT_MS) {
+                throw RegistryException.precondition(
+                        "the check of " + plan.getSource().getSource() + " still runs");
+            }
+            String finished = plan.getFinishedId();
+            reader.forget();
+            plan.clear()
+                    .setFinishedId(finished)
+                    .setId(UUID.randomUUID().toString().substring(0, 8))
+                    .setState(State.STATE_CHECKING)
+                    .setReadOnly(isReadOnly)
+                    .setSinceMs(nowMs())
+                    .setSource(CheckSourceRequest.newBuilder()
+                            .setSource(address.text())
+                            .setUser(address.user())
+                            .setPassword(address.password())
+                            .addAllNamespaces(only));
+        });
         Threads.oneEach("roster-move").execute(() -> {
             SourceCheck result;
             try {
-                result = Survey.of(own, address, Objects.requireNonNull(openers.get(address.scheme())), only);
+                result = Survey.of(own, sources, checked);
             } catch (RuntimeException failure) {
                 log.error("the check of {} has failed", address, failure);
                 result = SourceCheck.newBuilder()
@@ -188,7 +185,7 @@ public final class Moves implements AutoCloseable {
                                 RegistryException.serverFailed().text()))
                         .build();
             }
-            finishCheck(id, result);
+            finishCheck(checked.getId(), result);
         });
         return status();
     }
@@ -202,11 +199,10 @@ public final class Moves implements AutoCloseable {
     }
 
     SourceAddress address(CheckSourceRequest request) {
-        return SourceAddress.of(
-                request, openers.keySet(), own.registry().limits().checked());
+        return sources.address(request);
     }
 
-    public MoveStatus start(StartMoveRequest request) {
+    public MoveStatus start(StartMoveRequest request, boolean isReadOnly) {
         if (request.getConflicts() == StartMoveRequest.Conflicts.UNRECOGNIZED) {
             throw RegistryException.invalid("conflicts", request.getConflictsValue(), "theirs, ours or newest");
         }
@@ -216,6 +212,10 @@ public final class Moves implements AutoCloseable {
                         plan.getState() == State.STATE_RUNNING
                                 ? "the mirror runs already"
                                 : "the source was not checked in the last hour (expected: roster migrate check ADDRESS)");
+            }
+            if (plan.getReadOnly() && !isReadOnly) {
+                throw RegistryException.precondition(
+                        "the check was read-only (expected: roster migrate start --read-only, or a check without it)");
             }
             if (request.getReserve() && !address(plan.getSource()).scheme().equals("roster")) {
                 throw RegistryException.invalid("reserve", true, "only with roster://");
@@ -229,6 +229,7 @@ public final class Moves implements AutoCloseable {
                 }
             }
             plan.setState(State.STATE_RUNNING)
+                    .setReadOnly(isReadOnly)
                     .setSinceMs(nowMs())
                     .setOptions(request)
                     .getCheckBuilder()
@@ -237,6 +238,13 @@ public final class Moves implements AutoCloseable {
         });
         OwnSide.await(worker().whenFollowed());
         return status();
+    }
+
+    public EnableWritesResponse enableWrites(EnableWritesRequest request) {
+        EnableWritesResponse response = new WriteEnabling(this, own, sources).run(request);
+        // The new account may be allowed to count the clients.
+        reader.forget();
+        return response;
     }
 
     public MoveStatus status() {
@@ -263,12 +271,9 @@ public final class Moves implements AutoCloseable {
         if (status.getState() != State.STATE_RUNNING) {
             throw RegistryException.precondition("no mirror runs");
         }
-        if (!isForced && status.getClientsThere() > 0 && status.getClientsHere() > 0) {
-            throw RegistryException.precondition(
-                    status.getClientsThere() + " clients are there and " + status.getClientsHere()
-                            + " here; they would no longer find each other (expected: all on one side, or force)");
+        if (!isForced) {
+            FinishChecker.check(status, worker().mirror());
         }
-        checkEqual(status, isForced);
         change(plan -> {
             String id = plan.getId();
             String source = plan.getSource().getSource();
@@ -290,11 +295,12 @@ public final class Moves implements AutoCloseable {
     }
 
     public UndoSourceWritesResponse undo(UndoSourceWritesRequest request) {
-        return new Undo(writes, own.journal(), shared().plan(), request).run(source -> {
-            SourceAddress address = address(source);
-            return Objects.requireNonNull(openers.get(address.scheme()))
-                    .open(address, new SourceLoad(), new Source.Listener() {});
-        });
+        shared().ask(MoveQuestion.newBuilder());
+        MovePlan plan = shared().plan();
+        MovePlan.Builder access =
+                MovePlan.newBuilder().setReadOnly(plan.getState() == State.STATE_RUNNING && plan.getReadOnly());
+        return new Undo(writes, own.journal(), plan, request)
+                .run(source -> sources.open(access.setSource(source).build()));
     }
 
     private long nowMs() {

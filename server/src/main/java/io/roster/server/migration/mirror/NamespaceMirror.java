@@ -91,6 +91,10 @@ final class NamespaceMirror extends Item {
             // An operator has removed it on one side. A removal here stays pending, unlike lost data.
             return List.of();
         }
+        if (here == null && there == null && mirror.plan().getReadOnly()) {
+            // Both sides serve it without having created it.
+            return List.of();
+        }
         // One that only has services here is in no list.
         Namespace ours = here == null && there == null ? new Namespace(id, id, "") : here;
         return new Merge<>(this, ValueKind.NAMESPACE, what, what, ours, there, change)

@@ -15,14 +15,9 @@ import io.roster.server.durable.ChangeJournal;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.outcome.RegistryException;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -43,11 +38,9 @@ final class SharedPlan {
     /** Work without a sign of life for this long has ended with its server. */
     static final long SILENT_MS = 90_000;
 
-    private static final int FORMAT_VERSION = 3;
-
     private final Members members;
     private final ChangeJournal journal;
-    private final @Nullable Path file;
+    private final @Nullable PlanFile file;
     private final Function<MoveQuestion, MoveAnswer.Builder> own;
     private final Runnable onChange;
 
@@ -57,6 +50,8 @@ final class SharedPlan {
 
     /** The version that all other servers had when they last answered. */
     private volatile long sharedVersion;
+
+    private volatile String problem = "";
 
     /** Guarded by this object's lock. */
     private SavedMove saved = SavedMove.getDefaultInstance();
@@ -71,7 +66,7 @@ final class SharedPlan {
     SharedPlan(
             Members members,
             ChangeJournal journal,
-            @Nullable Path file,
+            @Nullable PlanFile file,
             Function<MoveQuestion, MoveAnswer.Builder> own,
             Runnable onChange) {
         this.members = members;
@@ -80,16 +75,22 @@ final class SharedPlan {
         this.own = own;
         this.onChange = onChange;
         try {
-            if (file != null && Files.exists(file)) {
-                load(file);
+            if (file != null && file.isExpected()) {
+                load(file.read());
             }
         } catch (IOException unreadable) {
-            log.error("the move does not go on, because {} cannot be read: {}", file, PrivateFiles.problem(unreadable));
+            problem = "the migration has stopped: " + unreadable.getMessage();
+            log.error("{}", problem);
         }
     }
 
     MovePlan plan() {
         return plan;
+    }
+
+    /** Why the saved plan is not used; empty if it is, or once there is another. */
+    String problem() {
+        return problem;
     }
 
     Workers workers() {
@@ -100,13 +101,8 @@ final class SharedPlan {
         return agreed;
     }
 
-    /** Reads what an earlier run has saved. */
-    private synchronized void load(Path from) throws IOException {
-        SavedMove read = SavedMove.parseFrom(Files.readAllBytes(from));
-        if (read.getFormatVersion() > FORMAT_VERSION) {
-            throw new IOException(
-                    "version: " + read.getFormatVersion() + " (expected: at most " + FORMAT_VERSION + ")");
-        }
+    /** Takes what an earlier run has saved. */
+    private synchronized void load(SavedMove read) {
         saved = read;
         if (isNewer(saved.getPlan())) {
             plan = saved.getPlan();
@@ -168,6 +164,10 @@ final class SharedPlan {
         boolean isStarted = next.getId().equals(plan.getId())
                 && plan.getState() != MoveStatus.State.STATE_RUNNING
                 && next.getState() == MoveStatus.State.STATE_RUNNING;
+        if (next.getId().equals(plan.getId()) && plan.getReadOnly() && !next.getReadOnly()) {
+            journal.onReadOnlyEnded();
+        }
+        problem = "";
         plan = next;
         updateJournal();
         if (isStarted) {
@@ -194,18 +194,12 @@ final class SharedPlan {
                 .build();
         SavedMove next = SavedMove.newBuilder()
                 .setPlan(isRunning ? plan : ended)
-                .setFormatVersion(FORMAT_VERSION)
                 .putAllAgreed(values)
                 .setJournalGeneration(isRunning ? journal.generation() : 0)
                 .build();
         try {
             if (!next.equals(saved)) {
-                Path incomplete = file.resolveSibling(file.getFileName() + ".new");
-                PrivateFiles.createDirectories(
-                        Objects.requireNonNull(file.toAbsolutePath().getParent()));
-                PrivateFiles.write(incomplete, next.toByteArray(), StandardOpenOption.SYNC);
-                Files.move(incomplete, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-                PrivateFiles.forceDirectoryOf(file);
+                file.write(next);
                 saved = next;
             }
         } catch (IOException failure) {
@@ -218,7 +212,7 @@ final class SharedPlan {
         MovePlan asked = plan;
         question.setVersion(asked.getVersion());
         if (sharedVersion != asked.getVersion()) {
-            question.setPlan(asked);
+            question.setPlan(PlanEnvelope.wrap(asked));
         }
         List<MemberView> all = members.all();
         String self = all.isEmpty() ? "" : all.get(0).name();
@@ -234,7 +228,9 @@ final class SharedPlan {
                         log.warn("the answer of {} about the move cannot be read", server, malformed);
                     }
                 });
-        answers.values().stream().filter(MoveAnswer::hasPlan).forEach(answer -> accept(answer.getPlan()));
+        answers.values().stream()
+                .filter(MoveAnswer::hasPlan)
+                .forEach(answer -> accept(PlanEnvelope.unwrap(answer.getPlan())));
         sharedVersion = answers.values().stream().allMatch(answer -> answer.getVersion() == asked.getVersion())
                 ? asked.getVersion()
                 : 0;
@@ -266,13 +262,13 @@ final class SharedPlan {
         try {
             MoveQuestion question = MoveQuestion.parseFrom(bytes);
             if (question.hasPlan()) {
-                accept(question.getPlan());
+                accept(PlanEnvelope.unwrap(question.getPlan()));
             }
             MovePlan known = plan;
             MoveAnswer.Builder answer = own.apply(question).setVersion(known.getVersion());
             answer.setJournal(journal.report());
             return (known.getVersion() != question.getVersion() && known.getVersion() != 0
-                            ? answer.setPlan(known)
+                            ? answer.setPlan(PlanEnvelope.wrap(known))
                             : answer)
                     .build()
                     .toByteArray();

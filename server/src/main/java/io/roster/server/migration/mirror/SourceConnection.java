@@ -16,6 +16,7 @@ final class SourceConnection implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SourceConnection.class);
 
     private static final long RETRY_MS = 1_000;
+    private static final String CONNECTING = "the mirror is connecting";
 
     /** The pauses after rejected logins; the last one repeats. A directory locks an account after a few failures. */
     private static final List<Long> LOGIN_RETRY_MS = List.of(10_000L, 60_000L, 600_000L, 1_800_000L);
@@ -25,10 +26,11 @@ final class SourceConnection implements AutoCloseable {
     private final Runnable onConnected;
 
     private volatile @Nullable Source source;
-    private volatile String problem = "the mirror is connecting";
+    private volatile String problem = CONNECTING;
     private volatile long connectedMs;
     private volatile boolean hasFailed;
     private volatile boolean isClosed;
+    private volatile boolean isOutdated;
     private long nextAttemptMs = Long.MIN_VALUE;
     private int rejections;
 
@@ -41,12 +43,12 @@ final class SourceConnection implements AutoCloseable {
     /** Null while there is none. */
     @Nullable
     Source source() {
-        return source;
+        return isOutdated ? null : source;
     }
 
     /** Why there is none; empty if there is one. */
     String problem() {
-        return source == null ? problem : "";
+        return isOutdated ? CONNECTING : source == null ? problem : "";
     }
 
     long connectedMs() {
@@ -58,7 +60,18 @@ final class SourceConnection implements AutoCloseable {
         return hasFailed;
     }
 
+    /** The opener has another account or other permissions now. The present connection is not given out again. */
+    void replace() {
+        isOutdated = true;
+    }
+
     void poll() {
+        if (isOutdated) {
+            problem = CONNECTING;
+            disconnect();
+            nextAttemptMs = Long.MIN_VALUE;
+            isOutdated = false;
+        }
         Source present = source;
         try {
             if (present != null) {

@@ -48,6 +48,9 @@ final class SourceMirror implements Source.Listener {
     /** The pause between two searches for new names. */
     private static final long NAMES_MS = 2_000;
 
+    /** The same for the names that the source's clients use. It takes requests for each client. */
+    private static final long USAGE_MS = 60_000;
+
     /** Items that are compared in each second without a reason. Each takes two or three requests. */
     private static final int REFRESHED_PER_SECOND = 10;
 
@@ -66,7 +69,7 @@ final class SourceMirror implements Source.Listener {
     private final Map<ConfigKey, ConfigMirror> configs = new ConcurrentHashMap<>();
     private final ThreadPoolExecutor urgent = pool(6);
     private final ThreadPoolExecutor other = pool(3);
-    private final ScheduledExecutorService timers = Executors.newScheduledThreadPool(3, Threads.named("roster-move"));
+    private final ScheduledExecutorService timers = Executors.newScheduledThreadPool(4, Threads.named("roster-move"));
     private final NamespaceMirror namespaces;
     private final CopyClients clients;
     private final AtomicInteger sourceLosses = new AtomicInteger();
@@ -82,18 +85,24 @@ final class SourceMirror implements Source.Listener {
 
     private volatile boolean isClosed;
 
+    /** Null until the names that the source's clients use have been read. */
+    private volatile @Nullable UsageRead usage;
+
+    /** @param unknown why the names may be incomplete */
+    private record UsageRead(Source source, Workers workers, long atMs, String unknown) {}
+
     /** The services that wait for the bridges of a version of the plan. */
     private volatile Map.Entry<Long, List<InstanceMirror>> bridging = Map.entry(0L, List.of());
 
-    SourceMirror(OwnSide own, SharedPlan shared, SourceAddress address, Source.Opener opener, Agreed agreed) {
+    SourceMirror(OwnSide own, SharedPlan shared, Sources sources, MovePlan first) {
         this.own = own;
         this.shared = shared;
-        this.plan = shared.plan();
+        this.plan = first;
         this.workers = shared.workers();
-        this.origin = address.origin();
-        this.agreed = agreed;
+        this.origin = sources.address(first.getSource()).origin();
+        this.agreed = shared.agreed();
         this.clients = new CopyClients(own.clients(), origin, nowMs());
-        this.connection = new SourceConnection(() -> opener.open(address, load, this), this::nowMs, this::onConnected);
+        this.connection = new SourceConnection(() -> sources.open(plan, load, this), this::nowMs, this::onConnected);
         this.namespaces = new NamespaceMirror(this);
     }
 
@@ -108,6 +117,7 @@ final class SourceMirror implements Source.Listener {
         repeat(TICK_MS, this::tick);
         repeat(1_000, load::onSecond);
         repeat(NAMES_MS, this::findNames);
+        repeat(TICK_MS, this::findUsedNames);
     }
 
     private void repeat(long pauseMs, Runnable task) {
@@ -156,7 +166,10 @@ final class SourceMirror implements Source.Listener {
         own.journal().takeChanged().forEach(this::onPending);
         long nowMs = nowMs();
         items().forEach(item -> item.tick(nowMs));
+        UsageRead used = usage;
         boolean isEqual = problem().isEmpty()
+                && used != null
+                && used.source() == source()
                 && items().allMatch(item -> item.differences(nowMs).findAny().isEmpty()
                         && (equalSinceMs != null || !item.isWaiting(nowMs)));
         equalSinceMs = isEqual ? Objects.requireNonNullElse(equalSinceMs, nowMs) : null;
@@ -193,6 +206,7 @@ final class SourceMirror implements Source.Listener {
         }
         try {
             Set<String> all = new TreeSet<>(own.namespaceIds());
+            all.addAll(plan.getSource().getNamespacesList());
             source.namespaces().forEach(each -> all.add(each.id()));
             ConfigSource theirs = source.configs();
             for (String namespace : Iterables.limit(Sets.filter(all, this::has), OwnSide.MAX_NAMESPACES)) {
@@ -208,6 +222,26 @@ final class SourceMirror implements Source.Listener {
             log.debug("the names of the source cannot be read", failure);
             namesProblem = Text.shown("new names cannot be read: " + failure.getMessage());
         }
+    }
+
+    private void findUsedNames() {
+        Source source = source();
+        UsageRead last = usage;
+        Workers sharing = workers;
+        if (source == null
+                || (last != null
+                        && last.source() == source
+                        && last.workers().equals(sharing)
+                        && nowMs() - last.atMs() < USAGE_MS)) {
+            return;
+        }
+        ClientSource.Usage found = UsedNames.find(
+                source,
+                key -> has(key.namespace()) && owns(key) && !configs.containsKey(key),
+                service -> has(service.namespace()) && owns(service) && !services.containsKey(service));
+        found.configs().forEach(this::add);
+        found.services().forEach(this::add);
+        usage = new UsageRead(source, sharing, nowMs(), found.unknown());
     }
 
     /** The item of a service, which is new if this server should have one. */
@@ -252,10 +286,16 @@ final class SourceMirror implements Source.Listener {
         }
     }
 
-    /** The same move has other bridges. */
+    /** The same move has other bridges, or may write now. */
     synchronized void onPlan(MovePlan next) {
         boolean hasOtherBridges = !next.getBridgesMap().equals(plan.getBridgesMap());
+        boolean hasOtherAccess = next.getReadOnly() != plan.getReadOnly();
         plan = next;
+        if (hasOtherAccess) {
+            log.info("the migration is {} now", next.getReadOnly() ? "read-only" : "two-way");
+            connection.replace();
+            items().forEach(Item::forgetResult);
+        }
         if (hasOtherBridges) {
             List<InstanceMirror> concerned = services.entrySet().stream()
                     .filter(each -> own.registry().snapshot(each.getKey()).all().instances().stream()
@@ -286,7 +326,9 @@ final class SourceMirror implements Source.Listener {
         });
         configs.values().forEach(report::addConfig);
         report.addDifferences(namespaces);
+        UsageRead used = usage;
         MoveStatus.Builder status = report.status()
+                .setUsageUnknown(used == null ? "it has not been read yet" : used.unknown())
                 .setProblem(problem())
                 .setLoad(load.numbers().setSubscriptions(source() == null ? 0 : services.size()));
         return (sinceMs == null

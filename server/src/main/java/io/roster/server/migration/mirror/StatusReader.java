@@ -15,17 +15,13 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Puts the status of a move together from the parts of all servers. Thread: any that may wait. */
 final class StatusReader {
-    private static final Logger log = LoggerFactory.getLogger(StatusReader.class);
 
     /** How long the number of the source's clients is used again. */
     private static final long COUNTED_MS = 2_000;
@@ -33,8 +29,14 @@ final class StatusReader {
     private final OwnSide own;
     private final Supplier<MoveWorker> worker;
 
-    /** A time and the number of the source's clients then. */
-    private volatile Map.@Nullable Entry<Long, Integer> counted;
+    private volatile @Nullable Count counted;
+
+    /**
+     * The number of the source's clients at a time.
+     *
+     * @param unknown why they could not be counted; empty if they were
+     */
+    private record Count(long atMs, int clients, String unknown) {}
 
     StatusReader(OwnSide own, Supplier<MoveWorker> worker) {
         this.own = own;
@@ -66,13 +68,13 @@ final class StatusReader {
             status.setClientsHere(answers.stream()
                             .mapToInt(each -> each.getStatus().getClientsHere())
                             .sum())
-                    .setClientsThere(countClients(
-                            countedMs,
-                            status.getNamespacesList().stream()
-                                    .mapToInt(MovedNamespace::getInstancesThere)
-                                    .sum()))
                     .setExpectedMs(Math.max(
                             0, plan.getExpectedUntilMs() - own.members().wallClockMs()));
+            addClientsThere(status, countedMs);
+            Workers workers = worker.get().shared().workers();
+            if (answers.size() < workers.known() + workers.lost()) {
+                status.setClientsHereUnknown("a member of the cluster does not respond");
+            }
             if (plan.hasSending()) {
                 status.setSending(
                         plan.getSending().getRunning() && !isSending(plan)
@@ -84,8 +86,11 @@ final class StatusReader {
             }
         } else if (plan.getState() == State.STATE_CHECKED) {
             status.setCheck(plan.getCheck());
+        } else {
+            status.setProblem(worker.get().shared().problem());
         }
         return status.setState(plan.getState())
+                .setReadOnly(plan.getReadOnly())
                 .setSource(plan.getSource().getSource())
                 .build();
     }
@@ -94,25 +99,42 @@ final class StatusReader {
         return plan.getSending().getRunning() && own.members().wallClockMs() - plan.getVersion() < SharedPlan.SILENT_MS;
     }
 
-    /** @param instances counts in their place if the source does not list them */
-    private int countClients(long countedMs, int instances) {
-        Map.Entry<Long, Integer> last = counted;
-        if (last != null && own.members().wallClockMs() - last.getKey() < countedMs) {
-            return last.getValue();
+    private void addClientsThere(MoveStatus.Builder status, long countedMs) {
+        Count count = counted;
+        if (count == null || own.members().wallClockMs() - count.atMs() >= countedMs) {
+            count = countClients();
         }
+        // Scripts that know only the number must not read 0 while the source has instances.
+        int instances = status.getNamespacesList().stream()
+                .mapToInt(MovedNamespace::getInstancesThere)
+                .sum();
+        status.setClientsThere(count.unknown().isEmpty() ? count.clients() : Math.max(count.clients(), instances))
+                .setClientsThereUnknown(count.unknown());
+    }
+
+    private Count countClients() {
+        Source source = worker.get().source();
+        if (source == null) {
+            return unknown("this server does not reach the source");
+        }
+        Count count;
         try {
-            Source source = worker.get().source();
-            List<ClientSource.Remote> all =
-                    source == null ? null : source.clients().all();
-            if (all != null) {
-                int count = withoutCopies(own, all).size();
-                counted = Map.entry(own.members().wallClockMs(), count);
-                return count;
-            }
+            List<ClientSource.Remote> all = source.clients().all();
+            count = all == null
+                    ? unknown("the source cannot list its clients")
+                    : new Count(
+                            own.members().wallClockMs(), withoutCopies(own, all).size(), "");
         } catch (IOException | RegistryException failure) {
-            log.debug("the clients of the source cannot be counted", failure);
+            count = unknown(Text.shown(String.valueOf(failure.getMessage())));
         }
-        return last == null ? instances : Math.max(last.getValue(), Math.min(instances, 1));
+        counted = count;
+        return count;
+    }
+
+    /** Keeps the last known number. */
+    private Count unknown(String reason) {
+        Count last = counted;
+        return new Count(own.members().wallClockMs(), last == null ? 0 : last.clients(), reason);
     }
 
     /** The source takes the address of each copy for a client that sends heartbeats. */

@@ -4,6 +4,7 @@ package io.roster.server.migration.mirror;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
+import io.roster.proto.cluster.v1.MovePlan;
 import io.roster.proto.v1.MoveFinding;
 import io.roster.proto.v1.MoveFinding.Kind;
 import io.roster.proto.v1.SourceCheck;
@@ -44,40 +45,71 @@ final class Survey {
 
     private final OwnSide own;
     private final Source source;
+    private final MovePlan plan;
     private final SourceCheck.Builder result = SourceCheck.newBuilder();
     private final Map<Kind, List<MoveFinding>> findings = new EnumMap<>(Kind.class);
 
-    private Survey(OwnSide own, Source source) {
+    private Survey(OwnSide own, Source source, MovePlan plan) {
         this.own = own;
         this.source = source;
+        this.plan = plan;
     }
 
-    /** @param only the namespaces, or empty for all */
-    static SourceCheck of(OwnSide own, SourceAddress address, Source.Opener opener, List<String> only) {
-        try (Source source = opener.open(address, new SourceLoad(), new Source.Listener() {})) {
-            return new Survey(own, source).run(only);
+    static SourceCheck of(OwnSide own, Sources sources, MovePlan plan) {
+        try (Source source = sources.open(plan)) {
+            return new Survey(own, source, plan).run();
         } catch (IOException | RegistryException failure) {
-            return SourceCheck.newBuilder()
-                    .addFindings(MoveReport.finding(
-                            Kind.KIND_PROBLEM, "source " + address, String.valueOf(failure.getMessage())))
-                    .build();
+            return failed(plan, failure);
         }
     }
 
-    private SourceCheck run(List<String> only) throws IOException {
-        result.setProduct(Text.shown(source.product()));
+    /** Only finds out whether the account may write, and which users it can copy. */
+    static SourceCheck ofWriteAccess(OwnSide own, Sources sources, MovePlan plan) {
+        try (Source source = sources.open(plan)) {
+            return new Survey(own, source, plan).runForWriteAccess();
+        } catch (IOException | RegistryException failure) {
+            return failed(plan, failure);
+        }
+    }
 
+    private static SourceCheck failed(MovePlan plan, Exception failure) {
+        return SourceCheck.newBuilder()
+                .addFindings(MoveReport.finding(
+                        Kind.KIND_PROBLEM,
+                        "source " + plan.getSource().getSource(),
+                        String.valueOf(failure.getMessage())))
+                .build();
+    }
+
+    private SourceCheck runForWriteAccess() throws IOException {
+        for (String id :
+                chosen(Sets.union(NamespaceMirror.byId(source.namespaces()).keySet(), own.namespaceIds()))) {
+            try {
+                probeWriteAccess(id);
+            } catch (RegistryException refusal) {
+                addRefused(id, refusal);
+            }
+        }
+        surveyUsers(source.clients());
+        return build();
+    }
+
+    private SourceCheck run() throws IOException {
+        result.setProduct(Text.shown(source.product()));
         Map<String, Namespace> theirs = NamespaceMirror.byId(source.namespaces());
         Map<String, Namespace> ours = NamespaceMirror.byId(own.namespaces().all());
-        Set<String> all = new TreeSet<>(Sets.union(theirs.keySet(), own.namespaceIds()));
-        only.stream()
-                .filter(id -> !all.contains(id))
-                .forEach(id -> add(Kind.KIND_PROBLEM, "namespace " + id, "neither side has it"));
-        all.removeIf(id -> !only.isEmpty() && !only.contains(id));
+        ClientSource.Usage used =
+                UsedNames.find(source, key -> isChosen(key.namespace()), service -> isChosen(service.namespace()));
+        if (!used.unknown().isEmpty()) {
+            add(Kind.KIND_NOTE, "clients", "what they use is unknown: " + used.unknown());
+        }
+        Set<String> known = new TreeSet<>(Sets.union(theirs.keySet(), own.namespaceIds()));
+        used.configs().forEach(key -> known.add(key.namespace()));
+        used.services().forEach(service -> known.add(service.namespace()));
         if (own.namespaces().equals(Namespaces.NONE)) {
             add(Kind.KIND_PROBLEM, "this server", "it keeps no durable data (expected: durable=true)");
         }
-        for (String id : Iterables.limit(all, OwnSide.MAX_NAMESPACES)) {
+        for (String id : chosen(known)) {
             String subject = "namespace " + id;
             SourceNamespace.Builder counts = SourceNamespace.newBuilder().setId(Text.shown(id));
             compare(
@@ -89,20 +121,61 @@ final class Survey {
                     .forEach(there -> check(
                             subject, () -> own.registry().limits().namespace(id, there.name(), there.description())));
             try {
-                surveyServices(id, counts);
-                surveyConfigs(id, counts);
+                if (!plan.getReadOnly()) {
+                    probeWriteAccess(id);
+                }
+                surveyServices(
+                        id,
+                        Sets.filter(used.services(), each -> each.namespace().equals(id)),
+                        counts);
+                surveyConfigs(
+                        id, Sets.filter(used.configs(), each -> each.namespace().equals(id)), counts);
+                if (!known.contains(id) && counts.getServices() == 0 && counts.getConfigs() == 0) {
+                    add(Kind.KIND_PROBLEM, subject, "neither side has it");
+                }
             } catch (RegistryException refusal) {
-                add(
-                        Kind.KIND_PROBLEM,
-                        subject,
-                        refusal.text()
-                                + " (expected: an account that may read and write it, or a move of other namespaces)");
+                addRefused(id, refusal);
+                continue;
             }
             result.addNamespaces(counts);
         }
         surveyClients(source.clients());
         surveyUsers(source.clients());
         source.clients().notes().forEach(note -> add(Kind.KIND_NOTE, result.getProduct(), note));
+        return build();
+    }
+
+    private boolean isChosen(String namespace) {
+        List<String> only = plan.getSource().getNamespacesList();
+        return only.isEmpty() || only.contains(namespace);
+    }
+
+    /** The operator may name a namespace that no list has: Nacos serves those that were never created. */
+    private Iterable<String> chosen(Set<String> known) {
+        List<String> only = plan.getSource().getNamespacesList();
+        return Iterables.limit(new TreeSet<>(only.isEmpty() ? known : only), OwnSide.MAX_NAMESPACES);
+    }
+
+    private void probeWriteAccess(String namespace) throws IOException {
+        source.deregister(new ServiceName(namespace, ServiceName.DEFAULT_GROUP, PROBE), Instance.of("127.0.0.1", 1));
+        ConfigSource configs = source.configs();
+        ConfigKey probe = new ConfigKey(namespace, ServiceName.DEFAULT_GROUP, PROBE);
+        if (configs != null && configs.read(probe).isEmpty()) {
+            configs.write(probe, "", null, null);
+        }
+    }
+
+    private void addRefused(String namespace, RegistryException refusal) {
+        add(
+                Kind.KIND_PROBLEM,
+                "namespace " + namespace,
+                refusal.text()
+                        + (plan.getReadOnly()
+                                ? " (expected: an account that may read it, or a move of other namespaces)"
+                                : " (expected: an account that may read and write it, or a move of other namespaces)"));
+    }
+
+    private SourceCheck build() {
         findings.values().stream().flatMap(List::stream).limit(MAX_FINDINGS).forEach(result::addFindings);
         return result.build();
     }
@@ -131,9 +204,10 @@ final class Survey {
         }
     }
 
-    private void surveyServices(String namespace, SourceNamespace.Builder counts) throws IOException {
-        Set<ServiceName> theirs = source.services(namespace);
-        source.deregister(new ServiceName(namespace, ServiceName.DEFAULT_GROUP, PROBE), Instance.of("127.0.0.1", 1));
+    private void surveyServices(String namespace, Set<ServiceName> used, SourceNamespace.Builder counts)
+            throws IOException {
+        Set<ServiceName> theirs = Sets.union(source.services(namespace), used);
+
         counts.setServices(theirs.size());
         for (ServiceName service :
                 new TreeSet<>(Sets.union(theirs, own.services(namespace).collect(Collectors.toSet())))) {
@@ -218,16 +292,13 @@ final class Survey {
         }
     }
 
-    private void surveyConfigs(String namespace, SourceNamespace.Builder counts) throws IOException {
+    private void surveyConfigs(String namespace, Set<ConfigKey> used, SourceNamespace.Builder counts)
+            throws IOException {
         ConfigSource configs = source.configs();
         if (configs == null) {
             return;
         }
-        Set<ConfigKey> keys = configs.keys(namespace);
-        ConfigKey probe = new ConfigKey(namespace, ServiceName.DEFAULT_GROUP, PROBE);
-        if (!keys.contains(probe)) {
-            configs.write(probe, "", null, null);
-        }
+        Set<ConfigKey> keys = Sets.union(configs.keys(namespace), used);
         counts.setConfigs(keys.size());
         for (ConfigKey key :
                 new TreeSet<>(Sets.union(keys, own.configKeys(namespace).collect(Collectors.toSet())))) {
@@ -276,9 +347,9 @@ final class Survey {
     }
 
     private void surveyClients(ClientSource clients) {
-        result.setServers(1);
+        result.setServers(1).setServersUnknown(true);
         try {
-            result.setServers(clients.servers().size());
+            result.setServers(clients.servers().size()).setServersUnknown(false);
             List<ClientSource.Remote> all = Objects.requireNonNullElse(clients.all(), List.of());
             for (ClientSource.Remote client : all) {
                 String version = result.getClientsCount() < MAX_VERSIONS ? Text.shown(client.version()) : "others";
@@ -306,10 +377,11 @@ final class Survey {
                             ? "Roster needs no login, so no user is copied (expected: the setting users)"
                             : "Roster needs a login, which the clients of the source may lack");
         }
-        if (!result.getLogin() || !own.access().isOn()) {
+        // By default, Nacos 3 has users although its clients need no login.
+        if ((!result.getLogin() && clients.token().isEmpty()) || !own.access().isOn()) {
             return;
         }
-        if (!clients.token().isEmpty() && !own.access().acceptsSignatureOf(clients.token())) {
+        if (result.getLogin() && !clients.token().isEmpty() && !own.access().acceptsSignatureOf(clients.token())) {
             add(
                     Kind.KIND_DIFFERENCE,
                     "login tokens",
@@ -331,6 +403,7 @@ final class Survey {
                 }
             }
         } catch (RegistryException refusal) {
+            result.setUsersUnknown(true);
             add(Kind.KIND_DIFFERENCE, "users", "they are not copied: " + refusal.text());
         }
     }

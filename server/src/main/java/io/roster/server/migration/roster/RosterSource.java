@@ -6,12 +6,15 @@ import io.grpc.stub.StreamObserver;
 import io.roster.proto.v1.Claim;
 import io.roster.proto.v1.ClientKind;
 import io.roster.proto.v1.ClientMessage;
+import io.roster.proto.v1.ClientSummary;
 import io.roster.proto.v1.DeregisterInstanceRequest;
 import io.roster.proto.v1.GetServerRequest;
 import io.roster.proto.v1.GetServiceRequest;
 import io.roster.proto.v1.HeartbeatRequest;
 import io.roster.proto.v1.Hello;
 import io.roster.proto.v1.ListClaimsRequest;
+import io.roster.proto.v1.ListClientsRequest;
+import io.roster.proto.v1.ListClientsResponse;
 import io.roster.proto.v1.ListMembersRequest;
 import io.roster.proto.v1.ListNamespacesRequest;
 import io.roster.proto.v1.ListServicesRequest;
@@ -50,6 +53,7 @@ import io.roster.server.migration.mirror.SourceLoad;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Text;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +71,8 @@ import org.jspecify.annotations.Nullable;
 public final class RosterSource implements Source, ClientSource {
     private static final int PAGE = 1_000;
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final int MAX_CLIENT_PAGES = 1_000;
 
     private final SourceAddress address;
     private final RosterLink link;
@@ -365,13 +371,47 @@ public final class RosterSource implements Source, ClientSource {
     }
 
     @Override
+    public List<Remote> all() throws IOException {
+        List<Remote> all = new ArrayList<>();
+        ListClientsRequest.Builder request =
+                ListClientsRequest.newBuilder().setAllServers(true).setPageSize(1_000);
+        for (int pages = 0; pages < MAX_CLIENT_PAGES; pages++) {
+            ListClientsResponse page = link.call(OperatorGrpc.getListClientsMethod(), request.build());
+            if (!page.getProblem().isEmpty()) {
+                throw RegistryException.unavailable(page.getProblem());
+            }
+            for (ClientSummary each : page.getClientsList()) {
+                // The id of an ephemeral lease is ip:port#true.
+                int addressEnd = each.getClientId().indexOf("#true");
+                if (each.getKind() == ClientKind.CLIENT_KIND_IP_PORT && addressEnd > 0 && each.getRegistrations() > 0) {
+                    all.add(new Remote(
+                            each.getClientId(),
+                            each.getServer(),
+                            each.getClientId().substring(0, addressEnd),
+                            each.getProtocol(),
+                            false));
+                } else if (each.getKind() == ClientKind.CLIENT_KIND_CONNECTION
+                        && !each.hasDisconnectedForMs()
+                        && !each.getApp().equals(SourceLoad.APP)) {
+                    all.add(new Remote(each.getClientId(), each.getServer(), null, each.getSdk(), false));
+                }
+            }
+            if (page.getNextPageToken().isEmpty()) {
+                return all;
+            }
+            request.setPageToken(page.getNextPageToken());
+        }
+        throw RegistryException.exhausted("the source has too many clients to count");
+    }
+
+    @Override
     public boolean needsLogin() {
         return !address.password().isEmpty();
     }
 
     @Override
     public List<String> notes() {
-        return List.of("users and the settings of clusters are not copied, and its clients are not listed or sent");
+        return List.of("users and the settings of clusters are not copied, and its clients are not sent");
     }
 
     @Override

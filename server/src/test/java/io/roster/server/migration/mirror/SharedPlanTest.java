@@ -64,7 +64,11 @@ class SharedPlanTest {
                 RatisLog::read)) {
             ChangeJournal journal = new DurableCommands(store, node.registry(), PrincipalQuota.NONE).journal();
             SharedPlan shared = new SharedPlan(
-                    Members.NONE, journal, folder.resolve("move.plan"), question -> MoveAnswer.newBuilder(), () -> {});
+                    Members.NONE,
+                    journal,
+                    new PlanFile(folder.resolve("move.plan")),
+                    question -> MoveAnswer.newBuilder(),
+                    () -> {});
             for (State state : states) {
                 MovePlan.Builder plan =
                         MovePlan.newBuilder().setId("plan").setState(state).setVersion(state.getNumber());
