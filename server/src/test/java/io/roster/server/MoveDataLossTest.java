@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server;
 
+import static io.roster.server.Directories.copy;
+import static io.roster.server.Directories.delete;
 import static io.roster.server.Site.eventually;
 import static io.roster.server.Site.texts;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,8 +14,6 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.google.common.collect.Maps;
 import com.google.common.hash.Hashing;
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
 import com.google.common.primitives.Bytes;
 import io.roster.proto.cluster.v1.SavedMove;
 import io.roster.proto.v1.DeleteNamespaceRequest;
@@ -315,7 +315,11 @@ class MoveDataLossTest extends Sites {
         copy(migration(api).images().resolve("newer").resolve(PLAN), data.resolve(PLAN));
         redirect(data, api, opened(new TcpProxy(there.port())));
 
-        site("here").awaitEqual();
+        Site here = site("here");
+        eventually(() -> assertThat(here.roster("migrate", "held"))
+                .containsPattern("from source +missing in source .*CONTENT-0-to-2"));
+        assertThat(here.roster("migrate", "held", "--accept", "all")).contains("ACCEPTED", "CONTENT-0-to-2");
+        here.awaitEqual();
         assertThat(show(api, there)).isEqualTo(migration(api).older());
     }
 
@@ -444,21 +448,5 @@ class MoveDataLossTest extends Sites {
 
     private static int firstChange(byte[] segment) {
         return new String(segment, StandardCharsets.ISO_8859_1).lastIndexOf("CONTENT-0-to-2");
-    }
-
-    /** Replaces a file or a directory. */
-    private static void copy(Path from, Path to) throws IOException {
-        delete(to);
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(from.relativize(file)));
-            }
-        }
-    }
-
-    private static void delete(Path path) throws IOException {
-        if (Files.exists(path)) {
-            MoreFiles.deleteRecursively(path, RecursiveDeleteOption.ALLOW_INSECURE);
-        }
     }
 }

@@ -85,7 +85,7 @@ class MoveFaultsTest extends Sites {
         empty.awaitPorts("orders", 2);
         empty.awaitPorts("db", 3);
         eventually(() -> assertThat(texts(here.status().getDifferencesList()))
-                .filteredOn(each -> each.contains("more than half of the configurations"))
+                .filteredOn(each -> each.contains("without evidence of a deletion"))
                 .hasSize(12));
         empty.register("orders", 1);
         eventually(() -> assertThat(here.status().getDifferencesList()).hasSize(12));

@@ -101,6 +101,7 @@ public final class ClientCommands {
             ALL.put(word + " start", MoveCommands.Start.class);
             ALL.put(word + " enable-writes", MoveCommands.EnableWrites.class);
             ALL.put(word + " status", MoveCommands.Status.class);
+            ALL.put(word + " held", HeldChangesCommand.class);
             ALL.put(word + " clients", MoveCommands.Clients.class);
             ALL.put(word + " back", MoveCommands.Back.class);
             ALL.put(word + " finish", MoveCommands.Finish.class);

@@ -58,9 +58,8 @@ public interface ConfigSource {
     void write(ConfigKey key, String gray, @Nullable Version version, @Nullable Version replaced) throws IOException;
 
     /** Looks for a content in the history. Null if the source keeps no history of this gray version. */
-    default @Nullable Trace trace(ConfigKey key, String gray, String content) throws IOException {
-        return null;
-    }
+    @Nullable
+    Trace trace(ConfigKey key, String gray, String content) throws IOException;
 
     /** How many versions the history has. */
     int countVersions(ConfigKey key) throws IOException;
