@@ -228,11 +228,13 @@ final class SourceMirror implements Source.Listener {
         Source source = source();
         UsageRead last = usage;
         Workers sharing = workers;
-        if (source == null
-                || (last != null
-                        && last.source() == source
-                        && last.workers().equals(sharing)
-                        && nowMs() - last.atMs() < USAGE_MS)) {
+        long nowMs = nowMs();
+        // The first read waits for the instances, whose addresses lead to the clients that listen over HTTP.
+        boolean isDue =
+                last != null && last.source() == source && last.workers().equals(sharing)
+                        ? nowMs - last.atMs() >= USAGE_MS
+                        : namesProblem.isEmpty() && services.values().stream().noneMatch(each -> each.isWaiting(nowMs));
+        if (source == null || !isDue) {
             return;
         }
         ClientSource.Usage found = UsedNames.find(

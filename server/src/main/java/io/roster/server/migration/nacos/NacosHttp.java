@@ -116,6 +116,11 @@ final class NacosHttp {
         return api;
     }
 
+    /** Roster has the same routes. */
+    boolean isNacos() {
+        return version.matches("[123]\\..*");
+    }
+
     /** Whether it is a Nacos that is older than a release. */
     boolean isBefore(int major, int minor, int patch) {
         Matcher parts = RELEASE.matcher(version);

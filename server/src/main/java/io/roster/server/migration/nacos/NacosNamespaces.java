@@ -122,7 +122,8 @@ final class NacosNamespaces {
     /** Reads the configurations of all tenants only if their number is not the sum of the known ones. */
     private Set<String> withConfigs(Map<String, Integer> created) throws IOException {
         boolean isDue = System.nanoTime() - searchedNanos > SEARCH_NANOS;
-        if (searchProblem.isEmpty() || isDue) {
+        // Roster has no such search, and lists each namespace that has data.
+        if (http.isNacos() && (searchProblem.isEmpty() || isDue)) {
             try {
                 int surplus = surplus(created);
                 if (surplus != 0 && (surplus != unexplained || isDue)) {

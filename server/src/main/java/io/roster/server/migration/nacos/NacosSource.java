@@ -86,8 +86,7 @@ public final class NacosSource extends NacosRequests {
 
     @Override
     public String product() {
-        // Roster has the same routes.
-        return (version.matches("[123]\\..*") ? "Nacos " : "Nacos API " + http.api() + " of ") + version;
+        return (http.isNacos() ? "Nacos " : "Nacos API " + http.api() + " of ") + version;
     }
 
     private synchronized NacosLink link(String namespace) throws IOException {

@@ -1,0 +1,89 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server;
+
+import static io.roster.server.Site.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.roster.proto.v1.ConfigSelector;
+import io.roster.proto.v1.WatchConfigsRequest;
+import java.io.IOException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What the lists of a source do not show. */
+@Tag("long")
+class MoveUnknownTest extends Sites {
+
+    @Test
+    void unknownClientsAreShownAsUnknownAndBlockTheFinish() throws IOException {
+        Site there = site("there");
+        Site here = site("here");
+        SourceProxy proxy = opened(new SourceProxy(there.port()));
+        here.mirror(proxy.address());
+        assertThat(here.roster("migrate", "status")).contains("0 clients there");
+
+        proxy.rewrite(uri -> uri.replace("/loader/", "/missing/"));
+        assertThatThrownBy(() -> here.roster("migrate", "finish"))
+                .hasMessageContaining("the number of clients there is unknown");
+        assertThat(here.roster("migrate", "status")).contains("unknown number of clients there", "404");
+        assertThat(here.roster("migrate", "finish", "--force")).contains("finished");
+    }
+
+    @Test
+    void aChosenNamespaceNeedNotBeListed() throws IOException {
+        Site there = site("there");
+        Site here = site("here");
+        SourceProxy proxy = opened(new SourceProxy(there.port()));
+        there.publish("prod/a", "value");
+        assertThat(here.roster("migrate", "check", proxy.address())).contains("prod");
+        proxy.hide("prod");
+        assertThat(here.roster("migrate", "check", proxy.address())).doesNotContain("prod");
+
+        assertThatThrownBy(() -> here.roster("migrate", "check", proxy.address(), "--only", "typo"))
+                .hasMessageContaining("neither side has it");
+        here.roster("migrate", "check", proxy.address(), "--only", "prod", "--read-only");
+        here.roster("migrate", "start", "--read-only");
+        here.awaitEqual();
+        assertThat(here.content("prod/a")).isEqualTo("value");
+    }
+
+    @Test
+    void whatClientsListenToIsCopiedAlthoughNoListHasIt() throws IOException {
+        Site there = site("there");
+        Site here = site("here");
+        SourceProxy proxy = opened(new SourceProxy(there.port()));
+        proxy.hide("prod2?");
+        there.publish("prod/early", "value");
+        // Nacos finds listeners by address, and the migration asks for those of providers.
+        there.register("orders", Site.instance(1).setIp("127.0.0.1"));
+        listen(there, "prod/early");
+        listen(there, "absent");
+
+        here.roster("migrate", "check", proxy.address(), "--read-only");
+        here.roster("migrate", "start", "--read-only");
+        here.awaitEqual();
+        assertThat(here.content("prod/early")).isEqualTo("value");
+
+        there.publish("prod2/a", "value");
+        listen(there, "prod2/a");
+        proxy.rewrite(uri -> uri.replace("/cs/listener", "/missing"));
+        eventually(() -> assertThatThrownBy(() -> here.roster("migrate", "finish"))
+                .hasMessageContaining("what the clients there use is unknown"));
+        proxy.rewrite(uri -> uri);
+        assertThatThrownBy(() -> here.roster("migrate", "finish"))
+                .hasMessageContaining("clients there use prod2/DEFAULT_GROUP/a");
+        here.awaitContent("prod2/a", "value");
+    }
+
+    private static void listen(Site site, String name) {
+        site.configs()
+                .watch(WatchConfigsRequest.newBuilder()
+                        .addSelectors(ConfigSelector.newBuilder()
+                                .setNamespace(Site.config(name).getNamespace())
+                                .setDataId(Site.config(name).getDataId()))
+                        .build())
+                .next();
+    }
+}
