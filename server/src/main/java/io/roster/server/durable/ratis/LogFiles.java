@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -116,10 +117,22 @@ final class LogFiles {
                     torn.end());
             torn.repair();
         }
+        dropDamagedChecksums();
         Leftovers.delete(snapshots, "*.tmp");
         // Ratis receives the snapshots of a leader there.
         Leftovers.delete(snapshots.resolveSibling("tmp"), "*");
         return snapshot;
+    }
+
+    /** Ratis ignores all snapshots if it cannot read the checksum file of any. The newest one is written again. */
+    private void dropDamagedChecksums() throws IOException {
+        for (Numbered snapshot : list(snapshots, SNAPSHOT)) {
+            try {
+                var unused = MD5FileUtil.readStoredMd5ForFile(snapshot.path().toFile());
+            } catch (IOException damaged) {
+                Files.deleteIfExists(Path.of(snapshot.path() + CHECKSUM));
+            }
+        }
     }
 
     /** Why {@link #prepare} suspects that a member has lost entries, or null. An interrupted copy looks the same. */
