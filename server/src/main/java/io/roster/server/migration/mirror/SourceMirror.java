@@ -231,7 +231,7 @@ final class SourceMirror implements Source.Listener {
         long nowMs = nowMs();
         // The first read waits for the instances, whose addresses lead to the clients that listen over HTTP.
         boolean isDue =
-                last != null && last.source() == source && last.workers().equals(sharing)
+                (last != null && last.source() == source && last.workers().equals(sharing))
                         ? nowMs - last.atMs() >= USAGE_MS
                         : namesProblem.isEmpty() && services.values().stream().noneMatch(each -> each.isWaiting(nowMs));
         if (source == null || !isDue) {
