@@ -139,7 +139,15 @@ final class LogApplier implements CommandLog.Applier {
                 .services()
                 .beforeCommand(stored.getAtMs(), registry.registry().traffic().zones());
         if (target == null && submitted != null) {
-            return submitted.effect().apply(index, stored.getRequestKey());
+            try {
+                return submitted.effect().apply(index, stored.getRequestKey());
+            } catch (UncheckedIOException unwritten) {
+                // The command no longer waits, so the failure of the log would not reach its client.
+                submitted.refuse(RegistryException.unavailable("durable data cannot be written: "
+                                + unwritten.getMessage() + "; the change may still take effect")
+                        .retryAfter(WaitingCommands.RETRY_MS));
+                throw unwritten;
+            }
         }
         if (target != null) {
             target.replay(stored, index);
