@@ -33,7 +33,7 @@ final class Help {
           namespace list|create|delete,  user list|set|delete,  token list|create|delete
           download-backup, verify-backup  take a backup over the network; check one without restoring
           login, logout, call             save the server and login; forget them; call the API
-          migrate check|start|status|clients|back|finish     migrate from Nacos or another Roster
+          migrate check|start|enable-writes|status|held|clients|back|finish|writes|undo    from Nacos
         On this machine
           server, backup, restore, recover     start a server; back up, restore or repair its data
           hash-password, new-token        create entries for the users file

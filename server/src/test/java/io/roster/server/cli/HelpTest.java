@@ -22,7 +22,7 @@ class HelpTest {
                             + name.replaceFirst("^move .*", "move")
                                     .replace("rollout stop", "rollout abort")
                                     .replace("rollout finish", "rollout promote")
-                                    .replace(" ", " [a-z|]*")
+                                    .replace(" ", " [a-z|-]*")
                             + "\\b");
         }
     }
