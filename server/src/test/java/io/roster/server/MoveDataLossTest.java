@@ -289,7 +289,10 @@ class MoveDataLossTest extends Sites {
         copy(migration(api).images().resolve("crashed-log"), data.resolve("durable"));
         redirect(data, api, way);
         List<ILoggingEvent> lines = loggedWrites();
-        site("here");
+        Site here = site("here");
+        // The directory is a copy, so its deletions are held.
+        eventually(() -> assertThat(here.roster("migrate", "held")).contains("deleted in copied directory"));
+        here.roster("migrate", "held", "--accept", "all");
 
         awaitShown(api, there, migration(api).newer());
         String origin = " in " + api.at(way.port()).replaceAll("\\?.*", "") + ": ";
