@@ -194,8 +194,9 @@ final class CatalogCalls extends NacosCalls {
 
     void service(Exchange exchange, ServiceName service) {
         checkExists(service);
-        ServiceDetail.Version1 detail = ServiceDetail.of(registry, service).forVersion1();
-        exchange.data(new ServiceAndClusters(detail, detail.clusters()));
+        exchange.answerWhen(
+                ServiceDetail.of(registry, service).thenApply(ServiceDetail::forVersion1),
+                detail -> exchange.data(new ServiceAndClusters(detail, detail.clusters())));
     }
 
     private record Hosts(List<Host> list, int count) {}

@@ -102,7 +102,8 @@ final class ServiceCalls extends NacosCalls {
                     "service not found, namespace: " + service.namespace() + ", serviceName: "
                             + GroupedName.of(service));
         }
-        ServiceDetail detail = ServiceDetail.of(registry, service);
-        exchange.data(exchange.api() == NacosApi.VERSION_1 ? detail.forVersion1() : detail);
+        exchange.answerWhen(
+                ServiceDetail.of(registry, service),
+                detail -> exchange.data(exchange.api() == NacosApi.VERSION_1 ? detail.forVersion1() : detail));
     }
 }

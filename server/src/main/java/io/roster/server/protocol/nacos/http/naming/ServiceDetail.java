@@ -6,11 +6,12 @@ import io.roster.server.core.model.ClusterSettings;
 import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
-import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registry;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /** A service in the format of versions 2 and 3, which have different names for the namespace. */
 record ServiceDetail(
@@ -62,15 +63,21 @@ record ServiceDetail(
 
     private static final Map<String, String> NO_SELECTOR = Map.of("type", "none", "contextType", "NONE");
 
-    static ServiceDetail of(Registry registry, ServiceName service) {
-        ServiceSnapshot snapshot = registry.snapshot(service);
+    /** As in Nacos, it also has the clusters whose instances are all disabled. */
+    static CompletableFuture<ServiceDetail> of(Registry registry, ServiceName service) {
+        return registry.inheritance()
+                .claims(service, registry::claims)
+                .thenApply(claims -> of(registry, service, claims));
+    }
+
+    private static ServiceDetail of(Registry registry, ServiceName service, List<ClaimView> claims) {
         ServiceName source =
                 registry.exists(service) ? service : registry.inheritance().source(service);
         ServiceSettings settings = registry.settings(source);
         Map<String, String> declared = ReleasedForm.settings(settings).declared();
         Map<String, Cluster> clusters = new TreeMap<>();
-        snapshot.all()
-                .instances()
+        claims.stream()
+                .map(ClaimView::effective)
                 .forEach(instance -> clusters.computeIfAbsent(
                         instance.key().cluster(), name -> Cluster.of(name, ClusterSettings.DEFAULT)));
         settings.clusters().forEach((name, cluster) -> clusters.put(name, Cluster.of(name, cluster)));
