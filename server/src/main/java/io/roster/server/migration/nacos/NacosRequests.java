@@ -6,6 +6,7 @@ import static io.roster.server.migration.nacos.NacosHttp.text;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
 import io.roster.server.core.model.ClusterSettings;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
@@ -251,9 +252,9 @@ abstract class NacosRequests implements Source {
 
     @Override
     public void register(ServiceName service, Instance instance) throws IOException {
-        boolean isChange = http.api() > 1 && instance.isPersistent() && showsOtherValues(service, instance);
+        Instance before = http.api() > 1 && instance.isPersistent() ? shown(service, instance.key()) : null;
         http.change("POST", instancePath(), parameters(http, service, instance));
-        if (isChange && isOverridden(service, instance)) {
+        if (before != null && isOverridden(service, before, instance)) {
             clients().override(service, instance);
         }
         if (http.api() == 1 && instance.isPersistent()) {
@@ -270,8 +271,8 @@ abstract class NacosRequests implements Source {
      * Whether values that an operator has set hide a registration. Nacos does not say so. An update without that reason would
      * hide the later registrations of the application.
      */
-    private boolean isOverridden(ServiceName service, Instance registered) throws IOException {
-        for (int pauses = 0; showsOtherValues(service, registered); pauses++) {
+    private boolean isOverridden(ServiceName service, Instance before, Instance registered) throws IOException {
+        for (int pauses = 0; keepsFormerValues(shown(service, before.key()), before, registered); pauses++) {
             if (pauses == SHOWN_PAUSES) {
                 return true;
             }
@@ -280,14 +281,29 @@ abstract class NacosRequests implements Source {
         return false;
     }
 
-    private boolean showsOtherValues(ServiceName service, Instance instance) throws IOException {
+    /** False also if it shows a third value: that is a later change, which must stay. */
+    private static boolean keepsFormerValues(@Nullable Instance shown, Instance before, Instance registered) {
+        if (shown == null) {
+            return false;
+        }
+        Set<Object> unwanted = Sets.difference(values(shown), values(registered));
+        return !unwanted.isEmpty() && values(before).containsAll(unwanted);
+    }
+
+    private static Set<Object> values(Instance instance) {
+        return Sets.union(
+                Set.<Object>of(instance.weight(), instance.isEnabled()),
+                Set.<Object>copyOf(instance.metadata().entrySet()));
+    }
+
+    private @Nullable Instance shown(ServiceName service, InstanceKey key) throws IOException {
         Details details = details(service);
-        return details != null
-                && details.instances().stream()
-                        .filter(shown -> shown.isPersistent() && shown.key().equals(instance.key()))
-                        .anyMatch(shown -> shown.weight() != instance.weight()
-                                || shown.isEnabled() != instance.isEnabled()
-                                || !shown.metadata().equals(instance.metadata()));
+        return details == null
+                ? null
+                : details.instances().stream()
+                        .filter(each -> each.isPersistent() && each.key().equals(key))
+                        .findAny()
+                        .orElse(null);
     }
 
     @Override
