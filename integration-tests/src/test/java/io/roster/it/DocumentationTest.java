@@ -154,7 +154,7 @@ class DocumentationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"auth", "config", "diagnosis", "drains", "move", "operator", "registry"})
+    @ValueSource(strings = {"auth", "backups", "config", "diagnosis", "drains", "move", "operator", "registry"})
     void codeForGoCanBeMadeFromEachProtoFile(String name) {
         assertThat(Document.ROOT.resolve("proto/src/main/proto/roster/v1/" + name + ".proto"))
                 .content()
@@ -201,6 +201,9 @@ class DocumentationTest {
     private static Set<String> codeNames() throws IOException {
         // The starter implements this interface of Spring Cloud.
         Set<String> names = new HashSet<>(Set.of("DiscoveryClient"));
+        names.addAll(matches(
+                Pattern.compile("alert: (\\w+)"),
+                Files.readString(Document.ROOT.resolve("server/docs/monitoring/alerts.yml"))));
         for (String module : List.of(
                 "proto",
                 "server",
