@@ -10,8 +10,8 @@ from xml.etree import ElementTree
 
 SLOWEST = 20
 
-# It runs only when it is asked to record a release.
-EXPECTED_SKIPS = {"RecordReleaseIT"}
+# They run only on request: to record a release, and against a Nacos server that is given by path.
+EXPECTED_SKIPS = {"RecordReleaseIT", "NacosMigrationIT"}
 
 
 def short_name(name: str) -> str:

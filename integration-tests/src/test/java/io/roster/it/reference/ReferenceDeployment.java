@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -34,10 +35,11 @@ final class ReferenceDeployment {
     private final Namespace test;
     private NamespaceState expectedProd;
 
-    private ReferenceDeployment(Path folder, Deque<AutoCloseable> started) throws Exception {
+    private ReferenceDeployment(Path folder, List<String> serverOptions, Deque<AutoCloseable> started)
+            throws Exception {
         this.folder = folder;
         this.started = started;
-        servers = new Servers(folder);
+        servers = new Servers(folder, serverOptions);
         started.push(servers::close);
         servers.startAll();
         loadBalancer = new LoadBalancer(folder, servers.ports());
@@ -63,7 +65,7 @@ final class ReferenceDeployment {
     }
 
     /** Starts everything and waits until all lists are complete. The test is skipped if a program is missing. */
-    static ReferenceDeployment start(Path folder) throws Exception {
+    static ReferenceDeployment start(Path folder, String... serverOptions) throws Exception {
         LoadBalancer.program();
         HttpProxy.program();
         for (Library library : Library.values()) {
@@ -71,7 +73,7 @@ final class ReferenceDeployment {
         }
         Deque<AutoCloseable> started = new ArrayDeque<>();
         try {
-            return new ReferenceDeployment(folder, started);
+            return new ReferenceDeployment(folder, List.of(serverOptions), started);
         } catch (Exception | AssertionError failure) {
             closeAll(started).forEach(failure::addSuppressed);
             throw failure;
@@ -119,7 +121,11 @@ final class ReferenceDeployment {
 
     /** The same without waiting for its end. The caller closes it. */
     RosterProcess startRoster(String... arguments) {
-        Map<String, String> environment = Map.of(
+        return startRoster(Map.of(), arguments);
+    }
+
+    RosterProcess startRoster(Map<String, String> variables, String... arguments) {
+        Map<String, String> environment = new HashMap<>(Map.of(
                 "ROSTER_SERVER",
                 api().url(),
                 "ROSTER_USER",
@@ -127,7 +133,8 @@ final class ReferenceDeployment {
                 "ROSTER_PASSWORD",
                 Servers.PASSWORD,
                 "XDG_CONFIG_HOME",
-                folder.toString());
+                folder.toString()));
+        environment.putAll(variables);
         return RosterProcess.run(environment, arguments);
     }
 

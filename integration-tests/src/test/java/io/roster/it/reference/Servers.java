@@ -29,6 +29,8 @@ final class Servers {
     /** An operator's token, which spares the fixture's own calls the cost of a login. */
     static final String TOKEN = "roster_reference-deployment";
 
+    static final String TOKEN_KEY = "A".repeat(44);
+
     private static final int SIZE = 3;
 
     private static final String USERS = """
@@ -43,6 +45,7 @@ final class Servers {
             """;
 
     private final Path folder;
+    private final List<String> options;
     private final Path users;
     private final Path key;
     private final List<Integer> ports = freePorts();
@@ -51,14 +54,15 @@ final class Servers {
     private final Map<Integer, RosterProcess> processes = new TreeMap<>();
 
     /** Starts nothing yet. */
-    Servers(Path folder) throws Exception {
+    Servers(Path folder, List<String> options) throws Exception {
         this.folder = folder;
+        this.options = options;
         String passwordHash = Secured.command(PASSWORD + '\n', "hash-password").strip();
         byte[] tokenHash = MessageDigest.getInstance("SHA-256").digest(TOKEN.getBytes(StandardCharsets.UTF_8));
         users = Files.writeString(
                 folder.resolve("users.json"),
                 USERS.formatted(passwordHash, HexFormat.of().formatHex(tokenHash)));
-        key = Files.writeString(folder.resolve("token.key"), "A".repeat(44));
+        key = Files.writeString(folder.resolve("token.key"), TOKEN_KEY);
     }
 
     /** The main ports. */
@@ -127,6 +131,20 @@ final class Servers {
         }
     }
 
+    /** Kills all servers and starts them from a backup. As in the runbook, only the Raft logs are replaced. */
+    void restore(Path backup) throws InterruptedException, IOException {
+        close();
+        Path former = Files.createTempDirectory(folder, "former-");
+        for (int server = 0; server < SIZE; server++) {
+            Files.move(dataDirectory(server).resolve("durable"), former.resolve("server-" + server));
+        }
+        try (RosterProcess command =
+                RosterProcess.run(Map.of(), "restore", backup.toString(), "--data-dir=" + dataDirectory(0))) {
+            assertThat(command.exitCode()).as("%s", command.output()).isZero();
+        }
+        startAll();
+    }
+
     /** Kills the servers, and saves their logs. */
     void close() throws InterruptedException, IOException {
         for (int server : running()) {
@@ -140,16 +158,23 @@ final class Servers {
 
     private void launch(int server) {
         String members = clusterPorts.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
-        RosterProcess process = RosterProcess.startOn(
-                ports.get(server),
+        Stream<String> standard = Stream.of(
                 "--cluster-port=" + clusterPorts.get(server),
                 "--cluster-members=" + members,
                 "--cluster-advertise=" + LoadBalancer.IP,
-                "--data-dir=" + folder.resolve("server-" + server),
+                "--data-dir=" + dataDirectory(server),
                 "--users=" + users,
                 "--token-key=" + key,
                 "--startup-grace=2000");
-        processes.put(server, process);
+        processes.put(
+                server,
+                RosterProcess.startOn(
+                        ports.get(server),
+                        Stream.concat(standard, options.stream()).toArray(String[]::new)));
+    }
+
+    private Path dataDirectory(int server) {
+        return folder.resolve("server-" + server);
     }
 
     private void onEnd(int server) throws IOException {

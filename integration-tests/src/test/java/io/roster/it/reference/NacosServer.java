@@ -1,0 +1,204 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.it.reference;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.roster.bench.process.ServerProcess;
+import io.roster.it.ExternalProgram;
+import io.roster.it.RosterProcess;
+import io.roster.it.Timeouts;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A standalone Nacos from an unpacked download, with authentication on and its data in another folder. It listens on all
+ * addresses. The calls use none of Roster's code, and work on the namespace {@link #NAMESPACE}. Used by one thread.
+ */
+final class NacosServer implements AutoCloseable {
+    static final String NAMESPACE = "shop";
+
+    /** The administrator's name and password. */
+    static final String ADMIN = "nacos";
+
+    private static final String IP = "127.0.0.9";
+    private static final JsonMapper JSON = new JsonMapper();
+
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final int port = RosterProcess.freePorts();
+    private final Path home;
+    private final boolean isVersion3;
+    private final ExternalProgram process;
+    private String token = "";
+
+    NacosServer(Path download, Path home) throws IOException {
+        this.home = home;
+        Path conf = Files.createDirectories(home.resolve("conf"));
+        try (Stream<Path> files = Files.list(download.resolve("conf"))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, conf.resolve(file.getFileName()));
+            }
+        }
+        isVersion3 = Files.readString(conf.resolve("application.properties")).contains("nacos.server.main.port");
+        List<String> command = new ArrayList<>(
+                List.of(ServerProcess.java(), "-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        for (String opened : List.of("java.lang", "java.lang.reflect", "java.util")) {
+            command.add("--add-opens=java.base/" + opened + "=ALL-UNNAMED");
+        }
+        command.addAll(List.of(
+                "-Duser.home=" + home,
+                "-Dnacos.home=" + home,
+                "-Dserver.tomcat.basedir=" + home,
+                "-Dserver.tomcat.accesslog.buffered=false",
+                "-Dnacos.standalone=true",
+                // On a busy machine, the embedded database needs longer than the default.
+                "-Ddb.pool.config.connectionTimeout=120000",
+                "-Dnacos.server.ip=" + IP,
+                (isVersion3 ? "-Dnacos.server.main.port=" : "-Dserver.port=") + port,
+                "-Dnacos.deployment.type=merged",
+                "-Dnacos.console.port=" + RosterProcess.freePorts(),
+                "-Dnacos.core.auth.enabled=true",
+                "-Dnacos.core.auth.caching.enabled=false",
+                "-Dnacos.core.auth.server.identity.key=identity",
+                "-Dnacos.core.auth.server.identity.value=test",
+                "-Dnacos.core.auth.default.token.secret.key=" + Servers.TOKEN_KEY,
+                "-Dnacos.core.auth.plugin.nacos.token.secret.key=" + Servers.TOKEN_KEY,
+                "-jar",
+                download.resolve("target/nacos-server.jar").toString(),
+                "--spring.config.additional-location=" + conf.toUri(),
+                "--logging.config=" + conf.resolve("nacos-logback.xml")));
+        process = ExternalProgram.start(command);
+    }
+
+    /** Waits for the start, logs in and creates the namespace. */
+    void prepare() throws IOException, InterruptedException {
+        Wait.until(
+                "the start of Nacos",
+                () -> process.hasPrinted(line -> line.matches(".*Nacos (Console )?started successfully.*")));
+        // Before 2.4 this route is missing, and the password is preset.
+        send("POST", authRoute("user") + "/admin?password=" + ADMIN);
+        token = JSON.readTree(call("POST", authRoute("user") + "/login?username=" + ADMIN + "&password=" + ADMIN))
+                .path("accessToken")
+                .asText();
+        call(
+                "POST",
+                (isVersion3 ? "/v3/admin/core/namespace?namespaceId=" : "/v1/console/namespaces?customNamespaceId=")
+                        + NAMESPACE + "&namespaceName=Shop&namespaceDesc=Shop");
+    }
+
+    String address() {
+        return IP + ':' + port;
+    }
+
+    boolean hasGrpc() {
+        return process.output().stream().noneMatch(line -> line.contains("Nacos 1."));
+    }
+
+    /** @param action r or rw */
+    void addUser(String name, String action) throws IOException, InterruptedException {
+        call("POST", authRoute("user") + "?username=" + name + "&password=" + Servers.PASSWORD);
+        call("POST", authRoute("role") + "?role=" + name + "&username=" + name);
+        Wait.untilAsserted(
+                "the role " + name,
+                () -> call(
+                        "POST",
+                        authRoute("permission") + "?role=" + name + "&resource=" + NAMESPACE + ":*:*&action="
+                                + action));
+    }
+
+    void publish(String dataId, String content) throws IOException, InterruptedException {
+        call("POST", config(dataId) + "&content=" + URLEncoder.encode(content, StandardCharsets.UTF_8));
+    }
+
+    void delete(String dataId) throws IOException, InterruptedException {
+        call("DELETE", config(dataId));
+    }
+
+    Optional<String> content(String dataId) throws IOException, InterruptedException {
+        HttpResponse<String> response = send("GET", config(dataId));
+        assertThat(response.statusCode()).as(response.body()).isIn(200, 404);
+        return response.statusCode() == 200 ? Optional.of(response.body()) : Optional.empty();
+    }
+
+    void registerPersistent(String service, int instancePort, double weight) {
+        Wait.untilAsserted(
+                "a Nacos that accepts persistent instances",
+                () -> call(
+                        "POST",
+                        "/v1/ns/instance?ephemeral=false&ip=127.0.0.1&namespaceId=%s&serviceName=%s&port=%d&weight=%s"
+                                .formatted(NAMESPACE, service, instancePort, weight)));
+    }
+
+    /** The weights of a service's instances, by port. */
+    Map<Integer, Double> weights(String service) throws IOException, InterruptedException {
+        JsonNode list =
+                JSON.readTree(call("GET", "/v1/ns/instance/list?namespaceId=" + NAMESPACE + "&serviceName=" + service));
+        return list.path("hosts")
+                .valueStream()
+                .collect(Collectors.toMap(
+                        each -> each.path("port").asInt(),
+                        each -> each.path("weight").asDouble()));
+    }
+
+    /** The requests in the access log that may change something. */
+    List<String> writes() throws IOException {
+        List<String> lines = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(home.resolve("logs"))) {
+            for (Path file : files.filter(each -> each.getFileName().toString().startsWith("access_log"))
+                    .sorted()
+                    .toList()) {
+                lines.addAll(Files.readAllLines(file));
+            }
+        }
+        return lines.stream()
+                .filter(line -> !line.matches(".*\"(GET |POST \\S*/(login|listener)).*"))
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        process.close();
+    }
+
+    private String authRoute(String subject) {
+        return isVersion3 ? "/v3/auth/" + subject : "/v1/auth/" + subject + 's';
+    }
+
+    private static String config(String dataId) {
+        return "/v1/cs/configs?group=DEFAULT_GROUP&tenant=" + NAMESPACE + "&dataId=" + dataId;
+    }
+
+    private String call(String method, String route) throws IOException, InterruptedException {
+        HttpResponse<String> response = send(method, route);
+        assertThat(response.statusCode())
+                .as("%s %s: %s", method, route, response.body())
+                .isEqualTo(200);
+        return response.body();
+    }
+
+    private HttpResponse<String> send(String method, String route) throws IOException, InterruptedException {
+        URI uri = URI.create("http://" + address() + "/nacos" + route + "&accessToken=" + token);
+        return http.send(
+                HttpRequest.newBuilder(uri)
+                        .method(method, HttpRequest.BodyPublishers.noBody())
+                        .timeout(Timeouts.EVENT)
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+}
