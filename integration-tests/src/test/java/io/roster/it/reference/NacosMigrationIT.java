@@ -16,10 +16,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.parallel.Isolated;
-import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -32,7 +34,10 @@ import org.junit.jupiter.params.provider.MethodSource;
         named = "roster.nacos",
         matches = ".+",
         disabledReason = "no Nacos server is given (expected: -Droster.nacos=DIR,...)")
+@ParameterizedClass
+@MethodSource("downloads")
 class NacosMigrationIT {
+    private final Path download;
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
 
     /** What users have set on either side: contents by data ID, and the weights of the persistent instances by port. */
@@ -44,8 +49,29 @@ class NacosMigrationIT {
     private NacosServer nacos;
     private ReferenceDeployment site;
 
+    NacosMigrationIT(Path download) {
+        this.download = download;
+    }
+
     static Stream<Path> downloads() {
         return Stream.of(System.getProperty("roster.nacos").split(",", -1)).map(Path::of);
+    }
+
+    @BeforeEach
+    void startBothSides() throws Exception {
+        folder = ReferenceDeployment.newFolder();
+        nacos = new NacosServer(download.toAbsolutePath(), folder.resolve("nacos"));
+        started.push(nacos);
+        nacos.prepare();
+        nacos.addUser("reader", "r");
+        nacos.addUser(NAMESPACE, "rw");
+        for (String dataId :
+                List.of(ApplicationProgram.CONFIG, "edited-here", "edited-there", "deleted-here", "deleted-there")) {
+            publishThere(dataId, "name=" + dataId + "\r\ncity=杭州");
+        }
+        registerThere(1, 1);
+        site = ReferenceDeployment.start(folder, "--nacos-tokens=true");
+        started.push(site::close);
     }
 
     @AfterEach
@@ -55,10 +81,8 @@ class NacosMigrationIT {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("downloads")
-    void nothingIsLostInNacos(Path download) throws Exception {
-        startBothSides(download);
+    @Test
+    void nothingIsLostInNacos() throws Exception {
         followReadOnly();
         synchronizeBothWays();
         // Nacos 1.4 cannot redirect clients.
@@ -92,22 +116,6 @@ class NacosMigrationIT {
         assertNacosHasAll();
         assertThat(nacos.content("deleted-here")).isEmpty();
         assertThat(nacos.content("deleted-there")).isEmpty();
-    }
-
-    private void startBothSides(Path download) throws Exception {
-        folder = ReferenceDeployment.newFolder();
-        nacos = new NacosServer(download.toAbsolutePath(), folder.resolve("nacos"));
-        started.push(nacos);
-        nacos.prepare();
-        nacos.addUser("reader", "r");
-        nacos.addUser(NAMESPACE, "rw");
-        for (String dataId :
-                List.of(ApplicationProgram.CONFIG, "edited-here", "edited-there", "deleted-here", "deleted-there")) {
-            publishThere(dataId, "name=" + dataId + "\r\ncity=杭州");
-        }
-        registerThere(1, 1);
-        site = ReferenceDeployment.start(folder, "--nacos-tokens=true");
-        started.push(site::close);
     }
 
     private void followReadOnly() throws Exception {
