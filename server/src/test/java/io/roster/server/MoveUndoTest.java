@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.StatusRuntimeException;
 import io.roster.proto.v1.CheckSourceRequest;
 import io.roster.proto.v1.ListSourceWritesRequest;
+import io.roster.proto.v1.SetOverrideRequest;
 import io.roster.proto.v1.SourceWrite;
 import io.roster.proto.v1.StartMoveRequest;
 import io.roster.proto.v1.UndoResult;
@@ -20,6 +21,10 @@ import io.roster.server.security.ApiToken;
 import io.roster.server.security.UsersText;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -127,6 +132,50 @@ class MoveUndoTest extends Sites {
                 .hasMessageContaining("the writes went to");
         assertThatThrownBy(() -> undo(here, all.clear())).hasMessageContaining("INVALID_ARGUMENT");
         assertThatThrownBy(() -> undo(here, all.setId("abc"))).hasMessageContaining("NOT_FOUND");
+    }
+
+    @Test
+    void theWriteOfAnOverrideIsNotUndoneWhileTheMigrationWouldRepeatIt() throws IOException {
+        Site there = site("there");
+        Site here = site("here");
+        there.register("db", Site.persistent(1));
+        here.mirror(Api.NACOS_2.at(there.port()));
+        here.operator()
+                .setOverride(SetOverrideRequest.newBuilder()
+                        .setService(Site.service("db"))
+                        .setInstance(Site.key(1))
+                        .setEnabled(false)
+                        .build());
+        there.awaitPorts("db");
+        UndoSourceWritesRequest.Builder all =
+                UndoSourceWritesRequest.newBuilder().setSinceMs(1).setForce(true);
+
+        assertThat(undo(here, all)).containsExactly(Outcome.OUTCOME_FAILED);
+
+        here.roster("migrate", "finish", "--force");
+        assertThat(undo(here, all)).containsExactly(Outcome.OUTCOME_RESTORED);
+        there.awaitPorts("db", 1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NACOS_2", "ROSTER"})
+    void aGrayVersionThatADeletionKeepsStaysOnBothSides(Api api) throws Exception {
+        Site there = site("there");
+        Site here = site("here");
+        there.publish("a", "stable");
+        MirroredData.GRAY_VERSION.set(there, "a", 1);
+        here.mirror(api.at(there.port()));
+        URI route = URI.create("http://127.0.0.1:" + here.port() + "/nacos/v1/cs/configs?group=DEFAULT_GROUP&dataId=a");
+
+        HttpClient.newHttpClient()
+                .send(HttpRequest.newBuilder(route).DELETE().build(), HttpResponse.BodyHandlers.discarding());
+
+        // A Roster source also deletes the gray version, and gets it back.
+        eventually(() ->
+                assertThat(writes(here)).filteredOn(SourceWrite::getConfirmed).hasSize(api == Api.ROSTER ? 3 : 1));
+        there.awaitContent("a", "");
+        here.awaitEqual();
+        assertThat(List.of(here, there)).allMatch(site -> site.history("a").getGraysCount() == 1);
     }
 
     @Test

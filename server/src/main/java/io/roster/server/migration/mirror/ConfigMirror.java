@@ -4,6 +4,7 @@ package io.roster.server.migration.mirror;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.roster.proto.cluster.v1.PendingChange;
 import io.roster.proto.v1.StartMoveRequest.Conflicts;
@@ -124,9 +125,12 @@ final class ConfigMirror extends Item {
                     .winningConflictIf(isOursNewer(here, there))
                     .guarding(Subjects.of(key), gray)
                     .judgedBy(difference -> judge(evidence(configs, gray, ours, theirs, change != null), difference))
-                    .run(
-                            value -> writeHere(configs, entry, gray, value),
-                            value -> configs.write(key, gray, value, there)));
+                    .run(value -> writeHere(configs, entry, gray, value), value -> {
+                        configs.write(key, gray, value, there);
+                        if (value == null && gray.isEmpty()) {
+                            keepGrays(configs, Maps.filterKeys(theirs, ours::containsKey));
+                        }
+                    }));
             boolean isCommon = mirror.agreed().get(id(gray)) == digest(there);
             if (there != null && isCommon) {
                 published.put(gray, new Published(digest(there), there.change().atMs()));
@@ -140,6 +144,16 @@ final class ConfigMirror extends Item {
             mirror.drop(key, this);
         }
         return differences;
+    }
+
+    /** A deletion through the Nacos API keeps the gray versions, but its copy takes them along in a Roster source. */
+    private void keepGrays(ConfigSource configs, Map<String, Version> grays) throws IOException {
+        for (Map.Entry<String, Version> each : grays.entrySet()) {
+            if (!ReleasedRollouts.isRolloutName(each.getKey())
+                    && !configs.read(key).containsKey(each.getKey())) {
+                configs.write(key, each.getKey(), each.getValue(), null);
+            }
+        }
     }
 
     private Evidence evidence(

@@ -21,6 +21,7 @@ import io.roster.server.migration.mirror.ConfigSource.Version;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Text;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -216,28 +217,38 @@ final class LoggedSource implements Source {
         @Override
         public void write(ConfigKey key, String gray, @Nullable Version version, @Nullable Version replaced)
                 throws IOException {
-            List<Long> numbers = version == null
-                    ? recordDeletion(key, gray, replaced)
-                    : List.of(record(
-                            Target.of(key, gray),
-                            replaced == null ? null : SourceValues.of(replaced),
-                            SourceValues.of(version)));
+            if (version == null) {
+                delete(key, gray, replaced);
+                return;
+            }
+            long number = record(
+                    Target.of(key, gray),
+                    replaced == null ? null : SourceValues.of(replaced),
+                    SourceValues.of(version));
             configs.write(key, gray, version, replaced);
-            numbers.forEach(writes::confirm);
+            writes.confirm(number);
         }
 
-        /** Reads it again: a deletion takes the gray versions along, and Nacos has no conditional one. */
-        private List<Long> recordDeletion(ConfigKey key, String gray, @Nullable Version replaced) throws IOException {
+        /** Reads it again: a deletion may take the gray versions along, and Nacos has no conditional one. */
+        private void delete(ConfigKey key, String gray, @Nullable Version replaced) throws IOException {
             Map<String, Version> present = replaced == null ? Map.of() : configs.read(key);
             if (!present.containsKey(gray)) {
                 log.info("deleting in {}: absent configuration {}", address, Text.shown((key + " " + gray).strip()));
             } else if (ValueKind.VERSION.digest(present.get(gray)) != ValueKind.VERSION.digest(replaced)) {
                 throw RegistryException.aborted("it has just changed in the source");
             }
-            return present.entrySet().stream()
-                    .filter(each -> gray.isEmpty() || each.getKey().equals(gray))
-                    .map(each -> record(Target.of(key, each.getKey()), SourceValues.of(each.getValue()), null))
-                    .toList();
+            Map<String, Long> numbers = new HashMap<>();
+            present.forEach((name, version) -> {
+                if (gray.isEmpty() || name.equals(gray)) {
+                    numbers.put(name, record(Target.of(key, name), SourceValues.of(version), null));
+                }
+            });
+            configs.write(key, gray, null, replaced);
+            if (numbers.size() > 1) {
+                Set<String> left = configs.read(key).keySet();
+                numbers.keySet().removeIf(name -> !name.equals(gray) && left.contains(name));
+            }
+            numbers.values().forEach(writes::confirm);
         }
 
         @Override

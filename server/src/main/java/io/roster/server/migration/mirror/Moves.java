@@ -299,7 +299,7 @@ public final class Moves implements AutoCloseable {
         MovePlan plan = shared().plan();
         MovePlan.Builder access =
                 MovePlan.newBuilder().setReadOnly(plan.getState() == State.STATE_RUNNING && plan.getReadOnly());
-        return new Undo(writes, own.journal(), plan, request)
+        return new Undo(writes, own, plan, request)
                 .run(source -> sources.open(access.setSource(source).build()));
     }
 

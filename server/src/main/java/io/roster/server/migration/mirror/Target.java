@@ -10,6 +10,7 @@ import io.roster.server.admin.api.NativeEncoder;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.core.model.Copies;
 import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceFacts;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.durable.Subjects;
@@ -190,6 +191,18 @@ record Target(WriteTarget name) {
 
     private ConfigKey config() {
         return new ConfigKey(name.getNamespace(), name.getGroup(), name.getName());
+    }
+
+    /** Whether a drain or an override on this side changes a persistent instance with this value. */
+    boolean isOverridden(OwnSide own, SourceValue value) {
+        if (name.getKind() != Kind.KIND_INSTANCE) {
+            return false;
+        }
+        Instance plain = SourceValues.instance(key(), value);
+        return own.claims(service()).stream()
+                .filter(claim -> claim.effective().key().equals(key()))
+                .map(claim -> InstanceFacts.effective(plain, false, claim.override(), claim.drains()))
+                .anyMatch(effective -> ValueKind.INSTANCE.digest(effective) != ValueKind.INSTANCE.digest(plain));
     }
 
     private ServiceName service() {

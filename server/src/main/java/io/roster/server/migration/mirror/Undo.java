@@ -15,7 +15,6 @@ import io.roster.proto.v1.UndoResult.Outcome;
 import io.roster.proto.v1.UndoSourceWritesRequest;
 import io.roster.proto.v1.UndoSourceWritesResponse;
 import io.roster.proto.v1.WriteTarget;
-import io.roster.server.durable.ChangeJournal;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Text;
 import java.io.IOException;
@@ -40,7 +39,7 @@ final class Undo {
     private static final long PAGE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final SourceWrites writes;
-    private final ChangeJournal journal;
+    private final OwnSide own;
     private final MovePlan plan;
     private final UndoSourceWritesRequest request;
 
@@ -54,9 +53,9 @@ final class Undo {
         Source open(CheckSourceRequest source) throws IOException;
     }
 
-    Undo(SourceWrites writes, ChangeJournal journal, MovePlan plan, UndoSourceWritesRequest request) {
+    Undo(SourceWrites writes, OwnSide own, MovePlan plan, UndoSourceWritesRequest request) {
         this.writes = writes;
-        this.journal = journal;
+        this.own = own;
         this.plan = plan;
         this.request = request;
     }
@@ -122,10 +121,13 @@ final class Undo {
         return request.getSource();
     }
 
-    private CheckSourceRequest account(String source) {
-        boolean isRunning = plan.getState() == MoveStatus.State.STATE_RUNNING
+    private boolean isRunning(String source) {
+        return plan.getState() == MoveStatus.State.STATE_RUNNING
                 && plan.getSource().getSource().equals(source);
-        return isRunning && request.getUser().isEmpty()
+    }
+
+    private CheckSourceRequest account(String source) {
+        return isRunning(source) && request.getUser().isEmpty()
                 ? plan.getSource()
                 : CheckSourceRequest.newBuilder()
                         .setSource(source)
@@ -155,6 +157,12 @@ final class Undo {
             return result(Outcome.OUTCOME_UNCHANGED, "the instance is gone");
         } else if (!oldest.hasReplaced() && !target.canBeDeleted()) {
             return result(Outcome.OUTCOME_KEPT, "it replaced nothing; delete it in the source if you do not need it");
+        } else if (oldest.hasReplaced()
+                && isRunning(oldest.getSource())
+                && target.isOverridden(own, oldest.getReplaced())) {
+            return result(
+                    Outcome.OUTCOME_FAILED,
+                    "the migration would send its drain or override again; use undrain or override --remove");
         }
         String conflict = request.getForce() ? "" : conflict(source, target, present, history);
         if (!conflict.isEmpty()) {
@@ -190,7 +198,7 @@ final class Undo {
             }
         }
         // The migration would take the restored value for one that it has not replaced yet.
-        return journal.hasChanges(target.subject())
+        return own.journal().hasChanges(target.subject())
                 ? "a change in Roster is pending; try again when it is synchronized"
                 : "";
     }
