@@ -90,7 +90,8 @@ final class NacosServer implements AutoCloseable {
     void prepare() throws IOException, InterruptedException {
         Wait.until(
                 "the start of Nacos",
-                () -> process.hasPrinted(line -> line.matches(".*Nacos (Console )?started successfully.*")));
+                () -> process.hasPrinted(
+                        line -> line.contains((isVersion3 ? "Console" : "Nacos") + " started successfully")));
         // Before 2.4 this route is missing, and the password is preset.
         send("POST", authRoute("user") + "/admin?password=" + ADMIN);
         token = JSON.readTree(call("POST", authRoute("user") + "/login?username=" + ADMIN + "&password=" + ADMIN))
