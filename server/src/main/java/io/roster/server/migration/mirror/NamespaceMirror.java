@@ -75,6 +75,11 @@ final class NamespaceMirror extends Item {
         return differences;
     }
 
+    /** Whether the source has the namespace itself, and not only data in it. */
+    static boolean isCreated(Namespace listed) {
+        return !listed.name().isEmpty() || !listed.description().isEmpty();
+    }
+
     static Map<String, Namespace> byId(List<Namespace> all) {
         return all.stream().collect(Collectors.toMap(Namespace::id, each -> each, (first, same) -> first));
     }
@@ -87,6 +92,10 @@ final class NamespaceMirror extends Item {
         // Here a namespace without a name gets its id as the name.
         Namespace there =
                 listed != null && listed.name().isEmpty() ? new Namespace(id, id, listed.description()) : listed;
+        if (here != null && listed != null && !isCreated(listed) && digest(here) != digest(there)) {
+            // It replaces no name or description here.
+            there = null;
+        }
         if (there == null ? mirror.agreed().get(what) != Agreed.ABSENT : here == null && change != null) {
             // An operator has removed it on one side. A removal here stays pending, unlike lost data.
             return List.of();

@@ -3,6 +3,7 @@
 package io.roster.server.migration.mirror;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.roster.proto.cluster.v1.MovePlan;
 import io.roster.proto.v1.MoveFinding;
@@ -116,7 +117,8 @@ final class Survey {
                     subject,
                     "name or description",
                     NamespaceMirror.digest(ours.get(id)),
-                    NamespaceMirror.digest(theirs.get(id)));
+                    NamespaceMirror.digest(Maps.filterValues(theirs, NamespaceMirror::isCreated)
+                            .get(id)));
             Stream.ofNullable(theirs.get(id))
                     .forEach(there -> check(
                             subject, () -> own.registry().limits().namespace(id, there.name(), there.description())));

@@ -68,7 +68,7 @@ record Target(WriteTarget name) {
         Optional<SourceValue> value = switch (name.getKind()) {
             case KIND_NAMESPACE ->
                 source.namespaces().stream()
-                        .filter(each -> each.id().equals(name.getNamespace()))
+                        .filter(each -> each.id().equals(name.getNamespace()) && NamespaceMirror.isCreated(each))
                         .findFirst()
                         .map(SourceValues::of);
             case KIND_CONFIGURATION, KIND_GRAY_VERSION ->

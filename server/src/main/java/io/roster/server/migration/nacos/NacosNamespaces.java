@@ -57,6 +57,7 @@ final class NacosNamespaces {
         this.read = read;
     }
 
+    /** One that was not created has no name. */
     synchronized List<Namespace> all() throws IOException {
         Map<String, Namespace> all = new TreeMap<>();
         Map<String, Integer> counts = new HashMap<>();
@@ -68,7 +69,7 @@ final class NacosNamespaces {
         Stream.of(withServices(), withConfigs(counts), wasListed ? Set.<String>of() : read)
                 .flatMap(Set::stream)
                 .map(NacosHttp::namespace)
-                .forEach(id -> all.putIfAbsent(id, new Namespace(id, id, "")));
+                .forEach(id -> all.putIfAbsent(id, new Namespace(id, "", "")));
         return List.copyOf(all.values());
     }
 

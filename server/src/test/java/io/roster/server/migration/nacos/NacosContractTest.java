@@ -137,7 +137,7 @@ final class NacosContractTest {
         private void aNamespaceThatWasNeverCreatedIsFound() throws IOException {
             assertThat(source.namespaces()).extracting(Namespace::id).doesNotContain(NAMESPACE);
             publish(APP, NAMESPACE, "one");
-            assertThat(source.namespaces()).extracting(Namespace::id).contains(NAMESPACE);
+            assertThat(source.namespaces()).contains(new Namespace(NAMESPACE, "", ""));
             assertThat(configs.keys(NAMESPACE)).containsExactly(APP);
 
             Namespace named = new Namespace(NAMESPACE, "Contract", "created");
