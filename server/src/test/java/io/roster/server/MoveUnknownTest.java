@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.proto.v1.ConfigSelector;
+import io.roster.proto.v1.ListClaimsRequest;
 import io.roster.proto.v1.WatchConfigsRequest;
+import io.roster.server.Site.Api;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,6 +31,29 @@ class MoveUnknownTest extends Sites {
                 .hasMessageContaining("the number of clients there is unknown");
         assertThat(here.roster("migrate", "status")).contains("unknown number of clients there", "404");
         assertThat(here.roster("migrate", "finish", "--force")).contains("finished");
+    }
+
+    @Test
+    void theFinishCopiesChangesThatTheSourceHasNotAnnounced() throws IOException {
+        Site there = site("there");
+        Site here = site("here");
+        there.publish("a", "plain");
+        there.register("db", Site.persistent(1));
+        here.mirror(Api.NACOS_2.at(there.port()));
+        MirroredData.ATTRIBUTES.set(there, "a", 2);
+        there.register("db", Site.persistent(2).setEnabled(false));
+        there.publish("new", "value");
+
+        here.roster("migrate", "finish");
+
+        assertThat(MirroredData.ATTRIBUTES.show(here, "a")).contains("level 2");
+        assertThat(here.operator()
+                        .listClaims(ListClaimsRequest.newBuilder()
+                                .setService(Site.service("db"))
+                                .build())
+                        .getClaimsList())
+                .hasSize(2);
+        assertThat(here.content("new")).isEqualTo("value");
     }
 
     @Test

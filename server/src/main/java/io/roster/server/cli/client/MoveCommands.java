@@ -374,12 +374,19 @@ final class MoveCommands {
 
         @Override
         void run(Connection server, PrintWriter out) {
-            print(
-                    server.move()
-                            .finishMove(FinishMoveRequest.newBuilder()
-                                    .setForce(force)
-                                    .build()),
-                    out);
+            FinishMoveRequest request =
+                    FinishMoveRequest.newBuilder().setForce(force).build();
+            while (true) {
+                try {
+                    print(server.move().finishMove(request), out);
+                    return;
+                } catch (StatusRuntimeException failure) {
+                    if (failure.getStatus().getCode() != Code.ABORTED) {
+                        throw failure;
+                    }
+                    invocation.warn("still comparing both sides");
+                }
+            }
         }
     }
 }

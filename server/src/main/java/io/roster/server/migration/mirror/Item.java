@@ -181,6 +181,11 @@ abstract class Item {
                 || (nowMs < firstUntilMs && holds.all().isEmpty());
     }
 
+    /** Whether it is equal, or has a difference that the status shows. */
+    final boolean hasResult(long nowMs) {
+        return isEnded || differences.isEmpty() || differences(nowMs).findAny().isPresent();
+    }
+
     /** The differences that are no changes on their way. */
     final Stream<String> differences(long nowMs) {
         return differences.entrySet().stream()

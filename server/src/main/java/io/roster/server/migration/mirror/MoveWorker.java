@@ -202,6 +202,12 @@ final class MoveWorker implements AutoCloseable {
                 own.mover().accept(client, HostAndPort.fromString(address));
             }
         });
+        if (running != null) {
+            if (question.getComparesAll()) {
+                running.finalComparison().start();
+            }
+            answer.setIsComparing(running.finalComparison().isRunning());
+        }
         if (question.getWantsStatus()) {
             answer.setStatus((running == null ? MoveStatus.newBuilder() : running.status().toBuilder())
                     .setClientsHere((int) own.programs().count()));

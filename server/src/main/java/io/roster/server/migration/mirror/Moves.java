@@ -267,6 +267,9 @@ public final class Moves implements AutoCloseable {
     }
 
     public MoveStatus finish(boolean isForced) {
+        if (!FinalComparison.await(shared()) && !isForced) {
+            throw RegistryException.aborted("the final comparison is still running; repeat the call");
+        }
         MoveStatus status = reader.read(0);
         if (status.getState() != State.STATE_RUNNING) {
             throw RegistryException.precondition("no mirror runs");

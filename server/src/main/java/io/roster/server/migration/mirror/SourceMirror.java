@@ -72,6 +72,7 @@ final class SourceMirror implements Source.Listener {
     private final ScheduledExecutorService timers = Executors.newScheduledThreadPool(4, Threads.named("roster-move"));
     private final NamespaceMirror namespaces;
     private final CopyClients clients;
+    private final FinalComparison finalComparison = new FinalComparison(this);
     private final AtomicInteger sourceLosses = new AtomicInteger();
 
     private volatile MovePlan plan;
@@ -199,7 +200,7 @@ final class SourceMirror implements Source.Listener {
         }
     }
 
-    private void findNames() {
+    void findNames() {
         Source source = source();
         if (source == null) {
             return;
@@ -366,6 +367,10 @@ final class SourceMirror implements Source.Listener {
             }
         }
         connection.close();
+    }
+
+    FinalComparison finalComparison() {
+        return finalComparison;
     }
 
     CopyClients clients() {
