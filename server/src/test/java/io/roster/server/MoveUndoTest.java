@@ -218,6 +218,23 @@ class MoveUndoTest extends Sites {
         assertThatThrownBy(() -> first.roster("migrate", "writes")).hasMessageContaining("incomplete: no answer from");
     }
 
+    @Test
+    void aMemberWithANewDiskSaysThatWritesMayBeMissing() throws IOException {
+        Site there = site("there");
+        List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
+        List<Site> members = cluster(ports, Map.of());
+        Site first = members.get(0);
+        first.mirror(Api.NACOS_2.at(there.port()));
+        first.roster("migrate", "writes");
+
+        members.get(2).close();
+        Directories.delete(folder.resolve("member-" + ports.get(2)));
+        opened(member(ports.get(2), ports, Map.of()));
+
+        eventually(() -> assertThatThrownBy(() -> first.roster("migrate", "writes"))
+                .hasMessageContaining("with an empty directory"));
+    }
+
     private static List<SourceWrite> writes(Site site) {
         return site.move()
                 .listSourceWrites(ListSourceWritesRequest.getDefaultInstance())

@@ -8,9 +8,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.proto.v1.ConfigSelector;
 import io.roster.proto.v1.ListClaimsRequest;
+import io.roster.proto.v1.MoveStatus;
 import io.roster.proto.v1.WatchConfigsRequest;
 import io.roster.server.Site.Api;
+import io.roster.server.fixture.Ports;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -100,6 +104,29 @@ class MoveUnknownTest extends Sites {
         assertThatThrownBy(() -> here.roster("migrate", "finish"))
                 .hasMessageContaining("clients there use prod2/DEFAULT_GROUP/a");
         here.awaitContent("prod2/a", "value");
+    }
+
+    @Test
+    void aMemberThatMissedTheFinishCopiesNothing() throws IOException {
+        Site there = site("there");
+        there.publish("a", "migrated");
+        List<Integer> ports = List.of(Ports.free(), Ports.free());
+        List<Site> members = cluster(ports, Map.of());
+        members.get(0).mirror(Api.NACOS_2.at(there.port()));
+        members.get(1).awaitContent("a", "migrated");
+        members.get(1).close();
+        members.get(0).roster("migrate", "finish", "--force");
+        members.get(0).close();
+        there.publish("a", "changed after the finish");
+
+        Site late = opened(member(ports.get(1), ports, Map.of()));
+        eventually(() -> assertThat(late.status().getDifferencesList())
+                .anyMatch(each ->
+                        each.getSubject().endsWith("/a") && each.getText().contains("half of its cluster")));
+        opened(member(ports.get(0), ports, Map.of())).awaitDurableData();
+
+        eventually(() -> assertThat(late.status().getState()).isEqualTo(MoveStatus.State.STATE_FINISHED));
+        assertThat(late.contents("a")).containsExactly("migrated");
     }
 
     private static void listen(Site site, String name) {

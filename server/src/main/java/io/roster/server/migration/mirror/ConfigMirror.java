@@ -88,7 +88,7 @@ final class ConfigMirror extends Item {
             return List.of();
         }
         check(own, key);
-        own.configs().checkPresent();
+        mirror.checkMayMerge();
         ChangeJournal.View view = own.journal().view(Subjects.of(key));
         ConfigEntry entry = view.data().config();
         Map<String, Version> ours = own.versions(entry);

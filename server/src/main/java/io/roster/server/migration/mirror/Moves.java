@@ -73,7 +73,7 @@ public final class Moves implements AutoCloseable {
             Supplier<InetSocketAddress> mainPort) {
         this.own = own;
         WriteLog writeLog = new WriteLog(directory, own.members()::wallClockMs);
-        this.writes = new SourceWrites(writeLog, own.members(), answers);
+        this.writes = new SourceWrites(writeLog, own.members(), () -> shared().joinedMs(), answers);
         this.sources = new Sources(LoggedSource.around(openers, writeLog), own.registry());
         this.file = directory == null ? null : new PlanFile(directory.resolve("move.plan"));
         this.addresses = new OwnAddresses(own.members(), mainPort);

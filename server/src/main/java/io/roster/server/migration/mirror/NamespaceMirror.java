@@ -60,7 +60,7 @@ final class NamespaceMirror extends Item {
             return differences;
         }
         Map<String, Namespace> theirs = byId(source.namespaces());
-        own.configs().checkPresent();
+        mirror.checkMayMerge();
         for (String id : Sets.union(theirs.keySet(), own.namespaceIds())) {
             if (!id.equals(ServiceName.DEFAULT_NAMESPACE) && mirror.has(id)) {
                 differences.addAll(merge(source, id, theirs.get(id)));

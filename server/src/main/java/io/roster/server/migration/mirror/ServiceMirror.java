@@ -86,7 +86,7 @@ final class ServiceMirror extends Item {
             return List.of();
         }
         own.check(service);
-        own.configs().checkPresent();
+        mirror.checkMayMerge();
         hasProbed = false;
         Source.Details there = source.details(service);
         ChangeJournal.View view = own.journal().view(Subjects.of(service));

@@ -53,6 +53,11 @@ final class SharedPlan {
 
     private volatile String problem = "";
 
+    /** Whether a majority has answered since the start. Until then, the others may have finished the saved plan. */
+    private volatile boolean isConfirmed;
+
+    private volatile long joinedMs;
+
     /** Guarded by this object's lock. */
     private SavedMove saved = SavedMove.getDefaultInstance();
 
@@ -93,6 +98,16 @@ final class SharedPlan {
         return problem;
     }
 
+    /** Whether the migration with this id is known to be still running. */
+    boolean isRunning(String id) {
+        return isConfirmed && plan.getId().equals(id) && plan.getState() == MoveStatus.State.STATE_RUNNING;
+    }
+
+    /** When this server, without a plan of its own, learned of a migration that may have written; 0 if it never did. */
+    long joinedMs() {
+        return joinedMs;
+    }
+
     Workers workers() {
         return workers;
     }
@@ -103,6 +118,7 @@ final class SharedPlan {
 
     /** Takes what an earlier run has saved. */
     private synchronized void load(SavedMove read) {
+        joinedMs = read.getJoinedMs();
         saved = read;
         if (isNewer(saved.getPlan())) {
             plan = saved.getPlan();
@@ -161,6 +177,11 @@ final class SharedPlan {
         if (!next.getId().equals(plan.getId()) || next.getState() != plan.getState()) {
             agreed = new Agreed(Map.of());
         }
+        boolean mayHaveWritten = next.getState() == MoveStatus.State.STATE_FINISHED
+                || (next.getState() == MoveStatus.State.STATE_RUNNING && !next.getReadOnly());
+        if (mayHaveWritten && plan.getId().isEmpty() && problem.isEmpty()) {
+            joinedMs = members.wallClockMs();
+        }
         boolean isStarted = next.getId().equals(plan.getId())
                 && plan.getState() != MoveStatus.State.STATE_RUNNING
                 && next.getState() == MoveStatus.State.STATE_RUNNING;
@@ -193,6 +214,7 @@ final class SharedPlan {
                 .setState(MoveStatus.State.STATE_FINISHED)
                 .build();
         SavedMove next = SavedMove.newBuilder()
+                .setJoinedMs(joinedMs)
                 .setPlan(isRunning ? plan : ended)
                 .putAllAgreed(values)
                 .setJournalGeneration(isRunning ? journal.generation() : 0)
@@ -234,6 +256,9 @@ final class SharedPlan {
         sharedVersion = answers.values().stream().allMatch(answer -> answer.getVersion() == asked.getVersion())
                 ? asked.getVersion()
                 : 0;
+        if (2 * answers.size() > all.size()) {
+            isConfirmed = true;
+        }
         if (!all.isEmpty()) {
             List<MoveAnswer> others = answers.values().stream().skip(1).toList();
             journal.learn(

@@ -417,6 +417,14 @@ final class SourceMirror implements Source.Listener {
         return workers.mayWrite();
     }
 
+    /** Throws unless this server has its durable data and knows that the migration is still running. */
+    void checkMayMerge() {
+        own.configs().checkPresent();
+        if (!shared.isRunning(plan.getId())) {
+            throw RegistryException.unavailable("this server does not reach half of its cluster");
+        }
+    }
+
     boolean mayRemove() {
         return workers.mayRemove() && !own.startupGrace().mayMissInstances();
     }

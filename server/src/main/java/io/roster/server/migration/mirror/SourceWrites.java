@@ -12,12 +12,14 @@ import io.roster.server.cluster.member.Answers;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Text;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -34,10 +36,15 @@ public final class SourceWrites {
 
     private final WriteLog log;
     private final Members members;
+    private final LongSupplier joinedAtMs;
 
-    /** @param answers answers the other members */
-    SourceWrites(WriteLog log, Members members, Executor answers) {
+    /**
+     * @param joinedAtMs see {@link SharedPlan#joinedMs}
+     * @param answers answers the other members
+     */
+    SourceWrites(WriteLog log, Members members, LongSupplier joinedAtMs, Executor answers) {
         this.log = log;
+        this.joinedAtMs = joinedAtMs;
         this.members = members;
         members.others()
                 .answer(
@@ -99,6 +106,11 @@ public final class SourceWrites {
                     .limit(PAGE)
                     .forEach(response::addWrites);
             response.addAllGaps(log.gaps(request.getSinceMs()));
+            long joinedMs = joinedAtMs.getAsLong();
+            if (joinedMs > request.getSinceMs()) {
+                response.addGaps("it joined the migration with an empty directory at " + Instant.ofEpochMilli(joinedMs)
+                        + "; if it replaced a disk or a member, their writes are missing");
+            }
         } catch (RegistryException unusable) {
             response.addGaps(unusable.text());
         }

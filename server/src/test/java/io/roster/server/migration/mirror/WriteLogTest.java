@@ -94,7 +94,7 @@ class WriteLogTest {
     void pagesHaveEachWriteOnce() {
         WriteLog log = new WriteLog(null, () -> 1);
         IntStream.rangeClosed(0, SourceWrites.PAGE).forEach(i -> log.record(write("name " + i)));
-        SourceWrites writes = new SourceWrites(log, Members.NONE, Runnable::run);
+        SourceWrites writes = new SourceWrites(log, Members.NONE, () -> 0, Runnable::run);
         ListSourceWritesResponse first = writes.list(ListSourceWritesRequest.getDefaultInstance());
         ListSourceWritesResponse last = writes.list(ListSourceWritesRequest.newBuilder()
                 .setPageToken(first.getNextPageToken())
