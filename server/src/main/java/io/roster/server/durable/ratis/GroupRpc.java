@@ -140,10 +140,24 @@ final class GroupRpc implements RaftServerRpc {
                 request.getServerRequest(),
                 LogCall.newBuilder().setAppend(bytes(request.toByteString())),
                 TIMEOUT_MS + LogSettings.transferMs(request.getSerializedSize())));
+        RaftPeerId id = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
         if (reply.getResult() == AppendEntriesReplyProto.AppendResult.INCONSISTENCY) {
-            forgetLostEntries(RaftPeerId.valueOf(request.getServerRequest().getReplyId()), reply.getNextIndex());
+            forgetLostEntries(id, reply.getNextIndex());
+        } else if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS && request.hasPreviousLog()) {
+            confirmEntries(id, Math.min(request.getPreviousLog().getIndex(), request.getLeaderCommit()));
         }
         return reply;
+    }
+
+    /**
+     * Ratis 3.3.0 learns nothing from the reply to a heartbeat. After a lost acknowledgement, a new member would not join
+     * before the next write. The index is already committed, so this commits nothing.
+     */
+    private void confirmEntries(RaftPeerId id, long lastPresent) {
+        FollowerInfo follower = followers.get(id);
+        if (follower != null) {
+            follower.updateMatchIndex(lastPresent);
+        }
     }
 
     /**

@@ -97,6 +97,27 @@ class LogJoinTest {
         assertThat(third.applied()).containsOnly("acknowledged");
     }
 
+    /** Only heartbeats then tell the leader of an idle log how far the member is. */
+    @Test
+    void aMemberJoinsAlthoughAnAcknowledgementIsLost() throws Exception {
+        logs.openAll();
+        String command = "x".repeat(1_000);
+        append(first, command);
+        third.closeLog();
+        Files.move(third.directory(), folder.resolve("lost"));
+        AtomicBoolean wasLost = new AtomicBoolean();
+        logs.use((from, to, call, deliver) ->
+                to == third && call.getAppend().size() > command.length() && !wasLost.getAndSet(true)
+                        ? deliver.apply(call)
+                                .thenCompose(lost -> CompletableFuture.failedFuture(new IOException("timed out")))
+                        : deliver.apply(call));
+
+        ConnectedLogs.openPatiently(third);
+
+        assertThat(third.applied()).containsOnly(command);
+        assertThat(wasLost).isTrue();
+    }
+
     /** The copy takes longer than a member waits for its first part. */
     @Test
     void aSlowCopyGoesOnWhileItMakesProgress() throws Exception {
