@@ -40,10 +40,10 @@ class NacosMigrationIT {
     private final Path download;
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
 
-    /** What users have set on either side: contents by data ID, and the weights of the persistent instances by port. */
+    /** What users have set on either side: contents by data ID, and the weights of the persistent instances by IP address. */
     private final Map<String, String> contents = new TreeMap<>();
 
-    private final Map<Integer, Double> weights = new TreeMap<>();
+    private final Map<String, Double> weights = new TreeMap<>();
 
     private Path folder;
     private NacosServer nacos;
@@ -69,7 +69,7 @@ class NacosMigrationIT {
                 List.of(ApplicationProgram.CONFIG, "edited-here", "edited-there", "deleted-here", "deleted-there")) {
             publishThere(dataId, "name=" + dataId + "\r\ncity=杭州");
         }
-        registerThere(1, 1);
+        registerThere("127.3.2.1", 1);
         site = ReferenceDeployment.start(folder, "--nacos-tokens=true");
         started.push(site::close);
     }
@@ -194,10 +194,10 @@ class NacosMigrationIT {
         publishThere("added-there", "new");
         nacos.delete("deleted-there");
         contents.keySet().removeIf(dataId -> dataId.startsWith("deleted"));
-        registerThere(1, 5);
-        registerThere(2, 1);
-        site.roster("register", "db", "127.0.0.1:3", "-n", NAMESPACE);
-        weights.put(3, 1.0);
+        registerThere("127.3.2.1", 5);
+        registerThere("127.3.2.2", 1);
+        site.roster("register", "db", "127.3.2.3:" + nacos.port(), "-n", NAMESPACE);
+        weights.put("127.3.2.3", 1.0);
         awaitData();
         Wait.until("the deletion in Nacos", () -> nacos.content("deleted-here").isEmpty());
         awaitEqual();
@@ -213,9 +213,9 @@ class NacosMigrationIT {
         contents.put(dataId, content);
     }
 
-    private void registerThere(int port, double weight) {
-        nacos.registerPersistent("db", port, weight);
-        weights.put(port, weight);
+    private void registerThere(String ip, double weight) {
+        nacos.registerPersistent("db", ip, weight);
+        weights.put(ip, weight);
     }
 
     /** All but those for the replicas of the application. */
@@ -257,7 +257,7 @@ class NacosMigrationIT {
                                 "instances")
                         .stream()
                         .collect(Collectors.toMap(
-                                each -> each.path("port").asInt(),
+                                each -> each.path("ip").asText(),
                                 each -> each.path("weight").asDouble(1))))
                 .isEqualTo(weights);
     }

@@ -103,6 +103,10 @@ final class NacosServer implements AutoCloseable {
                         + NAMESPACE + "&namespaceName=Shop&namespaceDesc=Shop");
     }
 
+    int port() {
+        return port;
+    }
+
     String address() {
         return IP + ':' + port;
     }
@@ -137,23 +141,24 @@ final class NacosServer implements AutoCloseable {
         return response.statusCode() == 200 ? Optional.of(response.body()) : Optional.empty();
     }
 
-    void registerPersistent(String service, int instancePort, double weight) {
+    /** The instance has the port of Nacos itself, so it passes the health checks of both sides. */
+    void registerPersistent(String service, String ip, double weight) {
         Wait.untilAsserted(
                 "a Nacos that accepts persistent instances",
                 () -> call(
                         "POST",
-                        "/v1/ns/instance?ephemeral=false&ip=127.0.0.1&namespaceId=%s&serviceName=%s&port=%d&weight=%s"
-                                .formatted(NAMESPACE, service, instancePort, weight)));
+                        "/v1/ns/instance?ephemeral=false&ip=%s&namespaceId=%s&serviceName=%s&port=%d&weight=%s"
+                                .formatted(ip, NAMESPACE, service, port, weight)));
     }
 
-    /** The weights of a service's instances, by port. */
-    Map<Integer, Double> weights(String service) throws IOException, InterruptedException {
+    /** The weights of a service's instances, by IP address. */
+    Map<String, Double> weights(String service) throws IOException, InterruptedException {
         JsonNode list =
                 JSON.readTree(call("GET", "/v1/ns/instance/list?namespaceId=" + NAMESPACE + "&serviceName=" + service));
         return list.path("hosts")
                 .valueStream()
                 .collect(Collectors.toMap(
-                        each -> each.path("port").asInt(),
+                        each -> each.path("ip").asText(),
                         each -> each.path("weight").asDouble()));
     }
 
