@@ -152,7 +152,12 @@ class LocalCacheIT {
             assertThat(list.cacheAge().map(Duration::toHours)).contains(3L);
         }
 
+        // An empty server may be waiting for its restore, so it removes only what was deleted there.
         start(Map.of());
+        Configs operator = open(client().localCache(folder.resolve("operator"))).configs();
+        operator.publish(NAME, "new");
+        assertThat(next(contents).map(Config::content)).contains("new");
+        operator.delete(NAME);
         assertThat(next(contents)).isEmpty();
         assertThat(second.configs().cacheAge(NAME)).isEmpty();
         await().atMost(Timeouts.EVENT)
