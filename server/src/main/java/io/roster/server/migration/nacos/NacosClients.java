@@ -65,7 +65,7 @@ final class NacosClients implements ClientSource {
      *
      * @param ip as the client states it
      * @param peerIp as Nacos sees it
-     * @param module what it is used for, if the client says so
+     * @param module what it is used for, as the client reports
      */
     private record Connection(Remote client, String ip, String peerIp, String module) {}
 
