@@ -54,6 +54,10 @@ class ReleasedFeaturesTest {
         server = new TodaysServer(data, state.messages());
         source.client().require("roster.v1.Operator/EndStartupGrace {}");
         call("Operator/EndStartupGrace {}");
+        // These would count as instances of a listener on this machine, and roll its canary back when they fail their
+        // health checks.
+        server.client().require("DELETE /nacos/v1/ns/instance?serviceName=db&ip=127.0.0.1&port=5432&ephemeral=false");
+        server.client().require("DELETE /nacos/v1/ns/instance?serviceName=orders&ip=127.0.0.7&port=8080");
     }
 
     @AfterParameterizedClassInvocation(injectArguments = false)

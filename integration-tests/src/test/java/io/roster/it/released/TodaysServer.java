@@ -23,6 +23,8 @@ final class TodaysServer implements AutoCloseable {
                 .set(Setting.DATA_DIR, data)
                 .set(Setting.DURABLE, true)
                 .set(Setting.WARM_START, true)
+                // The recorded histories get older every day.
+                .set(Setting.CONFIG_HISTORY_DAYS, 3_650)
                 .set(Setting.SHUTDOWN_GRACE, 0)
                 .start();
         client = new TextClient(server.port(), server.grpcPort(), messages);
