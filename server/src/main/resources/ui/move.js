@@ -56,7 +56,7 @@ function Checked({ status: { source, check, readOnly }, act }) {
 
 function Finish({ status, act }) {
   const isUnknown = status.clientsThereUnknown || status.clientsHereUnknown || status.usageUnknown;
-  return html`<${Action} question=${t('Syncing stops, and the replicated instances are removed.')} run=${() => act('FinishMove')}>${t('Finish')}<//>
+  return html`<${Action} question=${t('Syncing stops, and the replicated instances are removed.')} run=${() => act('FinishMove', { requiresComparison: true })}>${t('Finish')}<//>
     ${isUnknown && html`<${Action} question=${t('Syncing stops even if the registries differ or both have clients.')} run=${() => act('FinishMove', { force: true })}>${t('Force finish')}<//>`}`;
 }
 

@@ -6,13 +6,16 @@ import static io.roster.server.Site.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.proto.v1.ConfigSelector;
+import io.roster.proto.v1.FinishMoveRequest;
 import io.roster.proto.v1.ListClaimsRequest;
 import io.roster.proto.v1.MoveStatus;
 import io.roster.proto.v1.WatchConfigsRequest;
 import io.roster.server.Site.Api;
 import io.roster.server.fixture.Ports;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -35,6 +38,33 @@ class MoveUnknownTest extends Sites {
                 .hasMessageContaining("the number of clients there is unknown");
         assertThat(here.roster("migrate", "status")).contains("unknown number of clients there", "404");
         assertThat(here.roster("migrate", "finish", "--force")).contains("finished");
+    }
+
+    @Test
+    void aSlowComparisonAbortsOnlyTheFinishThatRequiresIt() throws IOException {
+        Site there = site("there");
+        Site here = site("here");
+        for (int i = 0; i < 200; i++) {
+            there.publish("slow-" + i, "value");
+        }
+        SourceProxy proxy = opened(new SourceProxy(there.port()));
+        here.mirror(proxy.address());
+        proxy.rewrite(uri -> {
+            if (uri.contains("slow-")) {
+                Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1));
+            }
+            return uri;
+        });
+
+        assertThatThrownBy(() -> here.move()
+                        .finishMove(FinishMoveRequest.newBuilder()
+                                .setRequiresComparison(true)
+                                .build()))
+                .hasMessageStartingWith("ABORTED");
+        assertThat(here.move()
+                        .finishMove(FinishMoveRequest.getDefaultInstance())
+                        .getState())
+                .isEqualTo(MoveStatus.State.STATE_FINISHED);
     }
 
     @Test

@@ -4,6 +4,7 @@ package io.roster.server;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.roster.server.loop.Threads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -30,6 +31,7 @@ final class SourceProxy implements AutoCloseable {
     SourceProxy(int target) throws IOException {
         this.target = target;
         server.createContext("/", this::forward);
+        server.setExecutor(Threads.oneEach("source-proxy"));
         server.start();
     }
 

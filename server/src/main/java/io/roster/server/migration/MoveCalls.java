@@ -57,7 +57,7 @@ final class MoveCalls {
                                         : request));
         calls.add(MoveGrpc.getStopSendingMethod(), request -> moves.clients().stopSending());
         calls.add(MoveGrpc.getExpectClientsMethod(), request -> moves.clients().expect(request.getMinutes()));
-        calls.add(MoveGrpc.getFinishMoveMethod(), request -> moves.finish(request.getForce()));
+        calls.add(MoveGrpc.getFinishMoveMethod(), moves::finish);
         WriteLogCalls.addTo(calls.methods, context, moves);
         HeldChangeCalls.addTo(calls.methods, context, moves);
         return calls.methods.service().build();

@@ -374,8 +374,10 @@ final class MoveCommands {
 
         @Override
         void run(Connection server, PrintWriter out) {
-            FinishMoveRequest request =
-                    FinishMoveRequest.newBuilder().setForce(force).build();
+            FinishMoveRequest request = FinishMoveRequest.newBuilder()
+                    .setForce(force)
+                    .setRequiresComparison(true)
+                    .build();
             while (true) {
                 try {
                     print(server.move().finishMove(request), out);

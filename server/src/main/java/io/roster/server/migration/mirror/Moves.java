@@ -7,6 +7,7 @@ import io.roster.proto.cluster.v1.MoveQuestion;
 import io.roster.proto.v1.CheckSourceRequest;
 import io.roster.proto.v1.EnableWritesRequest;
 import io.roster.proto.v1.EnableWritesResponse;
+import io.roster.proto.v1.FinishMoveRequest;
 import io.roster.proto.v1.MoveFinding;
 import io.roster.proto.v1.MoveFinding.Kind;
 import io.roster.proto.v1.MoveStatus;
@@ -266,8 +267,9 @@ public final class Moves implements AutoCloseable {
         return new ClientMoves(this, own, reader, addresses);
     }
 
-    public MoveStatus finish(boolean isForced) {
-        if (!FinalComparison.await(shared()) && !isForced) {
+    public MoveStatus finish(FinishMoveRequest request) {
+        boolean isForced = request.getForce();
+        if (!FinalComparison.await(shared()) && request.getRequiresComparison() && !isForced) {
             throw RegistryException.aborted("the final comparison is still running; repeat the call");
         }
         MoveStatus status = reader.read(0);
