@@ -18,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -163,7 +164,14 @@ final class Servers {
     List<ServerProcess> launch(WireProtocol wire, int count) {
         return count == 1
                 ? List.of(launcher(wire).launch())
-                : launchCluster(jar(), List.of(), wire, FreePort.several(count));
+                : launchCluster(jar(), List.of(), wire, clusterPorts(count));
+    }
+
+    /** The lowest port leads a new Raft log. So the measured server is always a follower, like that of most clients. */
+    private static List<Integer> clusterPorts(int count) {
+        return FreePort.several(count).stream()
+                .sorted(Comparator.reverseOrder())
+                .toList();
     }
 
     private List<ServerProcess> launchCluster(Path jar, List<String> profiler, WireProtocol wire, List<Integer> ports) {
@@ -176,7 +184,7 @@ final class Servers {
     }
 
     private MeasuredServer cluster(String name, Path jar, List<String> profiler, WireProtocol wire, ClientLoops loops) {
-        List<Integer> ports = FreePort.several(nodes);
+        List<Integer> ports = clusterPorts(nodes);
         List<ServerProcess> processes = launchCluster(jar, profiler, wire, ports);
         Launcher replaceLast = () -> {
             processes.get(nodes - 1).close();

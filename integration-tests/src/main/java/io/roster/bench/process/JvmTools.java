@@ -79,7 +79,7 @@ public final class JvmTools {
     }
 
     /** The tools signal SIGQUIT to the process. It ends other programs than Java. */
-    private boolean isJava() {
+    boolean isJava() {
         return ProcessHandle.of(pid)
                 .flatMap(process -> process.info().command())
                 .filter(command -> Path.of(command).endsWith("java"))

@@ -28,6 +28,7 @@ public enum Figure {
     SERVER_CPU("server CPU", "cores"),
     CLIENT_CPU("client CPU", "cores"),
     CLIENT_SHARE("client share of CPU", "%"),
+    ALLOCATED_PER_OPERATION("server allocations per operation", "B"),
     SENT_PER_OPERATION("bytes to server per operation", "B"),
     RECEIVED_PER_OPERATION("bytes to clients per operation", "B"),
     HEAP_PER_INSTANCE("heap per instance", "B"),

@@ -82,6 +82,9 @@ public final class Plan {
             description = "Measure the server's heap after each round, not only after the last.")
     private boolean measuresHeap;
 
+    @Option(names = "--allocations", description = "Measure the bytes that the server allocates (register only).")
+    private boolean measuresAllocations;
+
     @Option(names = "--seed", paramLabel = "NUMBER", description = "Seed of the random numbers. Default: 1.")
     private long seed = 1;
 
@@ -123,6 +126,7 @@ public final class Plan {
         plan.seconds = seconds == null ? defaults.seconds : seconds;
         plan.hasNewNames = hasNewNames;
         plan.measuresHeap = measuresHeap;
+        plan.measuresAllocations = measuresAllocations;
         plan.seed = seed;
         return plan;
     }
@@ -190,6 +194,10 @@ public final class Plan {
     /** Whether the heap is measured after each round. */
     boolean measuresHeap() {
         return measuresHeap;
+    }
+
+    boolean measuresAllocations() {
+        return measuresAllocations;
     }
 
     long seed() {

@@ -6,6 +6,8 @@ import io.roster.bench.load.BenchClient;
 import io.roster.bench.load.ClientGroup;
 import io.roster.bench.load.RequestSequence;
 import io.roster.bench.load.RequestStats;
+import io.roster.bench.process.Allocations;
+import io.roster.bench.result.Figure;
 import io.roster.bench.result.Measurement;
 import io.roster.bench.result.Round;
 import io.roster.bench.wire.Address;
@@ -66,7 +68,14 @@ final class RegisterWorkload implements Workload {
         Requests first = requests.apply(0);
         InitialSubscribers.connect(group, services, subscribers);
         return new RegisterTrial(
-                server, group, clients, plan.hasNewNames() ? requests : pass -> first, depth, rate, seconds);
+                server,
+                group,
+                clients,
+                plan.hasNewNames() ? requests : pass -> first,
+                depth,
+                rate,
+                seconds,
+                plan.measuresAllocations());
     }
 
     /** The requests of one pass, by client. */
@@ -105,6 +114,7 @@ final class RegisterWorkload implements Workload {
         private final int depth;
         private final int rate;
         private final double seconds;
+        private final boolean measuresAllocations;
         private int pass;
 
         /**
@@ -117,7 +127,8 @@ final class RegisterWorkload implements Workload {
                 IntFunction<Requests> requests,
                 int depth,
                 int rate,
-                double seconds) {
+                double seconds,
+                boolean measuresAllocations) {
             this.server = server;
             this.group = group;
             this.clients = clients;
@@ -125,14 +136,17 @@ final class RegisterWorkload implements Workload {
             this.depth = depth;
             this.rate = rate;
             this.seconds = seconds;
+            this.measuresAllocations = measuresAllocations;
         }
 
         @Override
         public Round run() {
             RequestStats stats = new RequestStats(group.wire());
             Measurement measurement = server.measurement(group);
+            long bytes = 0;
             do {
                 Requests next = requests.apply(pass++);
+                bytes -= allocated();
                 measurement.start();
                 if (rate > 0) {
                     group.runOpenLoop(clients, sequences(next.registrations()), rate, stats);
@@ -140,10 +154,18 @@ final class RegisterWorkload implements Workload {
                     group.runClosedLoop(clients, sequences(next.registrations()), depth, stats);
                 }
                 measurement.stop();
+                bytes += allocated();
                 group.runClosedLoop(
                         clients, sequences(next.removals()), CLEANING_DEPTH, new RequestStats(group.wire()));
             } while (measurement.seconds() < seconds);
-            return measurement.round(stats);
+            Round round = measurement.round(stats);
+            return measuresAllocations
+                    ? round.with(Figure.ALLOCATED_PER_OPERATION, (double) bytes / stats.succeeded())
+                    : round;
+        }
+
+        private long allocated() {
+            return measuresAllocations ? Allocations.of(server.pid()) : 0;
         }
 
         private static List<RequestSequence> sequences(List<List<byte[]>> requests) {
