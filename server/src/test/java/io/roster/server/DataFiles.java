@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Lists and copies the files of a data directory. */
-final class DataFiles {
+public final class DataFiles {
 
     private DataFiles() {}
 
@@ -29,7 +29,7 @@ final class DataFiles {
     }
 
     /** The copy of an idle server's directory is what a crash would leave. Temporary files are left out. */
-    static void copy(Path from, Path to) throws IOException {
+    public static void copy(Path from, Path to) throws IOException {
         for (Path file : in(from)) {
             if (!kind(file).matches(".*\\.(tmp|new|outdated)")) {
                 Files.createDirectories(to.resolve(file).resolveSibling(""));

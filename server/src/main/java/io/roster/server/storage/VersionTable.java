@@ -139,12 +139,14 @@ public final class VersionTable {
     public static final VersionTable KNOWN = new VersionTable(LINES);
 
     private final Map<String, Integer> lines;
+    private final int newest;
 
     /** The types of messages that can contain a field of the table: all others need not be searched. */
     private final Set<Descriptor> types = new HashSet<>();
 
     VersionTable(Map<String, Integer> lines) {
         this.lines = lines;
+        this.newest = lines.values().stream().reduce(FIRST, Math::max);
         List<Descriptor> all = Stream.of(StoredCommand.getDescriptor(), Record.getDescriptor())
                 .flatMap(type -> type.getFile().getMessageTypes().stream())
                 .flatMap(type -> Stream.concat(Stream.of(type), type.getNestedTypes().stream()))
@@ -173,7 +175,7 @@ public final class VersionTable {
 
     /** The newest version. */
     public int newest() {
-        return lines.values().stream().reduce(FIRST, Math::max);
+        return newest;
     }
 
     /** The lowest version that has all fields of a message. */

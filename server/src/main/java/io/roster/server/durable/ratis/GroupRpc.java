@@ -31,16 +31,12 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends the requests of Ratis to the other servers of the group. Each call waits for its answer on the thread of Ratis that
  * makes it. Thread: any.
  */
 final class GroupRpc implements RaftServerRpc {
-
-    private static final Logger log = LoggerFactory.getLogger(GroupRpc.class);
 
     /** Longer than any election timeout, so that the leader notices a silent server by other means. */
     private static final long TIMEOUT_MS = 3_000;
@@ -54,9 +50,6 @@ final class GroupRpc implements RaftServerRpc {
 
     /** The names of the servers by the ids of their copies of the log. */
     private final ConcurrentMap<RaftPeerId, String> members = new ConcurrentHashMap<>();
-
-    /** What this server knows of each other copy since it last became the leader. */
-    private final ConcurrentMap<RaftPeerId, FollowerInfo> followers = new ConcurrentHashMap<>();
 
     private GroupRpc(LogPeers peers) {
         this.peers = peers;
@@ -90,8 +83,7 @@ final class GroupRpc implements RaftServerRpc {
 
         @Override
         public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-            ((GroupRpc) server.getRaftServer().getServerRpc()).followers.put(follower.getId(), follower);
-            return ServerFactory.super.newLogAppender(server, state, follower);
+            return new FollowerAppender(server, state, follower);
         }
     }
 
@@ -136,41 +128,10 @@ final class GroupRpc implements RaftServerRpc {
 
     @Override
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) throws IOException {
-        AppendEntriesReplyProto reply = AppendEntriesReplyProto.parseFrom(call(
+        return AppendEntriesReplyProto.parseFrom(call(
                 request.getServerRequest(),
                 LogCall.newBuilder().setAppend(bytes(request.toByteString())),
                 TIMEOUT_MS + LogSettings.transferMs(request.getSerializedSize())));
-        RaftPeerId id = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
-        if (reply.getResult() == AppendEntriesReplyProto.AppendResult.INCONSISTENCY) {
-            forgetLostEntries(id, reply.getNextIndex());
-        } else if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS && request.hasPreviousLog()) {
-            confirmEntries(id, Math.min(request.getPreviousLog().getIndex(), request.getLeaderCommit()));
-        }
-        return reply;
-    }
-
-    /**
-     * Ratis 3.3.0 learns nothing from the reply to a heartbeat. After a lost acknowledgement, a new member would not join
-     * before the next write. The index is already committed, so this commits nothing.
-     */
-    private void confirmEntries(RaftPeerId id, long lastPresent) {
-        FollowerInfo follower = followers.get(id);
-        if (follower != null) {
-            follower.updateMatchIndex(lastPresent);
-        }
-    }
-
-    /**
-     * Ratis 3.3.0 does not resend confirmed entries while the log is idle ({@code
-     * LogAppenderBase.getNextIndexForInconsistency}), so a member that has lost its tail would not finish starting.
-     */
-    private void forgetLostEntries(RaftPeerId id, long firstMissing) {
-        FollowerInfo follower = followers.get(id);
-        if (follower != null && firstMissing <= follower.getMatchIndex()) {
-            log.warn("{} has lost its Raft log from entry {} on, and gets it again", members.get(id), firstMissing);
-            // Only this method lowers the match index. Ratis then continues where the reply says.
-            follower.setSnapshotIndex(Math.min(follower.getSnapshotIndex(), firstMissing - 1));
-        }
     }
 
     @Override

@@ -21,6 +21,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
@@ -48,6 +49,7 @@ final class LogMachine extends BaseStateMachine {
     private static final long MAX_RETRY_MS = 300_000;
 
     private final CommandLog.Applier applier;
+    private final @Nullable CommitMark mark;
     private final AtomicBoolean isRetryPlanned = new AtomicBoolean();
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
     private final AtomicLong bytesSinceSnapshot = new AtomicLong();
@@ -67,7 +69,9 @@ final class LogMachine extends BaseStateMachine {
     private volatile boolean isClosing;
     private final CompletableFuture<IOException> failed = new CompletableFuture<>();
 
-    LogMachine(CommandLog.Applier applier) {
+    /** @param mark null on a standalone server, which commits its whole log when it starts */
+    LogMachine(CommandLog.Applier applier, @Nullable CommitMark mark) {
+        this.mark = mark;
         this.applier = applier;
     }
 
@@ -179,6 +183,12 @@ final class LogMachine extends BaseStateMachine {
         return storage;
     }
 
+    /** Ratis asks several times for each entry. Its storage lists the directory each time while there is no snapshot. */
+    @Override
+    public @Nullable SnapshotInfo getLatestSnapshot() {
+        return snapshotBytes == 0 ? null : storage.getLatestSnapshot();
+    }
+
     /** An entry of Ratis itself was applied. */
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
@@ -206,6 +216,9 @@ final class LogMachine extends BaseStateMachine {
             return CompletableFuture.failedFuture(earlier);
         }
         long index = transaction.getLogEntry().getIndex();
+        if (mark != null) {
+            mark.advance(transaction.getLogEntry().getTerm(), index);
+        }
         try {
             byte[] entry = transaction.getStateMachineLogEntry().getLogData().toByteArray();
             CompletableFuture<?> visible = LogEntries.apply(applier, index, entry);

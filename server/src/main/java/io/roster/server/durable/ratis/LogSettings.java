@@ -60,10 +60,8 @@ final class LogSettings {
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(MAX_ENTRY_BYTES + 8));
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
-        // With other servers, the leader also writes the commit index to the log. So the others get it at once, and a
-        // server can start while they are down. A server alone does not need the second forced write after each
-        // command.
-        RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, hasPeers);
+        // An entry for each new commit index would double the forced writes. See FollowerAppender and CommitMark.
+        RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
         // With this, a server that has failed to append once would fail each time until it restarts.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         RaftServerConfigKeys.Log.setCorruptionPolicy(properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);

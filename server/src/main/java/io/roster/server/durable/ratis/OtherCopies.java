@@ -144,6 +144,11 @@ final class OtherCopies {
                 .orElse(-1);
     }
 
+    /** Whether a member that answers cannot apply this version. */
+    boolean hasOlderThan(int version) {
+        return statuses.values().stream().anyMatch(status -> status.getVersion() < version);
+    }
+
     /** The newest version that all members could apply once. */
     int commonVersion() {
         return Math.min(common, VersionTable.KNOWN.newest());

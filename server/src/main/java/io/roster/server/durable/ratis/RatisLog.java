@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable.ratis;
 
+import com.google.common.io.Closeables;
 import io.roster.proto.cluster.v1.LogAnswer;
 import io.roster.proto.cluster.v1.LogCall;
 import io.roster.server.durable.CommandLog;
@@ -17,8 +18,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -77,6 +80,7 @@ public final class RatisLog implements CommandLog {
     private final DirectoryUse use;
     private final RaftServer server;
     private final LogMachine machine;
+    private final @Nullable CommitMark mark;
     private final DivisionInfo info;
     private final LogGroup group;
     private final Promotion promotion;
@@ -87,23 +91,33 @@ public final class RatisLog implements CommandLog {
     /** The number of calls of {@link #check}, which one thread makes. */
     private int checks;
 
-    /** For the other servers; null if there can be none. */
+    /** Answer the other servers. A scheduled pool would wake a second thread for each call. */
+    private final ExecutorService callThreads = Executors.newFixedThreadPool(4, Threads.named("roster-durable-calls"));
+
+    /** Check the other servers; null if there can be none. */
     private final @Nullable ScheduledExecutorService threads;
 
     private RatisLog(
-            Path directory, LogIdentity peers, DirectoryUse use, RaftServer server, LogMachine machine, Applier applier)
+            Path directory,
+            LogIdentity peers,
+            DirectoryUse use,
+            RaftServer server,
+            LogMachine machine,
+            @Nullable CommitMark mark,
+            Applier applier)
             throws IOException {
         this.directory = directory;
         this.peers = peers;
         this.use = use;
         this.server = server;
         this.machine = machine;
+        this.mark = mark;
         this.info = server.getDivision(GROUP).getInfo();
         this.group = new LogGroup(peers, server);
         this.promotion = new Promotion(server.getDivision(GROUP), server.getId());
         this.health = new LogHealth(info, System::nanoTime);
         this.threads =
-                peers.canGrow() ? Executors.newScheduledThreadPool(4, Threads.named("roster-durable-group")) : null;
+                peers.canGrow() ? Executors.newScheduledThreadPool(2, Threads.named("roster-durable-group")) : null;
         this.copies = new OtherCopies(peers, directory, machine.digests());
         this.writes = new Writes(server, group, peers, copies, applier);
         var unused = machine.failed().thenAccept(writes::fail);
@@ -144,6 +158,7 @@ public final class RatisLog implements CommandLog {
         LogPreparation.setAsideIfDamaged(directory, peers);
         DirectoryUse use = DirectoryUse.begin(directory);
         RaftServer server = null;
+        CommitMark mark = null;
         RatisLog opened = null;
         try {
             Path snapshot = new LogFiles(directory).prepare();
@@ -151,7 +166,8 @@ public final class RatisLog implements CommandLog {
                 prepareChecksum(snapshot.toFile(), peers);
             }
             boolean isNew = LogPreparation.createOrJoin(use, peers);
-            LogMachine machine = new LogMachine(applier);
+            mark = peers.canGrow() ? new CommitMark(directory) : null;
+            LogMachine machine = new LogMachine(applier, mark);
             RaftPeerId self = RaftPeerId.valueOf(use.id());
             LogIdentity identity = new LogIdentity(peers, use);
             List<RaftPeer> first = use.isFounder() ? List.of(LogGroup.peer(self, peers.self())) : List.of();
@@ -164,7 +180,10 @@ public final class RatisLog implements CommandLog {
                     .setOption(RaftStorage.StartupOption.RECOVER)
                     .build();
             server.start();
-            opened = new RatisLog(directory, identity, use, server, machine, applier);
+            if (mark != null) {
+                mark.restore(server.getDivision(GROUP).getRaftLog());
+            }
+            opened = new RatisLog(directory, identity, use, server, machine, mark, applier);
             opened.awaitReady(isNew);
             opened.watchProgress();
             // Ratis creates its files for everybody.
@@ -177,6 +196,7 @@ public final class RatisLog implements CommandLog {
             } else if (server != null) {
                 server.close();
             }
+            Closeables.close(mark, true);
             use.close();
             throw unusable instanceof IOException failure
                     ? failure
@@ -202,7 +222,8 @@ public final class RatisLog implements CommandLog {
             if (isNew) {
                 group.awaitAll(LogPreparation.JOIN_TIMEOUT_MS);
             }
-            peers.answerWith(new GroupCalls(server, group, machine, peers, promotion, health, copies, writes, threads));
+            peers.answerWith(
+                    new GroupCalls(server, group, machine, peers, promotion, health, copies, writes, callThreads));
             var unused = threads.scheduleWithFixedDelay(this::check, 0, CHECK_MS, TimeUnit.MILLISECONDS);
             awaitGroup();
             copies.awaitVersions();
@@ -290,6 +311,10 @@ public final class RatisLog implements CommandLog {
             group.update();
             if (checks++ % CHECKS_PER_QUESTION == 0) {
                 copies.ask();
+                Objects.requireNonNull(mark).force();
+            }
+            if (copies.hasOlderThan(CommitMark.VERSION)) {
+                group.logCommitIndex();
             }
             copies.compare();
             takeSnapshotIfLong();
@@ -421,12 +446,14 @@ public final class RatisLog implements CommandLog {
         if (threads != null) {
             threads.shutdownNow();
         }
+        callThreads.shutdownNow();
         machine.beginClosing();
         try {
             server.close();
         } finally {
             machine.awaitSnapshot();
             PrivateFiles.restrictAll(directory);
+            Closeables.close(mark, true);
             use.close();
         }
     }

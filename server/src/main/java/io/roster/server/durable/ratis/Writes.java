@@ -10,28 +10,29 @@ import io.roster.proto.cluster.v1.LogWriteResult.Outcome;
 import io.roster.server.durable.CommandLog;
 import io.roster.server.durable.LogPeers;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Has commands written by the server that leads the group, in their order. Commands that come while others are on their way
- * form one entry of the log. An entry whose outcome is unknown is sent again and takes effect once. Several entries are on
- * their way only while the same leader accepts all of them: after a refusal, the next entry waits for the repeated one. Thread:
- * any.
+ * form one entry of the log. An entry whose outcome is unknown is sent again and takes effect once. One entry at a time
+ * is on its way: more would only be smaller, and each costs a round. Thread: any.
  */
 final class Writes {
 
@@ -43,12 +44,6 @@ final class Writes {
 
     private static final long RETRY_MS = 50;
 
-    /** Half of the shortest time in which a leader can lose the lead and get it again. */
-    private static final long STEADY_NS = TimeUnit.MILLISECONDS.toNanos(LogSettings.MIN_ELECTION_MS / 2);
-
-    /** More entries at once would only be smaller ones. */
-    private static final int MAX_UNDER_WAY = 4;
-
     private final RaftServer server;
 
     /** The log itself: the server would hand each request to another thread and wait for that. */
@@ -58,25 +53,21 @@ final class Writes {
     private final LogPeers peers;
     private final OtherCopies copies;
     private final CommandLog.Applier applier;
-    private final ClientId client = ClientId.randomId();
 
-    /** How often {@link #send} was called since it was last idle: one thread at a time sends entries, so they keep their order. */
+    /** Its first half stands for this server, for {@link #isFrom}. The second one is new at each opening of the log. */
+    private final ClientId client;
+
+    /** How often {@link #send} was called since it was last idle: an answer that comes at once must not recurse. */
     private final AtomicInteger senders = new AtomicInteger();
 
     /** Guarded by this, like all fields below. */
     private final Deque<Write> waiting = new ArrayDeque<>();
 
-    /** The entries without an answer, in their order. */
-    private final TreeMap<Long, Batch> underWay = new TreeMap<>();
+    /** The entry without an answer. */
+    private @Nullable Batch underWay;
 
-    /** The entries that must be sent again, in their order. */
-    private final TreeMap<Long, Batch> refused = new TreeMap<>();
-
-    /** The server that has received the last entry. */
-    private String receiver = "";
-
-    /** Until then, it is certainly still the leader that has written the last entry: an election takes longer. */
-    private long steadyUntil = System.nanoTime();
+    /** The entry that must be sent again. */
+    private @Nullable Batch refused;
 
     private long lastNumber;
 
@@ -125,11 +116,23 @@ final class Writes {
     Writes(RaftServer server, LogGroup group, LogPeers peers, OtherCopies copies, CommandLog.Applier applier)
             throws IOException {
         this.server = server;
+        this.client = ClientId.valueOf(
+                new UUID(origin(server.getId()), UUID.randomUUID().getLeastSignificantBits()));
         this.log = (RaftClientAsynchronousProtocol) server.getDivision(RatisLog.GROUP);
         this.group = group;
         this.peers = peers;
         this.copies = copies;
         this.applier = applier;
+    }
+
+    /** Whether an entry came through this server. Only a hint: it is false for servers of older releases. */
+    static boolean isFrom(RaftPeerId server, LogEntryProto entry) {
+        ByteBuffer client = entry.getStateMachineLogEntry().getClientId().asReadOnlyByteBuffer();
+        return client.remaining() >= Long.BYTES && client.getLong() == origin(server);
+    }
+
+    private static long origin(RaftPeerId server) {
+        return server.toString().hashCode();
     }
 
     private static long newDeadline() {
@@ -164,10 +167,12 @@ final class Writes {
             failure = cause;
             open = new ArrayList<>(waiting);
             waiting.clear();
-            underWay.values().forEach(batch -> open.addAll(batch.writes));
-            refused.values().forEach(batch -> open.addAll(batch.writes));
-            underWay.clear();
-            refused.clear();
+            Batch unfinished = underWay == null ? refused : underWay;
+            if (unfinished != null) {
+                open.addAll(unfinished.writes);
+            }
+            underWay = null;
+            refused = null;
         }
         refuse(open, new CommandLog.UnknownOutcomeException(String.valueOf(cause.getMessage())));
     }
@@ -212,7 +217,7 @@ final class Writes {
 
     /** The next entry to send, or null if it must wait. */
     private synchronized @Nullable Batch next(@Nullable String leader) {
-        if (isRetrying || (refused.isEmpty() && waiting.isEmpty())) {
+        if (isRetrying || (refused == null && waiting.isEmpty())) {
             // A call to a server that has ended fails at once: without the pause, the caller would repeat it endlessly.
             return null;
         }
@@ -220,14 +225,12 @@ final class Writes {
             retryLater();
             return null;
         }
-        boolean canFollow = !isOver(steadyUntil) && leader.equals(receiver) && refused.isEmpty();
-        if (underWay.size() >= (canFollow ? MAX_UNDER_WAY : 1)) {
+        if (underWay != null) {
             return null;
         }
-        Batch next = refused.isEmpty() ? newBatch() : refused.pollFirstEntry().getValue();
-        receiver = leader;
-        underWay.put(next.number, next);
-        return next;
+        underWay = refused == null ? newBatch() : refused;
+        refused = null;
+        return underWay;
     }
 
     private synchronized Batch newBatch() {
@@ -255,10 +258,10 @@ final class Writes {
         synchronized (this) {
             isRetrying = false;
             cause = reason;
-            refused.values().stream()
-                    .filter(batch -> isOver(batch.deadline))
-                    .forEach(batch -> (batch.isUncertain ? uncertain : late).addAll(batch.writes));
-            refused.values().removeIf(batch -> isOver(batch.deadline));
+            if (refused != null && isOver(refused.deadline)) {
+                (refused.isUncertain ? uncertain : late).addAll(refused.writes);
+                refused = null;
+            }
             while (!waiting.isEmpty() && isOver(waiting.element().deadline)) {
                 late.add(waiting.remove());
             }
@@ -280,14 +283,14 @@ final class Writes {
     private void finish(Batch batch, LogWriteResult result) {
         boolean isWritten = result.getOutcome() == Outcome.OUTCOME_WRITTEN;
         synchronized (this) {
-            if (underWay.remove(batch.number) == null) {
+            if (underWay == null) {
                 return;
             }
-            steadyUntil = System.nanoTime() + (isWritten ? STEADY_NS : -1);
+            underWay = null;
             if (result.getOutcome() == Outcome.OUTCOME_NOT_LEADER) {
                 reason = result.getReason();
                 batch.isUncertain |= result.getUncertain();
-                refused.put(batch.number, batch);
+                refused = batch;
                 retryLater();
                 return;
             }

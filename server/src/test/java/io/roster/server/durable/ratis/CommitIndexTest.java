@@ -1,0 +1,144 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.durable.ratis;
+
+import static io.roster.server.durable.ratis.ConnectedLogs.append;
+import static io.roster.server.fixture.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.proto.cluster.v1.LogAnswer;
+import io.roster.proto.cluster.v1.LogCall;
+import io.roster.server.DataFiles;
+import io.roster.server.durable.ratis.ConnectedLogs.Member;
+import io.roster.server.files.Leftovers;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** How members learn and keep the commit index. */
+@Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
+@SuppressWarnings("NullAway.Init") // JUnit sets the fields.
+class CommitIndexTest {
+
+    @TempDir
+    private Path folder;
+
+    private ConnectedLogs logs;
+    private Member first;
+    private Member third;
+
+    /** The entries that the third member has accepted or sent, by index. */
+    private final Map<Long, LogEntryProto> received = new ConcurrentSkipListMap<>();
+
+    private volatile boolean isThirdOlder;
+
+    @BeforeEach
+    void start() {
+        logs = new ConnectedLogs(folder, 3);
+        first = logs.members().get(0);
+        third = logs.members().get(2);
+        logs.use((from, to, call, deliver) -> deliver.apply(call)
+                .thenApply(answer -> to == third || from == third ? observed(call, answer) : answer));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        logs.close();
+    }
+
+    @Test
+    void aWriteIsOneEntryThatNamesItsMember() throws Exception {
+        logs.openAll();
+        append(third, "one");
+        append(first, "two");
+        append(third, "three");
+        eventually(() -> third.applied().contains("three"));
+
+        RaftPeerId id = RaftPeerId.valueOf(DirectoryUse.read(third.directory().resolve(DirectoryUse.ID_FILE)));
+        assertThat(received.values())
+                .filteredOn(entry -> !entry.hasConfigurationEntry())
+                .hasSizeGreaterThanOrEqualTo(3)
+                .allMatch(LogEntryProto::hasStateMachineLogEntry)
+                .allMatch(entry -> Writes.isFrom(id, entry) != entry.toString().contains("two"));
+    }
+
+    @Test
+    void afterACrashALoneMemberAppliesWhatWasCommittedAndNoMore() throws Exception {
+        logs.openAll();
+        append(first, "committed");
+        Member leader = logs.members().stream()
+                .filter(member -> member.self().equals(first.log().view().leader()))
+                .findFirst()
+                .orElse(first);
+        eventually(() -> leader.applied().contains("committed"));
+        logs.disconnect(leader);
+        assertThat(leader.append("without a quorum")).failsWithin(Duration.ofMinutes(1));
+
+        crash(leader);
+        leader.open();
+
+        eventually(() -> leader.applied().contains("committed"));
+        assertThat(leader.applied()).containsOnly("committed");
+    }
+
+    @Test
+    void anOlderMemberFindsTheCommitIndexInItsLog() throws Exception {
+        isThirdOlder = true;
+        logs.openAll();
+        append(first, "one");
+        eventually(() -> third.applied().contains("one"));
+        long written = received.values().stream()
+                .filter(LogEntryProto::hasStateMachineLogEntry)
+                .mapToLong(LogEntryProto::getIndex)
+                .max()
+                .orElseThrow();
+        eventually(() -> received.values().stream()
+                .anyMatch(entry -> entry.getMetadataEntry().getCommitIndex() >= written));
+        logs.disconnect(third);
+
+        crash(third);
+        Files.delete(third.directory().resolve(CommitMark.FILE));
+        third.open();
+
+        eventually(() -> third.applied().contains("one"));
+    }
+
+    private LogAnswer observed(LogCall call, LogAnswer answer) {
+        try {
+            AppendEntriesRequestProto.parseFrom(call.getAppend().toByteArray())
+                    .getEntriesList()
+                    .forEach(entry -> received.put(entry.getIndex(), entry));
+        } catch (IOException malformed) {
+            throw new UncheckedIOException(malformed);
+        }
+        return isThirdOlder && answer.hasStatus()
+                ? answer.toBuilder()
+                        .setStatus(answer.getStatus().toBuilder().setVersion(2))
+                        .build()
+                : answer;
+    }
+
+    /** Stops a member, and takes back the snapshot that this writes. */
+    private void crash(Member member) throws IOException {
+        Path copy = folder.resolve("crashed");
+        DataFiles.copy(member.directory(), copy);
+        member.closeLog();
+        Leftovers.delete(member.directory());
+        Files.move(copy, member.directory());
+    }
+}
