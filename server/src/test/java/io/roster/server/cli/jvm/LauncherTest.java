@@ -1,0 +1,91 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.jvm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The options that a real JVM ends up with when the script {@code roster} starts a server. */
+@DisabledOnOs(OS.WINDOWS)
+@SuppressWarnings("NullAway.Init") // JUnit sets the field.
+class LauncherTest {
+
+    private static final List<String> VARIABLES =
+            List.of("JAVA_OPTS", "JDK_JAVA_OPTIONS", "JAVA_TOOL_OPTIONS", "_JAVA_OPTIONS");
+    private static final String LIMITED_GROWTH = "-XX:G1ExpandByPercentOfAvailable=0";
+
+    @TempDir
+    private Path home;
+
+    @BeforeEach
+    void install() throws IOException {
+        Files.copy(Path.of("src/main/scripts/roster"), home.resolve("roster"));
+        // With -version, both may be empty.
+        new JarOutputStream(Files.newOutputStream(home.resolve("roster-server.jar")), new Manifest()).close();
+        Files.createFile(home.resolve("roster-server.jsa"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "-Xmx32m", "-XX:ActiveProcessorCount=1", "-XX:+UseG1GC", "-Dmail=ops@example.com"})
+    void aServerOfAnySizeGetsG1AndLimitedGrowth(String option) throws Exception {
+        assertThat(options("JAVA_OPTS", option)).contains("-XX:+UseG1GC", LIMITED_GROWTH);
+    }
+
+    @ParameterizedTest
+    @FieldSource("VARIABLES")
+    void theUsersChoiceWinsInEachVariable(String variable) throws Exception {
+        assertThat(options(variable, "-XX:+UseParallelGC -XX:C1MaxInlineSize=20"))
+                .contains("-XX:+UseParallelGC", "-XX:C1MaxInlineSize=20")
+                .doesNotContain("-XX:+UseG1GC", LIMITED_GROWTH);
+        assertThat(options(variable, "-Xmx256m -Xmn128m"))
+                .contains("-XX:+UseG1GC", "-XX:MaxNewSize=" + (128 << 20))
+                .doesNotContain(LIMITED_GROWTH);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"JAVA_OPTS,@options", "JDK_JAVA_OPTIONS,\"@options\"", "JAVA_TOOL_OPTIONS,-XX:VMOptionsFile=options"})
+    void aCollectorInAFileWins(String variable, String option) throws Exception {
+        Files.writeString(home.resolve("options"), "-XX:+UseSerialGC");
+
+        assertThat(options(variable, option)).contains("-XX:+UseSerialGC");
+    }
+
+    @Test
+    void theLargestHeapStaysThatOfTheJvm() throws Exception {
+        assertThat(options("JAVA_OPTS", "-XX:MaxRAM=2g")).contains("-XX:MaxHeapSize=" + (512 << 20));
+    }
+
+    private List<String> options(String variable, String value) throws IOException, InterruptedException {
+        ProcessBuilder launcher = new ProcessBuilder("sh", "roster", "server")
+                .directory(home.toFile())
+                .redirectError(home.resolve("errors").toFile());
+        Map<String, String> environment = launcher.environment();
+        VARIABLES.forEach(environment::remove);
+        environment.put("JAVA_HOME", System.getProperty("java.home"));
+        environment.put(variable, value);
+        environment.merge("JAVA_OPTS", " -XX:+PrintCommandLineFlags -version", String::concat);
+        Process process = launcher.start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor())
+                .as("%s%s", output, Files.readString(home.resolve("errors")))
+                .isZero();
+        return List.of(output.split("\\s+", -1));
+    }
+}
