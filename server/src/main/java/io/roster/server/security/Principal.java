@@ -63,6 +63,11 @@ public record Principal(String name, List<Grant> grants) {
     }
 
     boolean maySomewhere(Role role) {
-        return grants.stream().anyMatch(grant -> grant.role().includes(role));
+        for (int i = 0; i < grants.size(); i++) {
+            if (grants.get(i).role().includes(role)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -50,8 +50,16 @@ public final class NativeDecoder {
     }
 
     public ServiceName service(ServiceRef ref, String defaultNamespace) {
-        String namespace = ref.getNamespace().isEmpty() ? defaultNamespace : ref.getNamespace();
-        return within("service", () -> limits.service(namespace, ref.getGroup(), ref.getName()));
+        return service(ref.getNamespace(), ref.getGroup(), ref.getName(), defaultNamespace);
+    }
+
+    /** The same for the fields of a {@link ServiceRef}. */
+    public ServiceName service(String namespace, String group, String name, String defaultNamespace) {
+        try {
+            return limits.service(namespace.isEmpty() ? defaultNamespace : namespace, group, name);
+        } catch (RegistryException refusal) {
+            throw refusal.within("service");
+        }
     }
 
     public InstanceKey key(io.roster.proto.v1.InstanceKey key) {
@@ -59,15 +67,19 @@ public final class NativeDecoder {
     }
 
     public Instance instance(io.roster.proto.v1.Instance instance) {
+        return instance(InstanceFields.of(instance));
+    }
+
+    private Instance instance(InstanceFields instance) {
         Instance decoded = limits.instance(
-                limits.key(instance.getIp(), instance.getPort(), instance.getCluster()),
-                instance.hasWeight() ? instance.getWeight() : 1,
-                !instance.hasEnabled() || instance.getEnabled(),
-                !instance.hasHealthy() || instance.getHealthy(),
-                instance.getMetadataMap());
+                limits.key(instance.ip(), instance.port(), instance.cluster()),
+                instance.weight(),
+                instance.isEnabled(),
+                instance.isHealthy(),
+                instance.metadata());
         limits.checkHeartbeats(decoded);
         limits.checkRules(decoded);
-        return isPersistent(instance.hasEphemeral(), instance.getEphemeral()) ? decoded.asPersistent() : decoded;
+        return instance.isPersistent() ? decoded.asPersistent() : decoded;
     }
 
     /** Checks and decodes the key of a configuration. */
@@ -96,7 +108,7 @@ public final class NativeDecoder {
     }
 
     /** Decodes a batch: at least one instance, with distinct keys, all persistent or none. */
-    public List<Instance> instances(List<io.roster.proto.v1.Instance> instances) {
+    public List<Instance> instances(List<InstanceFields> instances) {
         if (instances.isEmpty()) {
             throw RegistryException.invalid("instances", "none", "at least one instance");
         }

@@ -4,7 +4,6 @@ package io.roster.server.core.model;
 
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Text;
-import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -173,20 +172,24 @@ public record Limits(
     /** Checks metadata. */
     public Map<String, String> metadata(Map<String, String> metadata) {
         int length = 0;
+        Map.Entry<String, String> invalid = null;
         for (Map.Entry<String, String> entry : metadata.entrySet()) {
             length += entry.getKey().length() + entry.getValue().length();
+            if (invalid == null
+                    && length <= metadataLength
+                    && !(Text.isValue(entry.getKey()) && Text.isValue(entry.getValue()))) {
+                invalid = entry;
+            }
         }
         if (length > metadataLength) {
             throw RegistryException.invalid(
                     "metadata", length + " characters", "at most " + metadataLength + " in all keys and values");
         }
-        for (Map.Entry<String, String> entry : metadata.entrySet()) {
-            if (!Text.isValue(entry.getKey()) || !Text.isValue(entry.getValue())) {
-                throw RegistryException.invalid(
-                        "metadata[" + entry.getKey() + "]",
-                        entry.getValue(),
-                        "valid Unicode without control characters");
-            }
+        if (invalid != null) {
+            throw RegistryException.invalid(
+                    "metadata[" + invalid.getKey() + "]",
+                    invalid.getValue(),
+                    "valid Unicode without control characters");
         }
         return metadata;
     }
@@ -265,11 +268,14 @@ public record Limits(
      * Checks the heartbeat times in the metadata of a request. Nacos, too, refuses a timeout of 0 and accepts all other texts.
      */
     public void checkHeartbeats(Instance instance) {
-        for (String key : List.of(BEAT_TIMEOUT, DELETE_TIMEOUT)) {
-            String text = instance.metadata().get(key);
-            if (text != null && ZERO.matcher(text).matches()) {
-                throw RegistryException.invalid("metadata[" + key + "]", text, "at least 1 ms");
-            }
+        checkTimeout(instance, BEAT_TIMEOUT);
+        checkTimeout(instance, DELETE_TIMEOUT);
+    }
+
+    private static void checkTimeout(Instance instance, String key) {
+        String text = instance.metadata().get(key);
+        if (text != null && ZERO.matcher(text).matches()) {
+            throw RegistryException.invalid("metadata[" + key + "]", text, "at least 1 ms");
         }
     }
 

@@ -279,7 +279,9 @@ final class Batch implements ServiceObserver {
         }
         for (int i = 0; i < published.size(); i++) {
             ServiceSnapshot snapshot = published.get(i);
-            listeners.get(i).forEach(listener -> runSafely(() -> listener.onSnapshot(snapshot)));
+            if (!listeners.get(i).isEmpty()) {
+                listeners.get(i).forEach(listener -> runSafely(() -> listener.onSnapshot(snapshot)));
+            }
         }
         services.forEach(service -> runSafely(() -> afterwards.accept(service)));
         ClaimListener listener = claimListener;

@@ -381,7 +381,10 @@ final class Claims {
         return wasThere;
     }
 
-    /** The registrations of one of this server's clients in a service. Looks through those of the client or of the service. */
+    /**
+     * A new list of the registrations of one of this server's clients in a service. Looks through those of the client
+     * or of the service.
+     */
     static List<Registration> of(Client client, ServiceState service) {
         if (client.registrationCount() > service.claimCount()) {
             return service.instances().of(client);

@@ -129,8 +129,11 @@ final class RemoteClaims {
 
     /** Refuses registrations if their client has sent something about the same instances on a later stream to another server. */
     void refuseIfLate(ServiceState service, List<RegistrationRequest> requests) {
+        if (!isUsed) {
+            return;
+        }
         for (RegistrationRequest request : requests) {
-            if (isUsed && request.client() instanceof ConnectionBasedClient client && client.sessionNumber() != 0) {
+            if (request.client() instanceof ConnectionBasedClient client && client.sessionNumber() != 0) {
                 InstanceKey key = request.instance().key();
                 refuseIfLate(client, service.findRemote(client.id(), key));
                 refuseIfLate(client, tombstones.find(service.name(), key, client.id()));

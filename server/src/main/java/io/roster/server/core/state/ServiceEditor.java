@@ -117,16 +117,20 @@ final class ServiceEditor implements EditableService {
         if (state == null && instances.isEmpty()) {
             return;
         }
-        Set<InstanceKey> kept = new HashSet<>();
-        instances.forEach(instance ->
-                kept.add(shard.addresses.corrected(settings(), client, instance).key()));
-        register(instances.stream()
-                .map(instance -> new RegistrationRequest(client, instance, lease))
-                .toList());
-        List<Registration> before = new ArrayList<>(Claims.of(client, held()));
+        List<RegistrationRequest> requests = new ArrayList<>(instances.size());
+        instances.forEach(instance -> requests.add(new RegistrationRequest(client, instance, lease)));
+        register(requests);
+        List<Registration> before = Claims.of(client, held());
         if (lease != null) {
             before.addAll(shard.remoteClaims.of(held(), client.id()));
         }
+        if (instances.size() == 1 && before.size() == 1) {
+            // The client has only the instance that it has just registered.
+            return;
+        }
+        Set<InstanceKey> kept = new HashSet<>();
+        instances.forEach(instance ->
+                kept.add(shard.addresses.corrected(settings(), client, instance).key()));
         for (Registration former : before) {
             if (!kept.contains(former.instance().key())) {
                 shard.remoteClaims.deregister(former);

@@ -59,10 +59,17 @@ class NativeFuzzTest {
             byte[] bytes = Mutations.any(values, 300, GOOD);
             InboundMessage message =
                     new InboundMarshaller(NativeWireServer.MAX_MESSAGE_BYTES).parse(new ByteArrayInputStream(bytes));
-            assertThat(message).isInstanceOfAny(InboundMessage.Decoded.class, InboundMessage.Malformed.class);
-            values.count("decoded", message instanceof InboundMessage.Decoded, 15);
+            assertThat(message)
+                    .isInstanceOfAny(
+                            InboundMessage.Decoded.class,
+                            InboundMessage.RegisterFields.class,
+                            InboundMessage.Malformed.class);
+            values.count("decoded", !(message instanceof InboundMessage.Malformed), 15);
             assertThat(new InboundMarshaller(10).parse(new ByteArrayInputStream(bytes)))
-                    .isInstanceOfAny(InboundMessage.Decoded.class, InboundMessage.Malformed.class);
+                    .isInstanceOfAny(
+                            InboundMessage.Decoded.class,
+                            InboundMessage.RegisterFields.class,
+                            InboundMessage.Malformed.class);
         });
     }
 

@@ -48,9 +48,10 @@ record InboundPayload(
         return new InboundPayload("", "", "", NONE, false, refusal);
     }
 
-    static InboundPayload parse(byte[] bytes) throws IOException {
+    /** Reads the beginning of an array, and keeps no reference to it. */
+    static InboundPayload parse(byte[] bytes, int length) throws IOException {
         Parser parser = new Parser();
-        parser.payload(CodedInputStream.newInstance(bytes));
+        parser.payload(CodedInputStream.newInstance(bytes, 0, length));
         return new InboundPayload(parser.type, parser.token, parser.clientIp, parser.body, false, null);
     }
 

@@ -3,6 +3,7 @@
 package io.roster.server.protocol.nacos.grpc;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.common.collect.Iterables;
 import io.roster.server.client.Client;
 import io.roster.server.core.command.DurableCommand.DeregisterPersistentInstances;
 import io.roster.server.core.command.DurableCommand.RegisterPersistentInstances;
@@ -147,7 +148,7 @@ final class RequestHandlers {
                 replace(
                         request,
                         service,
-                        context.decoder().instances(List.of(instance)),
+                        List.of(context.decoder().instance(instance)),
                         request.response().answering(REGISTERED));
             }
             case DEREGISTER ->
@@ -216,7 +217,7 @@ final class RequestHandlers {
 
     /** A client has one registration in each service: a new one replaces all that it had registered there. */
     private void replace(Request request, ServiceName service, List<Instance> instances, Ack<@Nullable Void> answer) {
-        if (instances.stream().anyMatch(Instance::isPersistent)) {
+        if (Iterables.any(instances, Instance::isPersistent)) {
             throw RegistryException.precondition(
                     "ephemeral: false (expected: true; persistent instances need a PersistentInstanceRequest)");
         }

@@ -189,6 +189,9 @@ public final class JsonReader {
     }
 
     public int integer(int defaultValue) throws IOException {
+        if (parser.hasToken(JsonToken.VALUE_NUMBER_INT) && parser.getNumberType() == JsonParser.NumberType.INT) {
+            return parser.getIntValue();
+        }
         String text = scalar("a number");
         if (text.isEmpty()) {
             return defaultValue;
@@ -234,7 +237,7 @@ public final class JsonReader {
 
     /** An object whose values are texts, without the entries that are null. */
     public Map<String, String> texts() throws IOException {
-        Map<String, String> texts = new HashMap<>();
+        Map<String, String> texts = new HashMap<>(4);
         object((name, json) -> {
             if (texts.size() == MAX_ENTRIES) {
                 throw new IOException("more than " + MAX_ENTRIES + " entries");

@@ -7,7 +7,6 @@ import io.roster.proto.v1.Deregister;
 import io.roster.proto.v1.Have;
 import io.roster.proto.v1.InstanceRef;
 import io.roster.proto.v1.Query;
-import io.roster.proto.v1.Register;
 import io.roster.proto.v1.Reply;
 import io.roster.proto.v1.Subscribe;
 import io.roster.proto.v1.Unsubscribe;
@@ -77,11 +76,18 @@ final class ConnectSession {
      *
      * @throws RegistryException if it is refused at once
      */
-    void handle(ClientMessage message) {
+    void handle(InboundMessage inbound) {
         client.touch(context.shared().nowMs());
+        if (inbound instanceof InboundMessage.RegisterFields register) {
+            within("register", () -> register(register));
+        } else {
+            handle(((InboundMessage.Decoded) inbound).message());
+        }
+    }
+
+    private void handle(ClientMessage message) {
         long id = message.getRequestId();
         switch (message.getBodyCase()) {
-            case REGISTER -> within("register", () -> register(id, message.getRegister()));
             case DEREGISTER -> within("deregister", () -> deregister(id, message.getDeregister()));
             case REGISTRATIONS_COMPLETE -> complete(id);
             case HEARTBEAT -> heartbeat(id);
@@ -93,7 +99,7 @@ final class ConnectSession {
                     receipts.onReceipt(message.getReceipt().getNumber());
                     outbox.onReceipt();
                 });
-            case HELLO, BODY_NOT_SET ->
+            case HELLO, REGISTER, BODY_NOT_SET ->
                 throw RegistryException.invalid(
                         "body", "none", "register, deregister, heartbeat, subscribe, unsubscribe, query or receipt");
         }
@@ -108,22 +114,24 @@ final class ConnectSession {
         }
     }
 
-    private void register(long id, Register register) {
-        Ack.Level level = NativeDecoder.level(register.getAckLevel());
-        ServiceName service = context.decoder().service(register.getService(), defaultNamespace);
+    private void register(InboundMessage.RegisterFields register) {
+        long id = register.requestId();
+        Ack.Level level = NativeDecoder.level(register.ackLevel());
+        ServiceName service =
+                context.decoder().service(register.namespace(), register.group(), register.name(), defaultNamespace);
         context.shared().commands().authorize(caller, RegisterInstances.class, service);
-        List<Instance> instances = context.decoder().instances(register.getInstancesList());
+        List<Instance> instances = context.decoder().instances(register.instances());
         if (instances.get(0).isPersistent()) {
             context.shared()
                     .execute(
                             caller,
                             new RegisterPersistentInstances(service, instances, InstanceMatch.KEY),
                             Ack.keyed(
-                                    NativeDecoder.requestKey(register.getRequestKey(), service.toString()),
+                                    NativeDecoder.requestKey(register.requestKey(), service.toString()),
                                     replies.answering(id, () -> {})));
             return;
         }
-        RegisterInstances command = registrations.register(service, instances, register.getRepeated());
+        RegisterInstances command = registrations.register(service, instances, register.isRepeated());
         context.shared()
                 .execute(
                         caller,

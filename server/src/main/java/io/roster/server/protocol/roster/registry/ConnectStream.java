@@ -4,7 +4,6 @@ package io.roster.server.protocol.roster.registry;
 
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.roster.proto.v1.ClientMessage;
 import io.roster.proto.v1.GoAway;
 import io.roster.proto.v1.ServerMessage;
 import io.roster.proto.v1.Servers;
@@ -101,32 +100,32 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
             replies.refuse(unreadable.requestId(), unreadable.refusal());
             return;
         }
-        ClientMessage message = ((InboundMessage.Decoded) inbound).message();
         try {
-            dispatch(message);
+            dispatch(inbound);
         } catch (RegistryException refusal) {
-            replies.refuse(message.getRequestId(), refusal);
+            replies.refuse(inbound.requestId(), refusal);
         } catch (RuntimeException failure) {
-            log.error("{} of {} failed", message.getBodyCase(), peer().address(), failure);
-            replies.refuse(message.getRequestId(), RegistryException.serverFailed());
+            log.error("{} of {} failed", inbound.bodyCase(), peer().address(), failure);
+            replies.refuse(inbound.requestId(), RegistryException.serverFailed());
         }
     }
 
-    private void dispatch(ClientMessage message) {
+    private void dispatch(InboundMessage inbound) {
         if (isLeaving) {
             throw RegistryException.unavailable("the server is stopping; connect again");
         }
-        if (message.getBodyCase() == ClientMessage.BodyCase.HELLO) {
+        if (inbound instanceof InboundMessage.Decoded decoded
+                && decoded.message().hasHello()) {
             if (client != null) {
                 throw RegistryException.precondition("a second hello (expected: one, as the first message)")
                         .within("hello");
             }
-            shakeHands(Handshake.read(context, caller, message));
+            shakeHands(Handshake.read(context, caller, decoded.message()));
         } else if (session == null) {
             throw RegistryException.precondition(
-                    message.getBodyCase() + " before hello (expected: hello as the first message)");
+                    inbound.bodyCase() + " before hello (expected: hello as the first message)");
         } else {
-            session.handle(message);
+            session.handle(inbound);
         }
     }
 

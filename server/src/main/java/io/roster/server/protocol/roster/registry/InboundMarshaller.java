@@ -33,7 +33,8 @@ public record InboundMarshaller(int maxBytes) implements MethodDescriptor.Marsha
             } catch (RegistryException refusal) {
                 return new InboundMessage.Malformed(requestIdIn(bytes), refusal);
             }
-            return new InboundMessage.Decoded(ClientMessage.parseFrom(bytes));
+            InboundMessage register = RegisterParser.parse(bytes);
+            return register != null ? register : InboundMessage.of(ClientMessage.parseFrom(bytes));
         } catch (RegistryException refusal) {
             return new InboundMessage.Malformed(0, refusal);
         } catch (InvalidProtocolBufferException failure) {
