@@ -183,7 +183,7 @@ final class LogMachine extends BaseStateMachine {
         return storage;
     }
 
-    /** Ratis asks several times for each entry. Its storage lists the directory each time while there is no snapshot. */
+    /** Ratis asks several times for each entry. Without a snapshot, its storage lists the directory each time. */
     @Override
     public @Nullable SnapshotInfo getLatestSnapshot() {
         return snapshotBytes == 0 ? null : storage.getLatestSnapshot();
