@@ -85,8 +85,8 @@ public final class UnusedHeap {
             long before = collections();
             Uninterruptibles.sleepUninterruptibly(CALM_MS, TimeUnit.MILLISECONDS);
             long size = runtime.totalMemory();
-            if (collections() == before && size - smallest > Math.max(MIN_GROWTH_BYTES, smallest / 4)) {
-                shrinkBy(this::collectConcurrently);
+            if (collections() == before && hasGrown(smallest)) {
+                shrinkTowards(smallest);
                 attempts++;
                 if (runtime.totalMemory() < size || attempts == MAX_ATTEMPTS) {
                     attempts = 0;
@@ -95,6 +95,19 @@ public final class UnusedHeap {
                 }
             }
         }
+    }
+
+    private boolean hasGrown(long smallest) {
+        return runtime.totalMemory() - smallest > Math.max(MIN_GROWTH_BYTES, smallest / 4);
+    }
+
+    /** The first marking frees only empty regions. G1 then compacts the others, and the next one returns them. */
+    private void shrinkTowards(long smallest) {
+        long size;
+        do {
+            size = runtime.totalMemory();
+            shrinkBy(this::collectConcurrently);
+        } while (runtime.totalMemory() < size && hasGrown(smallest));
     }
 
     private void collectConcurrently() {

@@ -19,7 +19,9 @@ class UnusedHeapTest {
     /** What G1 still has to do when the burst is over. */
     enum Pending {
         NOTHING,
-        MIXED_COLLECTIONS
+        MIXED_COLLECTIONS,
+        /** Half of the regions keep a few objects, so the first marking frees only the others. */
+        COMPACTION
     }
 
     /** Makes its heap grow, and ends when that is small again. */
@@ -39,7 +41,8 @@ class UnusedHeapTest {
                 Arrays.setAll(held, i -> held[i - i % 2]);
                 System.gc();
             }
-            Arrays.fill(held, new byte[0]);
+            int fragmented = Pending.valueOf(args[0]) == Pending.COMPACTION ? held.length / 2 : 0;
+            Arrays.setAll(held, i -> held[i < fragmented ? i - i % 50 : 0]);
             while (Runtime.getRuntime().totalMemory() > 100 * MIB) {
                 Thread.sleep(100);
             }
