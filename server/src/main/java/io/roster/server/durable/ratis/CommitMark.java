@@ -8,9 +8,13 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto.LogEntryBodyCase;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.LogEntryHeader;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -18,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The last entry that a member knows to be committed, so that it can apply its log while the others are down. No write
- * waits for the disk here: with an older mark or none, the member only applies less until there is a leader. The file
- * has the format's version, the term, the index and a CRC32C. One thread advances it; any thread may force it.
+ * waits for the disk here: with an older mark, the member only applies less until there is a leader. The file
+ * has the format's version, the term, the index and a CRC32C. Thread: any.
  */
 final class CommitMark implements Closeable {
 
@@ -38,7 +42,9 @@ final class CommitMark implements Closeable {
     /** No channel, because an interrupt would close that. */
     private final RandomAccessFile file;
 
-    private final @Nullable TermIndex saved;
+    /** What the file has. Guarded by this. */
+    private @Nullable TermIndex saved;
+
     private final AtomicBoolean isDirty = new AtomicBoolean();
     private final AtomicBoolean hasFailed = new AtomicBoolean();
 
@@ -56,23 +62,40 @@ final class CommitMark implements Closeable {
                 && bytes.getInt() == VERSION) {
             return TermIndex.valueOf(bytes.getLong(), bytes.getLong());
         }
-        log.warn("{} is damaged; changes since the last snapshot are applied when there is a leader", path);
+        log.warn("{} is damaged, and is written again", path);
         return null;
     }
 
-    /** Commits a log that was just opened up to the mark. The term shows that it has the same entries. */
-    void restore(RaftLog entries) {
+    /**
+     * Commits a log that was just opened up to the mark. The term shows that it has the same entries.
+     *
+     * @return false if the mark is lost, and the log has commands that may have been acknowledged
+     */
+    synchronized boolean restore(RaftLog entries) {
         if (saved == null) {
-            return;
+            return needsNoMark(entries);
         }
         long index = Math.min(saved.getIndex(), entries.getNextIndex() - 1);
         if (index > entries.getLastCommittedIndex() && entries.contains(TermIndex.valueOf(saved.getTerm(), index))) {
             entries.updateCommitIndex(index, saved.getTerm(), false);
         }
+        return true;
+    }
+
+    /** Older releases append the commit index to the log, where Ratis has found it. */
+    private static boolean needsNoMark(RaftLog entries) {
+        long first = entries.getLastCommittedIndex() + 1;
+        if (first >= entries.getNextIndex()) {
+            return true;
+        }
+        List<LogEntryBodyCase> kinds = Stream.of(entries.getEntries(first, entries.getNextIndex()))
+                .map(LogEntryHeader::getLogEntryBodyCase)
+                .toList();
+        return kinds.contains(LogEntryBodyCase.METADATAENTRY) || !kinds.contains(LogEntryBodyCase.STATEMACHINELOGENTRY);
     }
 
     /** Called before an entry is applied, so that a crash of the process takes back nothing that a client has seen. */
-    void advance(long term, long index) {
+    synchronized void advance(long term, long index) {
         if (saved != null && term <= saved.getTerm() && index <= saved.getIndex()) {
             return;
         }
@@ -82,6 +105,7 @@ final class CommitMark implements Closeable {
         try {
             file.seek(0);
             file.write(bytes.array());
+            saved = TermIndex.valueOf(term, index);
             isDirty.set(true);
         } catch (IOException failure) {
             warnOnce(failure);

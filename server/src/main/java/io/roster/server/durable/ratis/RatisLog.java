@@ -35,6 +35,7 @@ import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
@@ -180,11 +181,10 @@ public final class RatisLog implements CommandLog {
                     .setOption(RaftStorage.StartupOption.RECOVER)
                     .build();
             server.start();
-            if (mark != null) {
-                mark.restore(server.getDivision(GROUP).getRaftLog());
-            }
+            boolean canStartAlone =
+                    mark == null || mark.restore(server.getDivision(GROUP).getRaftLog());
             opened = new RatisLog(directory, identity, use, server, machine, mark, applier);
-            opened.awaitReady(isNew);
+            opened.awaitReady(isNew, canStartAlone);
             opened.watchProgress();
             // Ratis creates its files for everybody.
             PrivateFiles.restrictAll(directory);
@@ -209,8 +209,9 @@ public final class RatisLog implements CommandLog {
      *
      * @param isNew whether this server has created the log: then the others must join first, so that no change is on one
      *     disk only
+     * @param canStartAlone whether it knows which commands are committed
      */
-    private void awaitReady(boolean isNew) throws IOException {
+    private void awaitReady(boolean isNew, boolean canStartAlone) throws IOException {
         peers.createIfAlone(group);
         if (!peers.isKnown()) {
             // The others refuse a copy that returns without the id.
@@ -225,7 +226,10 @@ public final class RatisLog implements CommandLog {
             peers.answerWith(
                     new GroupCalls(server, group, machine, peers, promotion, health, copies, writes, callThreads));
             var unused = threads.scheduleWithFixedDelay(this::check, 0, CHECK_MS, TimeUnit.MILLISECONDS);
-            awaitGroup();
+            awaitGroup(canStartAlone);
+            // From now on, only a lost mark is empty.
+            TermIndex applied = machine.getLastAppliedTermIndex();
+            Objects.requireNonNull(mark).advance(applied.getTerm(), applied.getIndex());
             copies.awaitVersions();
             unused = threads.scheduleWithFixedDelay(
                     () -> peers.update(group), COMPARE_MS, COMPARE_MS, TimeUnit.MILLISECONDS);
@@ -251,8 +255,14 @@ public final class RatisLog implements CommandLog {
         }
     }
 
-    private void awaitGroup() throws IOException {
+    private void awaitGroup(boolean canStartAlone) throws IOException {
         boolean hadLog = use.hasLog();
+        boolean needsLeader = hadLog && !canStartAlone;
+        if (needsLeader) {
+            log.warn(
+                    "{} is missing or damaged; this server starts when there is a quorum",
+                    directory.resolve(CommitMark.FILE));
+        }
         long timeoutMs = hadLog ? LogPreparation.JOIN_TIMEOUT_MS : COPY_TIMEOUT_MS;
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         while (!group.isCaughtUp()) {
@@ -266,7 +276,7 @@ public final class RatisLog implements CommandLog {
                 peers.compare(group);
                 peers.requireSame();
             }
-            if (isLate && !isCatchingUp()) {
+            if (isLate && !isCatchingUp() && !(needsLeader && isUsable())) {
                 if (hadLog) {
                     log.warn("the durable data may be old: no majority of the servers that have it is connected");
                     return;

@@ -11,13 +11,16 @@ import io.roster.proto.cluster.v1.LogCall;
 import io.roster.server.DataFiles;
 import io.roster.server.durable.ratis.ConnectedLogs.Member;
 import io.roster.server.files.Leftovers;
+import io.roster.server.loop.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeoutException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -94,6 +97,25 @@ class CommitIndexTest {
 
         eventually(() -> leader.applied().contains("committed"));
         assertThat(leader.applied()).containsOnly("committed");
+    }
+
+    @Test
+    void aMemberThatHasLostItsMarkWaitsForAQuorumInsteadOfStartingEmpty() throws Exception {
+        logs.openAll();
+        append(third, "one");
+        eventually(() -> third.applied().contains("one"));
+        logs.disconnect(third);
+        crash(third);
+        Files.writeString(third.directory().resolve(CommitMark.FILE), "damaged".repeat(4));
+
+        CompletableFuture<Void> opening = CompletableFuture.runAsync(third::reopen, Threads.oneEach("opening"));
+
+        assertThat(opening)
+                .failsWithin(Duration.ofMillis(LogPreparation.JOIN_TIMEOUT_MS + 3_000))
+                .withThrowableOfType(TimeoutException.class);
+        logs.reconnect();
+        assertThat(opening).succeedsWithin(Duration.ofMinutes(1));
+        assertThat(third.applied()).contains("one");
     }
 
     @Test
