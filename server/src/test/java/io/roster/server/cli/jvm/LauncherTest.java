@@ -43,9 +43,16 @@ class LauncherTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "-Xmx32m", "-XX:ActiveProcessorCount=1", "-XX:+UseG1GC", "-Dmail=ops@example.com"})
-    void aServerOfAnySizeGetsG1AndLimitedGrowth(String option) throws Exception {
-        assertThat(options("JAVA_OPTS", option)).contains("-XX:+UseG1GC", LIMITED_GROWTH);
+    @ValueSource(
+            strings = {
+                "",
+                "-XX:MaxRAM=1g -XX:MaxRAMPercentage=60",
+                "-XX:ActiveProcessorCount=1",
+                "-XX:+UseG1GC",
+                "-Dmail=ops@example.com"
+            })
+    void aServerGetsG1AndLimitedGrowth(String option) throws Exception {
+        assertThat(options("JAVA_OPTS", "-XX:MaxRAM=4g " + option)).contains("-XX:+UseG1GC", LIMITED_GROWTH);
     }
 
     @ParameterizedTest
@@ -54,7 +61,7 @@ class LauncherTest {
         assertThat(options(variable, "-XX:+UseParallelGC -XX:C1MaxInlineSize=20"))
                 .contains("-XX:+UseParallelGC", "-XX:C1MaxInlineSize=20")
                 .doesNotContain("-XX:+UseG1GC", LIMITED_GROWTH);
-        assertThat(options(variable, "-Xmx256m -Xmn128m"))
+        assertThat(options(variable, "-Xmx1g -Xmn128m"))
                 .contains("-XX:+UseG1GC", "-XX:MaxNewSize=" + (128 << 20))
                 .doesNotContain(LIMITED_GROWTH);
     }
@@ -65,6 +72,14 @@ class LauncherTest {
         Files.writeString(home.resolve("options"), "-XX:+UseSerialGC");
 
         assertThat(options(variable, option)).contains("-XX:+UseSerialGC");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"JAVA_OPTS,-XX:MaxRAM=512m", "JAVA_TOOL_OPTIONS,-Xmx32m"})
+    void aSmallHeapIsLeftToTheJvm(String variable, String size) throws Exception {
+        assertThat(options(variable, size + " -XX:ActiveProcessorCount=1"))
+                .contains("-XX:+UseSerialGC")
+                .doesNotContain(LIMITED_GROWTH);
     }
 
     @Test
