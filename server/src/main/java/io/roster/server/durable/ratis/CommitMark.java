@@ -69,21 +69,20 @@ final class CommitMark implements Closeable {
     /**
      * Commits a log that was just opened up to the mark. The term shows that it has the same entries.
      *
-     * @return false if the mark is lost, and the log has commands that may have been acknowledged
+     * @return false if acknowledged commands may stay unapplied, because the mark or the end of the log is lost
      */
-    synchronized boolean restore(RaftLog entries) {
+    synchronized boolean restore(RaftLog entries) throws IOException {
         if (saved == null) {
             return needsNoMark(entries);
         }
-        long index = Math.min(saved.getIndex(), entries.getNextIndex() - 1);
-        if (index > entries.getLastCommittedIndex() && entries.contains(TermIndex.valueOf(saved.getTerm(), index))) {
-            entries.updateCommitIndex(index, saved.getTerm(), false);
+        if (saved.getIndex() > entries.getLastCommittedIndex() && entries.contains(saved)) {
+            entries.updateCommitIndex(saved.getIndex(), saved.getTerm(), false);
         }
-        return true;
+        return entries.getLastCommittedIndex() >= saved.getIndex();
     }
 
     /** Older releases append the commit index to the log, where Ratis has found it. */
-    private static boolean needsNoMark(RaftLog entries) {
+    private boolean needsNoMark(RaftLog entries) throws IOException {
         long first = entries.getLastCommittedIndex() + 1;
         if (first >= entries.getNextIndex()) {
             return true;
@@ -91,7 +90,8 @@ final class CommitMark implements Closeable {
         List<LogEntryBodyCase> kinds = Stream.of(entries.getEntries(first, entries.getNextIndex()))
                 .map(LogEntryHeader::getLogEntryBodyCase)
                 .toList();
-        return kinds.contains(LogEntryBodyCase.METADATAENTRY) || !kinds.contains(LogEntryBodyCase.STATEMACHINELOGENTRY);
+        boolean isOfOlderRelease = file.length() == 0 && kinds.contains(LogEntryBodyCase.METADATAENTRY);
+        return isOfOlderRelease || !kinds.contains(LogEntryBodyCase.STATEMACHINELOGENTRY);
     }
 
     /** Called before an entry is applied, so that a crash of the process takes back nothing that a client has seen. */

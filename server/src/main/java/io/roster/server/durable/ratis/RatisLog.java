@@ -260,7 +260,7 @@ public final class RatisLog implements CommandLog {
         boolean needsLeader = hadLog && !canStartAlone;
         if (needsLeader) {
             log.warn(
-                    "{} is missing or damaged; this server starts when there is a quorum",
+                    "{} or the end of the Raft log is lost; this server starts when there is a quorum",
                     directory.resolve(CommitMark.FILE));
         }
         long timeoutMs = hadLog ? LogPreparation.JOIN_TIMEOUT_MS : COPY_TIMEOUT_MS;

@@ -31,6 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How members learn and keep the commit index. */
 @Tag("long")
@@ -99,14 +101,22 @@ class CommitIndexTest {
         assertThat(leader.applied()).containsOnly("committed");
     }
 
-    @Test
-    void aMemberThatHasLostItsMarkWaitsForAQuorumInsteadOfStartingEmpty() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aMemberThatHasLostItsMarkOrItsTailWaitsForAQuorum(boolean isMarkLost) throws Exception {
         logs.openAll();
         append(third, "one");
         eventually(() -> third.applied().contains("one"));
         logs.disconnect(third);
         crash(third);
-        Files.writeString(third.directory().resolve(CommitMark.FILE), "damaged".repeat(4));
+        if (isMarkLost) {
+            Files.writeString(third.directory().resolve(CommitMark.FILE), "damaged".repeat(4));
+        } else {
+            // A mark beyond the last entry is what a lost tail leaves.
+            try (CommitMark mark = new CommitMark(third.directory())) {
+                mark.advance(1, 1_000);
+            }
+        }
 
         CompletableFuture<Void> opening = CompletableFuture.runAsync(third::reopen, Threads.oneEach("opening"));
 
