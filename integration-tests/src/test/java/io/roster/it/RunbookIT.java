@@ -131,6 +131,9 @@ class RunbookIT {
 
     private void loseADiskWithoutAQuorum(RunbookServers cluster) throws Exception {
         cluster.loseDisk(0);
+        // A leader needs some seconds to notice that it has no quorum, and hands out copies until then.
+        await().atMost(Timeouts.EVENT)
+                .untilAsserted(() -> assertThat(get(cluster, 1, READY)).contains("no leader"));
         CompletableFuture<Void> started = cluster.startAsync(0);
         try {
             // Longer than one attempt to get a copy.
