@@ -58,6 +58,7 @@ SPDX-License-Identifier: Apache-2.0
     <bcrypt.version>0.10.2</bcrypt.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
+    <oauth2-oidc-sdk.version>11.39</oauth2-oidc-sdk.version>
     <prometheus.version>1.10.0</prometheus.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <guava.version>33.6.0-jre</guava.version>
@@ -251,6 +252,11 @@ SPDX-License-Identifier: Apache-2.0
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
         <version>${nimbus-jose-jwt.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>oauth2-oidc-sdk</artifactId>
+        <version>${oauth2-oidc-sdk.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>
