@@ -105,7 +105,7 @@ public final class ConfigSyntax {
     }
 
     /** The line and column with which a finding begins; empty if it has none. */
-    static String placeIn(String finding) {
+    public static String placeIn(String finding) {
         return finding.startsWith("line ") ? finding.substring(0, finding.indexOf(": ") + 2) : "";
     }
 

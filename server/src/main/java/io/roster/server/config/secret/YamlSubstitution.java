@@ -1,0 +1,57 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.config.secret;
+
+import io.roster.server.config.ConfigSyntax;
+import java.util.Iterator;
+import java.util.function.UnaryOperator;
+import org.snakeyaml.engine.v2.common.ScalarStyle;
+import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.ScalarEvent;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+
+/**
+ * Writes each YAML scalar with a sealed value again in double quotes. Only this style holds any character, and keeps
+ * {@code 0123} or {@code no} a string. The rest of the content stays as it is. Stateless.
+ */
+final class YamlSubstitution {
+    private YamlSubstitution() {}
+
+    static String apply(String content, UnaryOperator<String> decrypt) {
+        StringBuilder result = new StringBuilder();
+        int copiedChars = 0;
+        int copiedCodePoints = 0;
+        try {
+            for (Iterator<Event> events = ConfigSyntax.yamlEvents(content); events.hasNext(); ) {
+                if (events.next() instanceof ScalarEvent scalar && SealedValues.occurIn(scalar.getValue())) {
+                    // The parser counts code points.
+                    int from = scalar.getStartMark().orElseThrow().getIndex();
+                    int to = scalar.getEndMark().orElseThrow().getIndex();
+                    int start = content.offsetByCodePoints(copiedChars, from - copiedCodePoints);
+                    result.append(content, copiedChars, start).append(quoted(scalar, decrypt));
+                    copiedChars = content.offsetByCodePoints(start, to - from);
+                    copiedCodePoints = to;
+                }
+            }
+        } catch (YamlEngineException mistake) {
+            throw new IllegalArgumentException(ConfigSyntax.placeIn(ConfigSyntax.problem(mistake))
+                    + "a syntax error (expected: valid yaml around sealed values)");
+        }
+        return result.append(content, copiedChars, content.length()).toString();
+    }
+
+    /** An event includes the anchor and the tag, and the last line break of a block. */
+    private static String quoted(ScalarEvent scalar, UnaryOperator<String> decrypt) {
+        ScalarStyle style = scalar.getScalarStyle();
+        return scalar.getAnchor().map(anchor -> "&" + anchor.getValue() + " ").orElse("")
+                + scalar.getTag()
+                        // With the tag "!", SnakeYAML guesses the type even of a quoted scalar.
+                        .filter(tag -> !tag.equals("!"))
+                        .map(tag -> "!<" + tag + "> ")
+                        .orElse("")
+                + '"'
+                + Escaping.QUOTED.apply(SealedValues.replace(scalar.getValue(), decrypt))
+                + '"'
+                + (style == ScalarStyle.LITERAL || style == ScalarStyle.FOLDED ? "\n" : "");
+    }
+}
