@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -125,12 +126,25 @@ final class ConfigChanges {
         }
 
         private static void edit(Path file) throws IOException {
-            Process editor = new ProcessBuilder(
-                            "sh", "-c", "eval \"${VISUAL:-${EDITOR:-vi}}\" '\"$1\"'", "sh", file.toString())
-                    .inheritIO()
-                    .start();
-            if (editor.onExit().join().exitValue() != 0) {
+            if (startEditor(file).onExit().join().exitValue() != 0) {
                 throw new CommandException("the editor has failed, so nothing is published");
+            }
+        }
+
+        private static Process startEditor(Path file) throws IOException {
+            ProcessBuilder shell = new ProcessBuilder().inheritIO();
+            try {
+                return shell.command("sh", "-c", "eval \"${VISUAL:-${EDITOR:-vi}}\" '\"$1\"'", "sh", file.toString())
+                        .start();
+            } catch (IOException noShell) {
+                if (!System.getProperty("os.name", "").startsWith("Windows")) {
+                    throw noShell;
+                }
+                Map<String, String> variables = shell.environment();
+                String editor = variables.getOrDefault("VISUAL", variables.getOrDefault("EDITOR", "notepad"));
+                // Java and cmd would each change the quotes of an argument.
+                variables.put("EDIT_COMMAND", editor + " \"" + file + '"');
+                return shell.command("cmd", "/c", "%EDIT_COMMAND%").start();
             }
         }
     }
