@@ -14,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -34,10 +35,23 @@ final class CdsTraining {
 
     private CdsTraining() {}
 
-    /** The first argument is the directory for the archives. Further ones are options with which the server's JVM will run. */
+    /**
+     * The first argument is the directory for the archives. Further ones are options with which the server's JVM will run.
+     * With {@code --detach} before them, another process does the work. It inherits only the standard streams, so it holds
+     * no pipe or lock of the calling script. A POSIX shell cannot close descriptors above 9.
+     */
     public static void main(String[] args) throws Exception {
-        Path directory = Path.of(args[0]);
-        List<String> options = List.of(args).subList(1, args.length);
+        List<String> rest = List.of(args).subList(1, args.length);
+        if (args[0].equals("--detach")) {
+            ProcessBuilder detached = java(List.of(), CdsTraining.class.getName());
+            detached.command().addAll(rest);
+            detached.start();
+        } else {
+            train(Path.of(args[0]), rest);
+        }
+    }
+
+    private static void train(Path directory, List<String> options) throws Exception {
         Path work = Files.createTempDirectory(directory, "training");
         Path ofServer = work.resolve("server.classes");
         Path ofCommands = work.resolve("commands.classes");
@@ -62,8 +76,9 @@ final class CdsTraining {
                 server.destroy();
                 server.waitFor();
             }
-            archive(options, ofServer, directory.resolve("roster-server.jsa"));
             archive(List.of(), ofCommands, directory.resolve("roster-commands.jsa"));
+            // The launcher takes this file as the sign that training is complete.
+            archive(options, ofServer, directory.resolve("roster-server.jsa"));
         } finally {
             MoreFiles.deleteRecursively(work, RecursiveDeleteOption.ALLOW_INSECURE);
         }
@@ -112,7 +127,12 @@ final class CdsTraining {
 
     private static void archive(List<String> options, Path classes, Path archive)
             throws IOException, InterruptedException {
-        run(java(options, "-Xshare:dump", "-XX:SharedClassListFile=" + classes, "-XX:SharedArchiveFile=" + archive));
+        // A JVM that starts meanwhile must not map half a file.
+        Path draft = classes.resolveSibling("draft.jsa");
+        run(java(options, "-Xshare:dump", "-XX:SharedClassListFile=" + classes, "-XX:SharedArchiveFile=" + draft));
+        // The JVM makes it read-only, and Windows does not replace such a file.
+        var unused = archive.toFile().setWritable(true);
+        Files.move(draft, archive, StandardCopyOption.ATOMIC_MOVE);
     }
 
     private static ProcessBuilder java(List<String> options, String... arguments) {

@@ -41,8 +41,8 @@ public final class ClassArchive {
             }
             if (Files.isRegularFile(archive)) {
                 log.info("a start takes half the time with the JVM option -XX:{}={}", OPTION, archive);
-            } else {
-                log.info("a start takes half the time with the script roster, which makes a class archive");
+            } else if (!System.getProperty("os.name", "").startsWith("Windows")) {
+                log.info("a start takes half the time with the script roster, after roster --train-cds");
             }
         } catch (IllegalArgumentException unsupported) {
             log.debug("this JVM uses no class archive: {}", unsupported.getMessage());
