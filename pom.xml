@@ -114,8 +114,6 @@ SPDX-License-Identifier: Apache-2.0
     <docs.phase>install</docs.phase>
     <!-- Libraries for other projects set this to false. -->
     <docs.skip>true</docs.skip>
-    <!-- The architectures of the image files; empty for none. -->
-    <image.architectures>amd64 arm64</image.architectures>
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
   </properties>
@@ -611,7 +609,7 @@ SPDX-License-Identifier: Apache-2.0
 
   <profiles>
     <profile>
-      <!-- The long tests and what they need: other clients, the packages without the images, the benchmark harness. -->
+      <!-- The long tests and what they need: other clients, the packages, the benchmark harness. -->
       <id>full</id>
       <modules>
         <module>client-sdk/shaded</module>
@@ -626,18 +624,16 @@ SPDX-License-Identifier: Apache-2.0
       <properties>
         <docs.phase>package</docs.phase>
         <test.excluded>pre-release</test.excluded>
-        <image.architectures></image.architectures>
         <full.skip>${skipITs}</full.skip>
         <cyclonedx.skip>false</cyclonedx.skip>
         <bench.skip>false</bench.skip>
       </properties>
     </profile>
     <profile>
-      <!-- Adds the images and the soak tests to the profile full. -->
+      <!-- Adds the test of the image and the soak tests to the profile full. -->
       <id>pre-release</id>
       <properties>
         <test.excluded>none</test.excluded>
-        <image.architectures>amd64 arm64</image.architectures>
         <roster.soak.minutes>5</roster.soak.minutes>
       </properties>
     </profile>

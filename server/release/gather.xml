@@ -3,7 +3,7 @@
 SPDX-FileCopyrightText: The Roster authors
 SPDX-License-Identifier: Apache-2.0
 
-Puts the files of all packages together: target/root is what the archive, the Debian package and the images contain.
+Puts the files of all packages together: target/root is what the archive, the Debian package and the image contain.
 -->
 <project default="all">
   <loadfile property="commit" srcfile="target/commit"/>
@@ -12,15 +12,17 @@ Puts the files of all packages together: target/root is what the archive, the De
     <filter token="commit" value="${commit}"/>
   </filterset>
 
-  <target name="all" depends="root, debian, chart, example, maven, images"/>
+  <target name="all" depends="root, manual, completions, debian, chart, example, maven, image"/>
 
   <target name="root">
     <delete dir="${release}"/>
     <delete dir="target/root"/>
     <copy file="../src/main/scripts/roster" todir="target/root/bin"/>
+    <fixcrlf file="../src/main/scripts/roster.cmd" destdir="target/root/bin" eol="crlf"/>
     <copy file="../target/roster-server.jar" todir="target/root/lib"/>
     <copy file="../../LICENSE" todir="target/root"/>
     <copy file="../target/roster-server-sbom.json" tofile="target/root/sbom.json"/>
+    <copy file="target/root/sbom.json" tofile="${release}/roster-${version}.cdx.json"/>
     <echo file="target/root/VERSION" message="${version}+${commit}&#10;"/>
     <copy todir="target/root/licenses" includeEmptyDirs="false">
       <fileset dir="target/licenses"/>
@@ -29,6 +31,37 @@ Puts the files of all packages together: target/root is what the archive, the De
     <copy todir="target/root/licenses">
       <fileset dir="licenses"/>
     </copy>
+  </target>
+
+  <target name="manual">
+    <copy todir="target/root">
+      <fileset dir=".." includes="docs/**, ARCHITECTURE.md, CHANGELOG.md"/>
+      <fileset dir="../.." includes="README.md"/>
+    </copy>
+    <replace file="target/root/README.md" token="](server/" value="](" encoding="UTF-8"/>
+    <replace dir="target/root/docs" includes="*.md" token="](../../README.md" value="](../README.md" encoding="UTF-8"/>
+    <!-- Links to files that only the repository has become text. -->
+    <replaceregexp match="\[([^\]]+)\]\((?:\.\./)*((?:\.github|client-sdk|integration-tests|proto|release|src)/[^)#]*)[^)]*\)"
+                   replace="\1 (`\2` in the sources)" flags="g" encoding="UTF-8">
+      <fileset dir="target/root" includes="*.md, docs/*.md"/>
+    </replaceregexp>
+  </target>
+
+  <target name="completions">
+    <macrodef name="completion">
+      <attribute name="shell"/>
+      <attribute name="file"/>
+      <sequential>
+        <exec executable="${java.home}/bin/java" output="target/root/completions/@{file}" logError="true" failonerror="true">
+          <arg line="-XX:TieredStopAtLevel=1 -jar target/root/lib/roster-server.jar completion @{shell}"/>
+        </exec>
+      </sequential>
+    </macrodef>
+    <mkdir dir="target/root/completions"/>
+    <completion shell="bash" file="roster.bash"/>
+    <completion shell="zsh" file="_roster"/>
+    <completion shell="fish" file="roster.fish"/>
+    <fixcrlf srcdir="target/root/completions" eol="lf"/>
   </target>
 
   <target name="debian">
@@ -79,15 +112,24 @@ Puts the files of all packages together: target/root is what the archive, the De
     </checksum>
   </target>
 
-  <target name="images">
+  <target name="image">
     <copy todir="${release}">
-      <fileset dir="image" excludes="build"/>
+      <fileset dir="image"/>
       <filterset refid="build"/>
     </copy>
-    <exec executable="bash" failonerror="true" os="Linux">
-      <arg line="image/build target/root"/>
-      <arg value="${release}"/>
-      <arg line="${version} ${commit} ${timestamp} ${architectures}"/>
-    </exec>
+  </target>
+
+  <!-- Runs after the packages are made. The format is that of sha256sum. -->
+  <target name="checksums">
+    <delete dir="target/checksums"/>
+    <checksum algorithm="SHA-256" todir="target/checksums" pattern="{0}  {1}">
+      <fileset dir="${release}" includes="*" excludes="SHA256SUMS"/>
+    </checksum>
+    <concat destfile="${release}/SHA256SUMS">
+      <sort>
+        <fileset dir="target/checksums"/>
+      </sort>
+    </concat>
+    <fixcrlf file="${release}/SHA256SUMS" eol="lf"/>
   </target>
 </project>

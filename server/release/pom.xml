@@ -86,28 +86,6 @@ SPDX-License-Identifier: Apache-2.0
         </executions>
       </plugin>
       <plugin>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>gather</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <ant antfile="gather.xml">
-                  <property name="release" value="${release}"/>
-                  <property name="version" value="${project.version}"/>
-                  <property name="architectures" value="${image.architectures}"/>
-                  <property name="timestamp" value="${project.build.outputTimestamp}"/>
-                </ant>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <artifactId>maven-assembly-plugin</artifactId>
         <version>3.8.0</version>
         <configuration>
@@ -217,7 +195,62 @@ SPDX-License-Identifier: Apache-2.0
                   <linkTarget>../share/roster/bin/roster</linkTarget>
                   <symlink>true</symlink>
                 </data>
+                <data>
+                  <type>link</type>
+                  <linkName>/usr/share/bash-completion/completions/roster</linkName>
+                  <linkTarget>../../roster/completions/roster.bash</linkTarget>
+                </data>
+                <data>
+                  <type>link</type>
+                  <linkName>/usr/share/zsh/vendor-completions/_roster</linkName>
+                  <linkTarget>../../roster/completions/_roster</linkTarget>
+                </data>
+                <data>
+                  <type>link</type>
+                  <linkName>/usr/share/fish/vendor_completions.d/roster.fish</linkName>
+                  <linkTarget>../../roster/completions/roster.fish</linkTarget>
+                </data>
+                <data>
+                  <type>link</type>
+                  <linkName>/usr/share/doc/roster/manual</linkName>
+                  <linkTarget>../../roster/docs</linkTarget>
+                </data>
               </dataSet>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Last, because plugins of one phase run in this order, and the checksums cover all packages. -->
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>gather</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <ant antfile="gather.xml">
+                  <property name="release" value="${release}"/>
+                  <property name="version" value="${project.version}"/>
+                </ant>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <id>checksums</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <ant antfile="gather.xml" target="checksums">
+                  <property name="release" value="${release}"/>
+                </ant>
+              </target>
             </configuration>
           </execution>
         </executions>

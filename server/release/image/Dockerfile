@@ -2,13 +2,22 @@
 # SPDX-License-Identifier: Apache-2.0
 
 # Roster @version@+@commit@. In the folder of the release: docker build -t roster:@version@ .
-FROM docker.io/library/eclipse-temurin:21-jre
+ARG BASE=docker.io/library/debian:trixie-slim
+FROM $BASE
+ENV LANG=C.UTF-8 JAVA_HOME=/opt/java/openjdk
+# Health checks may use curl or wget, and kubectl cp needs tar.
+ARG PACKAGES="openjdk-21-jre-headless ca-certificates curl tar wget"
+# Java's package links its manual pages into a directory that slim images may lack.
+RUN mkdir -p /usr/share/man/man1 /opt/java && apt-get update \
+    && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends $PACKAGES \
+    && apt-get clean && rm -rf /var/lib/apt/lists/* && ln -s /usr/lib/jvm/java-21-openjdk-* $JAVA_HOME
 ADD roster-@version@.tar.gz /opt/
 COPY entrypoint /usr/local/bin/
 # The user owns /data, because a new volume gets its owner from there.
-RUN mv /opt/roster-@version@ /opt/roster && ln -s /opt/roster/bin/roster /usr/local/bin/ && chmod 755 /usr/local/bin/entrypoint \
-    && java -cp /opt/roster/lib/roster-server.jar io.roster.server.cli.CdsTraining /opt/roster/lib \
-    && echo 'roster:x:10001:10001::/nonexistent:/bin/false' >>/etc/passwd && install -d -o 10001 -g 10001 -m 700 /data
+RUN ln -s roster-@version@ /opt/roster && ln -s /opt/roster/bin/roster /usr/local/bin/ && chmod 755 /usr/local/bin/entrypoint \
+    && java -cp /opt/roster-@version@/lib/roster-server.jar io.roster.server.cli.CdsTraining /opt/roster/lib \
+    && echo 'roster:x:10001:10001::/nonexistent:/bin/false' >>/etc/passwd && echo 'roster:x:10001:' >>/etc/group \
+    && install -d -o 10001 -g 10001 -m 700 /data
 LABEL org.opencontainers.image.version=@version@ org.opencontainers.image.revision=@commit@
 ENV ROSTER_BIND=0.0.0.0 ROSTER_DATA_DIR=/data
 USER 10001:10001

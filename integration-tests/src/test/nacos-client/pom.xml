@@ -19,6 +19,8 @@ cannot live beside each other in one class path, nor beside gRPC and Jackson as 
   <properties>
     <!-- Each module has its own. -->
     <nacos.version>1.4.8</nacos.version>
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
   <!-- Optional: they must stay out of the class path of the tests. -->

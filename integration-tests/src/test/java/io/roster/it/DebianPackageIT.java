@@ -5,8 +5,10 @@ package io.roster.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.client.RosterClient;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,8 +35,14 @@ class DebianPackageIT {
         DebianProgram.find("dpkg");
         Packages.run(
                         folder,
-                        "chmod 755 .; mkdir -p root/etc root/var/lib/dpkg; cd root; touch var/lib/dpkg/status etc/passwd etc/group etc/shadow etc/gshadow")
+                        "chmod 755 .; mkdir -p root/etc/default root/var/lib/dpkg; cd root; touch var/lib/dpkg/status etc/passwd etc/group etc/shadow etc/gshadow")
                 .succeeded();
+        // CDS training takes long, and an installation must also succeed without it.
+        setJavaHome("/nonexistent");
+    }
+
+    private void setJavaHome(String path) throws IOException {
+        Files.writeString(folder.resolve("root/etc/default/roster"), "JAVA_HOME=\"" + path + "\"\n");
     }
 
     /** Starts the command of the unit, as its user. */
@@ -42,7 +50,7 @@ class DebianPackageIT {
         return Packages.serve(folder, """
                 unit=root/usr/lib/systemd/system/roster.service
                 ids=$(grep "^$(sed -n 's/^User=//p' $unit):" root/etc/passwd | cut -d: -f3,4)
-                export JAVA_OPTS=-Xmx256m
+                export JAVA_OPTS=-Xmx256m CACHE_DIRECTORY=$PWD/root/var/cache/$(sed -n 's/^CacheDirectory=//p' $unit)
                 exec setpriv --reuid=${ids%:*} --regid=${ids#*:} --clear-groups \\
                   $(sed -n 's/^ExecStart=/ /p' $unit | sed 's# /# root/#g') --data-dir=root/var/lib/roster
                 """);
@@ -56,7 +64,7 @@ class DebianPackageIT {
     }
 
     @Test
-    void theNextVersionKeepsSettingsAndData() throws Exception {
+    void theNextVersionKeepsSettingsAndDataAndStartsWithCdsArchives() throws Exception {
         Packages.run(folder, INSTALL + PACKAGE + "; echo port=" + port + " >>root/etc/roster/roster.conf")
                 .succeeded();
         try (ExternalProgram server = start();
@@ -66,6 +74,7 @@ class DebianPackageIT {
             assertThat(server.awaitEnd(Timeouts.PROCESS)).isTrue();
         }
 
+        setJavaHome(System.getProperty("java.home"));
         Packages.run(
                         folder,
                         "dpkg-deb -R " + PACKAGE
@@ -79,7 +88,24 @@ class DebianPackageIT {
         try (ExternalProgram server = start();
                 RosterClient client = client()) {
             assertThat(client.configs().get("app.yaml")).as("%s", server).isPresent();
+            assertThat(Path.of("/proc", Long.toString(server.pid()), "maps"))
+                    .content()
+                    .contains("roster-server.jsa");
         }
+    }
+
+    @Test
+    void theManualAndTheCompletionsAreWhereDebianLooksForThem() throws Exception {
+        Packages.run(folder, INSTALL + PACKAGE).succeeded();
+
+        assertThat(List.of(
+                        "doc/roster/manual/installing.md",
+                        "bash-completion/completions/roster",
+                        "zsh/vendor-completions/_roster",
+                        "fish/vendor_completions.d/roster.fish",
+                        "roster/sbom.json"))
+                .allSatisfy(file ->
+                        assertThat(folder.resolve("root/usr/share/" + file)).isNotEmptyFile());
     }
 
     @Test

@@ -8,9 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Streams;
-import com.google.common.hash.Hashing;
 import io.roster.client.RosterClient;
-import java.io.IOException;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,11 +22,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The image files, without a container engine: the test unpacks one and starts its entry point as its user, with its variables, on a
- * read-only root. The server listens on all addresses, so the test needs a network that has only loopback.
+ * The Dockerfile, without a container engine or registry. Buildah builds it on the Debian that {@code build-base-image}
+ * has made. The test starts its entry point as its user, with its variables, on a read-only root. The server listens
+ * on all addresses, so the test needs a network that has only loopback.
  */
 @Tag("long")
 @Tag("pre-release")
@@ -47,54 +47,42 @@ class ImageIT {
 
     private final int port = RosterProcess.freePorts();
 
-    private static Path file(String architecture) {
-        return Packages.FOLDER.resolve("roster-" + Packages.VERSION + "-image-" + architecture + ".tar");
-    }
-
     @BeforeAll
-    static void unpack() throws Exception {
+    static void build() throws Exception {
         Packages.assumeRoot();
-        String own = System.getProperty("os.arch").replace("aarch64", "arm64");
-        assumeTrue(Files.exists(file(own)), "this system makes no image files");
+        DebianProgram.find("buildah");
+        Path base = ProgramHome.PROGRAMS.resolve("base-image.tar");
+        assumeTrue(Files.exists(base), "build-base-image has not run");
         assumeTrue(
                 NetworkInterface.networkInterfaces()
                         .allMatch(each -> each.getName().equals("lo")
                                 || each.inetAddresses().findAny().isEmpty()),
                 "the network is not only loopback");
-        config = unpack(own, folder).get("config");
+        String arguments = Document.read(Document.ROOT.resolve("README.md")).lines().stream()
+                .filter(line -> line.startsWith("docker build "))
+                .findFirst()
+                .orElseThrow()
+                .substring("docker build ".length());
+        Packages.run(folder, """
+                export TMPDIR=$PWD BUILDAH_ISOLATION=chroot
+                buildah="buildah --root $PWD/storage --runroot $PWD/run --storage-driver vfs"
+                base=$($buildah from scratch)
+                tar xf %s -C $($buildah mount $base)
+                $buildah config --env PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin $base
+                $buildah commit --rm $base base
+                (cd %s; $buildah build --pull-never --build-arg BASE=localhost/base %s)
+                container=$($buildah from --pull-never roster:%s)
+                $buildah inspect $container >image.json
+                mv $($buildah mount $container) root
+                """.formatted(base, Document.ROOT, arguments, Packages.VERSION))
+                .succeeded();
+        config = JSON.readTree(folder.resolve("image.json").toFile()).at("/OCIv1/config");
     }
 
     /** JUnit would warn of each link in an image that looks as if it led out of its folder. */
     @AfterAll
     static void removeImages() throws Exception {
         Packages.run(folder, "rm -rf ./*").succeeded();
-    }
-
-    /** Follows the descriptors as an engine does, and returns the configuration of the image. */
-    private static JsonNode unpack(String architecture, Path into) throws Exception {
-        Packages.run(into, "tar xf " + file(architecture)).succeeded();
-        JsonNode manifest = JSON.readTree(
-                blob(into, JSON.readTree(into.resolve("index.json").toFile()).at("/manifests/0"))
-                        .toFile());
-        JsonNode image = JSON.readTree(blob(into, manifest.get("config")).toFile());
-        Path layer = blob(into, manifest.at("/layers/0"));
-        assertThat("sha256:"
-                        + Packages.run(
-                                        into,
-                                        "mkdir root; tar xzf " + layer + " -C root; gunzip <" + layer + " | sha256sum")
-                                .succeeded())
-                .startsWith(image.at("/rootfs/diff_ids/0").asText());
-        assertThat(image.get("architecture").asText()).isEqualTo(architecture);
-        return image;
-    }
-
-    private static Path blob(Path image, JsonNode descriptor) throws IOException {
-        String digest = descriptor.get("digest").asText();
-        Path blob = image.resolve("blobs/" + digest.replace(':', '/'));
-        assertThat(blob).hasSize(descriptor.get("size").asLong());
-        assertThat("sha256:" + Hashing.sha256().hashBytes(Files.readAllBytes(blob)))
-                .isEqualTo(digest);
-        return blob;
     }
 
     /** The script that does what a line of {@code docker run} does. The volume gets the owner of the image's directory. */
@@ -107,6 +95,9 @@ class ImageIT {
                                 .results()
                                 .map(each -> each.group(1)))
                 .collect(Collectors.joining(" "));
+        String entrypoint = parts[0].contains(" --entrypoint=")
+                ? ""
+                : config.at("/Entrypoint/0").asText();
         return "exec unshare -m sh -ec 'mount --bind root root; mount -o remount,bind,ro root; "
                 + "for each in proc dev sys; do mount --rbind /$each root/$each; done; "
                 + (hasVolume
@@ -115,7 +106,7 @@ class ImageIT {
                 + "exec env -i " + variables
                 + " ROSTER_CHECKED_NETWORKS=127.0.0.0/8 JAVA_OPTS=-XX:MaxRAM=500m ROSTER_PORT=" + port
                 + " $(command -v chroot) --userspec=" + config.get("User").asText() + " root "
-                + config.at("/Entrypoint/0").asText() + " " + parts[1] + "'";
+                + entrypoint + " " + parts[1] + "'";
     }
 
     @Test
@@ -128,7 +119,7 @@ class ImageIT {
             assertThat(Files.readString(Path.of("/proc", Long.toString(server.pid()), "status")))
                     .contains("Uid:\t10001");
             assertThat(Files.readString(Path.of("/proc", Long.toString(server.pid()), "maps")))
-                    .contains("netty_transport_native_epoll");
+                    .contains("netty_transport_native_epoll", "roster-server.jsa");
             assertThat(Packages.get(port, "/metrics")
                             .lines()
                             .filter(line -> line.startsWith("jvm_memory_max_bytes{area=\"heap\"")))
@@ -190,15 +181,17 @@ class ImageIT {
         assertThat(result.output()).hasLineCount(1).contains("/data", "mount a volume");
     }
 
-    /** Only one of them can run here. */
     @ParameterizedTest
-    @ValueSource(strings = {"amd64", "arm64"})
-    void eachImageHasTheJavaOfItsArchitecture(String architecture) throws Exception {
-        Path image = Files.createDirectory(folder.resolve(architecture));
-        unpack(architecture, image);
-        Path java = image.resolve("root" + Files.readSymbolicLink(image.resolve("root/usr/local/bin/java")));
+    @CsvSource({
+        "keytool -list -cacerts -storepass changeit, isrg_root_x1",
+        "java -XshowSettings:properties -version, sun.jnu.encoding = UTF-8",
+        "java --list-modules, java.naming@",
+        "java --list-modules, jdk.crypto.ec@",
+        "tar -cvf /dev/null -C /opt/roster docs, docs/installing.md"
+    })
+    void itHasWhatTlsLdapFileNamesAndKubectlCpNeed(String command, String expected) throws Exception {
+        String line = "docker run --entrypoint= roster:" + Packages.VERSION + " " + command;
 
-        // The field e_machine of ELF.
-        assertThat(Files.readAllBytes(java)[18] & 0xff).isEqualTo(architecture.equals("amd64") ? 62 : 183);
+        assertThat(Packages.run(folder, container(line, false)).succeeded()).contains(expected);
     }
 }

@@ -47,9 +47,7 @@ final class Packages {
     /** Starts a script that becomes a server, and waits until it serves. */
     static ExternalProgram serve(Path folder, String script) {
         ExternalProgram server = ExternalProgram.start(shell(folder, script));
-        // A first start runs four JVMs for the CDS archives, one after the other, before that of the server.
-        await().atMost(Timeouts.PROCESS.multipliedBy(3))
-                .until(() -> server.hasPrinted(line -> line.contains(" serves on ")));
+        await().atMost(Timeouts.PROCESS).until(() -> server.hasPrinted(line -> line.contains(" serves on ")));
         return server;
     }
 

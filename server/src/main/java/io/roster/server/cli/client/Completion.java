@@ -37,11 +37,13 @@ public final class Completion {
           COMPREPLY=("${COMPREPLY[@]#"${last%"${last##*:}"}"}")
         }
         complete -o default -F _complete_roster roster""", "zsh", """
+        #compdef roster
         _roster() {
           local -a found=(${(f)"$(${words[1]} __complete "${(@)words[2,CURRENT]}" 2>/dev/null)"})
           (( $#found )) && compadd -a found || _files
         }
-        compdef _roster roster""", "fish", """
+        # As a file in fpath, this script is the body of the first completion.
+        if [[ $zsh_eval_context[-1] == loadautofunc ]]; then _roster; else compdef _roster roster; fi""", "fish", """
         function __roster_complete
           set -l words (commandline -opc)
           set -l current (commandline -ct)
