@@ -199,7 +199,7 @@ public final class AccessControl implements AutoCloseable {
         if (!isOn()) {
             return Principal.UNRESTRICTED;
         }
-        Principal known = directory.find(caller.principal().name());
+        Principal known = directory.current(caller.principal());
         return known == null ? Principal.ANONYMOUS : known;
     }
 

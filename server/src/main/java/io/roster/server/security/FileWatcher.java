@@ -25,7 +25,7 @@ public final class FileWatcher implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(FileWatcher.class);
 
-    private final List<Watched> watched = new CopyOnWriteArrayList<>();
+    private final List<Runnable> checks = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(Threads.named("roster-files"));
 
@@ -46,7 +46,12 @@ public final class FileWatcher implements AutoCloseable {
      * @param before the state of the files before they were read for the first time
      */
     public void watch(FileStates before, Reload reload) {
-        watched.add(new Watched(before, reload));
+        checks.add(new Watched(before, reload)::check);
+    }
+
+    /** Adds a task to each check. It must neither block nor throw. */
+    void onEachCheck(Runnable task) {
+        checks.add(task);
     }
 
     /** The thread that reads the files. It may wait for the disk. */
@@ -61,7 +66,7 @@ public final class FileWatcher implements AutoCloseable {
 
     /** Checks all files once. */
     void check() {
-        watched.forEach(Watched::check);
+        checks.forEach(Runnable::run);
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.Date;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -34,6 +35,12 @@ final class LoginTokens {
 
     /** The claim with the fingerprint of the password hash. It makes a token invalid when the password changes. */
     private static final String PASSWORD = "pwd";
+
+    /** The claim with the ids of the rules that matched a foreign user. It replaces {@link #PASSWORD}. */
+    private static final String RULES = "rules";
+
+    /** Browsers drop a cookie of more than 4,096 bytes, which include its name and attributes. */
+    private static final int MAX_COOKIE_LENGTH = 3_800;
 
     /** The claim with the time of the login, in seconds since 1970. */
     private static final String LOGIN_TIME = "auth_time";
@@ -73,10 +80,12 @@ final class LoginTokens {
      *
      * @param login identifies the login; the tokens that replace each other have the same one
      * @param fingerprint the fingerprint of the user's password hash when the token was issued; null in a token of Nacos
+     *     or of a foreign user
+     * @param rules see {@link Principal#rules}
      * @param expiresMs the time of expiry, milliseconds since 1970
      */
     private record Claims(
-            String subject, String login, @Nullable String fingerprint, long expiresMs) {}
+            String subject, String login, @Nullable String fingerprint, List<String> rules, long expiresMs) {}
 
     /**
      * @param wallMs the time of day, milliseconds since 1970
@@ -149,7 +158,26 @@ final class LoginTokens {
 
     /** Creates a token for a user whose password was checked. */
     String issue(User user) {
-        return issue(user, UUID.randomUUID().toString(), TimeUnit.MILLISECONDS.toSeconds(wallMs.getAsLong()));
+        return issue(user.principal(), user.fingerprint());
+    }
+
+    /**
+     * Creates a token for a user whom an identity provider has authenticated.
+     *
+     * @throws RegistryException FAILED_PRECONDITION if the token is too large for a cookie
+     */
+    String issue(Principal foreign) {
+        String token = issue(foreign, null);
+        if (token.length() > MAX_COOKIE_LENGTH) {
+            throw RegistryException.precondition(
+                    "matching rules: " + foreign.rules().size() + " (expected: at most about 150 for one user)");
+        }
+        return token;
+    }
+
+    private String issue(Principal principal, @Nullable String fingerprint) {
+        long nowS = TimeUnit.MILLISECONDS.toSeconds(wallMs.getAsLong());
+        return issue(principal, fingerprint, UUID.randomUUID().toString(), nowS);
     }
 
     /**
@@ -160,30 +188,37 @@ final class LoginTokens {
      */
     @Nullable
     String renew(String token, UserDirectory directory) {
-        User user = directory.user(verify(token, directory).name());
+        Principal principal = verify(token, directory);
+        Claims claims = check(token);
         try {
             Long loginS = SignedJWT.parse(token).getJWTClaimsSet().getLongClaim(LOGIN_TIME);
             boolean isRecent =
                     loginS != null && wallMs.getAsLong() - TimeUnit.SECONDS.toMillis(loginS) < LONGEST_SESSION_MS;
-            return user == null || !isRecent ? null : issue(user, check(token).login(), loginS);
+            return isRecent ? issue(principal, claims.fingerprint(), claims.login(), loginS) : null;
         } catch (ParseException malformed) {
             throw invalid();
         }
     }
 
     @SuppressWarnings("JavaUtilDate") // The library's own type.
-    private String issue(User user, String login, long loginS) {
+    private String issue(Principal principal, @Nullable String fingerprint, String login, long loginS) {
         // Times in a JWT are whole seconds, so the lifetime is rounded up.
         Instant now = Instant.ofEpochMilli(wallMs.getAsLong());
         JWTClaimsSet claims = new JWTClaimsSet.Builder()
                 .issuer(ISSUER)
-                .subject(user.principal().name())
+                .subject(principal.name())
                 .issueTime(Date.from(now))
                 .expirationTime(Date.from(now.plusMillis(lifetimeMs + 999)))
                 .jwtID(login)
-                .claim(PASSWORD, user.fingerprint())
+                .claim(PASSWORD, fingerprint)
+                .claim(RULES, principal.isForeign() ? principal.rules() : null)
                 .claim(LOGIN_TIME, loginS)
                 .build();
+        return sign(claims);
+    }
+
+    /** Signs claims so that any member can check them. They need an issuer, which tells them from other tokens. */
+    String sign(JWTClaimsSet claims) {
         SignedJWT token = new SignedJWT(new JWSHeader(JWSAlgorithm.HS256), claims);
         try {
             token.sign(signer);
@@ -191,6 +226,19 @@ final class LoginTokens {
             throw new IllegalStateException("every JDK has HMAC with SHA-256", failure);
         }
         return token.serialize();
+    }
+
+    /** The claims that a member has signed with this issuer; null for any other string. */
+    @Nullable
+    JWTClaimsSet signedClaims(String token, String issuer) {
+        try {
+            SignedJWT signed = SignedJWT.parse(token);
+            return isSigned(signed) && issuer.equals(signed.getJWTClaimsSet().getIssuer())
+                    ? signed.getJWTClaimsSet()
+                    : null;
+        } catch (ParseException | JOSEException | RuntimeException malformed) {
+            return null;
+        }
     }
 
     /**
@@ -205,10 +253,8 @@ final class LoginTokens {
         Map<String, Claims> cache = verified;
         Claims known = cache.get(sha256);
         Claims claims = known == null ? check(token) : known;
-        User user = directory.user(claims.subject());
-        if (user == null
-                || (claims.fingerprint() != null && !user.fingerprint().equals(claims.fingerprint()))
-                || ended.contains(claims.login())) {
+        Principal principal = principal(claims, directory);
+        if (principal == null || ended.contains(claims.login())) {
             throw invalid();
         }
         if (claims.expiresMs() <= wallMs.getAsLong()) {
@@ -217,7 +263,18 @@ final class LoginTokens {
         if (known == null) {
             cache.put(sha256, claims);
         }
-        return user.principal();
+        return principal;
+    }
+
+    private static @Nullable Principal principal(Claims claims, UserDirectory directory) {
+        if (!claims.rules().isEmpty()) {
+            return directory.current(new Principal(claims.subject(), List.of(), claims.rules()));
+        }
+        User user = directory.user(claims.subject());
+        return user == null
+                        || (claims.fingerprint() != null && !user.fingerprint().equals(claims.fingerprint()))
+                ? null
+                : user.principal();
     }
 
     static String claimedUser(String token) {
@@ -290,14 +347,16 @@ final class LoginTokens {
     private static Claims claims(JWTClaimsSet signed, String digest, boolean isOfNacos) throws ParseException {
         String subject = signed.getSubject();
         String fingerprint = signed.getStringClaim(PASSWORD);
+        List<String> listed = signed.getStringListClaim(RULES);
+        List<String> rules = isOfNacos || listed == null ? List.of() : listed;
         Date expiry = signed.getExpirationTime();
         if (subject == null
                 || expiry == null
-                || (!isOfNacos && (!ISSUER.equals(signed.getIssuer()) || fingerprint == null))) {
+                || (!isOfNacos && (!ISSUER.equals(signed.getIssuer()) || (fingerprint == null && rules.isEmpty())))) {
             throw invalid();
         }
         String login = signed.getJWTID();
-        return new Claims(subject, login == null ? digest : login, fingerprint, expiry.getTime());
+        return new Claims(subject, login == null ? digest : login, fingerprint, rules, expiry.getTime());
     }
 
     static RegistryException invalid() {

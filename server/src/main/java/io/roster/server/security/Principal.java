@@ -9,9 +9,11 @@ import java.util.regex.Pattern;
 /**
  * An authenticated user, program or certificate, with its grants. Immutable.
  *
- * @param name unique among users, tokens and certificates
+ * @param name unique among users, tokens and certificates; {@code PROVIDER#SUBJECT} for the user of an identity
+ *     provider, which no local name can be
+ * @param rules the ids of the provider's rules that matched; empty for a local principal
  */
-public record Principal(String name, List<Grant> grants) {
+public record Principal(String name, List<Grant> grants, List<String> rules) {
 
     /** The principal of every caller when authentication is off; may do everything. */
     public static final Principal UNRESTRICTED =
@@ -27,6 +29,17 @@ public record Principal(String name, List<Grant> grants) {
 
     public Principal {
         grants = List.copyOf(grants);
+        rules = List.copyOf(rules);
+    }
+
+    /** A local principal. */
+    public Principal(String name, List<Grant> grants) {
+        this(name, grants, List.of());
+    }
+
+    /** Whether an identity provider has authenticated it. */
+    public boolean isForeign() {
+        return !rules.isEmpty();
     }
 
     /** Whether a user, token, certificate or role can have this name. */

@@ -23,6 +23,11 @@ final class UserDirectory {
     private final Map<String, Principal> tokens = new HashMap<>();
     private final Map<X500Principal, Principal> subjects = new HashMap<>();
 
+    private final Map<String, IdentityProvider> providers = new HashMap<>();
+
+    /** The grants of the providers' rules by id, including those of their shared roles. */
+    private final Map<String, List<Grant>> ruleGrants = new HashMap<>();
+
     /** The principals that are durable data. */
     private final Map<String, Account> accounts = new HashMap<>();
 
@@ -34,6 +39,8 @@ final class UserDirectory {
         all.hashes.addAll(hashes);
         all.tokens.putAll(tokens);
         all.subjects.putAll(subjects);
+        providers.values().forEach(all::addProvider);
+        providers.values().forEach(provider -> provider.rules().forEach(rule -> all.addRoles(rule, durable)));
         for (Account account : durable.all()) {
             Principal principal = durable.principal(account);
             if (!all.add(principal)) {
@@ -76,6 +83,43 @@ final class UserDirectory {
 
     boolean addSubject(X500Principal subject, Principal principal) {
         return subjects.putIfAbsent(subject, principal) == null;
+    }
+
+    /** Adds a provider; false if another one has its name. */
+    boolean addProvider(IdentityProvider provider) {
+        provider.rules().forEach(rule -> grantsOf(rule).addAll(rule.grants()));
+        return providers.putIfAbsent(provider.name(), provider) == null;
+    }
+
+    private void addRoles(IdentityProvider.Rule rule, Accounts durable) {
+        for (String name : rule.roles()) {
+            UserRole role = durable.role(name);
+            if (role != null) {
+                grantsOf(rule).addAll(role.grants());
+            }
+        }
+    }
+
+    private List<Grant> grantsOf(IdentityProvider.Rule rule) {
+        return ruleGrants.computeIfAbsent(rule.id(), id -> new ArrayList<>());
+    }
+
+    /** A principal with its present grants; null if its account, or each of its rules, was removed. */
+    @Nullable
+    Principal current(Principal earlier) {
+        if (!earlier.isForeign()) {
+            return find(earlier.name());
+        }
+        List<Grant> grants = new ArrayList<>();
+        boolean hasRule = false;
+        for (String id : earlier.rules()) {
+            List<Grant> ofRule = ruleGrants.get(id);
+            if (ofRule != null) {
+                hasRule = true;
+                grants.addAll(ofRule);
+            }
+        }
+        return hasRule ? new Principal(earlier.name(), grants, earlier.rules()) : null;
     }
 
     @Nullable

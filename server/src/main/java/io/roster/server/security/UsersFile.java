@@ -63,7 +63,7 @@ record UsersFile(Path path) {
             @Nullable String subject,
             @Nullable List<@Nullable GrantEntry> grants) {}
 
-    private record GrantEntry(
+    record GrantEntry(
             @Nullable String role,
             @Nullable String namespace,
             @Nullable String service,
@@ -164,7 +164,7 @@ record UsersFile(Path path) {
         return location == null ? "" : " at line " + location.getLineNr() + ", column " + location.getColumnNr();
     }
 
-    private <T> List<T> present(@Nullable List<@Nullable T> entries) throws UnusableFileException {
+    <T> List<T> present(@Nullable List<@Nullable T> entries) throws UnusableFileException {
         List<T> present = new ArrayList<>();
         for (T entry : entries == null ? List.<@Nullable T>of() : entries) {
             if (entry == null) {
@@ -193,7 +193,7 @@ record UsersFile(Path path) {
         return principal;
     }
 
-    private Grant grant(String name, GrantEntry grant) throws UnusableFileException {
+    Grant grant(String name, GrantEntry grant) throws UnusableFileException {
         Role role = switch (text(grant.role())) {
             case "read" -> Role.READ;
             case "write" -> Role.WRITE;
@@ -237,7 +237,7 @@ record UsersFile(Path path) {
         return text == null ? "" : text;
     }
 
-    private UnusableFileException unusable(String problem, String expected) {
+    UnusableFileException unusable(String problem, String expected) {
         return new UnusableFileException(SETTING, path, problem, expected);
     }
 }
