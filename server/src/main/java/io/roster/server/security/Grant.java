@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  * @param namespace their namespace, or {@link #EVERY}
  * @param scope what the role is about
  * @param prefix how the names of the services begin, or the {@code group/dataId} of the configurations; empty for all
+ * @param hasSecrets whether sealed values of these configurations are decrypted; only the users file can set it
  */
-public record Grant(Role role, String namespace, Scope scope, String prefix) {
+public record Grant(Role role, String namespace, Scope scope, String prefix, boolean hasSecrets) {
 
     /** Stands for every namespace. */
     public static final String EVERY = "*";
@@ -24,6 +25,11 @@ public record Grant(Role role, String namespace, Scope scope, String prefix) {
         ALL,
         SERVICES,
         CONFIGS
+    }
+
+    /** A grant without secrets. */
+    public Grant(Role role, String namespace, Scope scope, String prefix) {
+        this(role, namespace, scope, prefix, false);
     }
 
     /**
@@ -54,6 +60,11 @@ public record Grant(Role role, String namespace, Scope scope, String prefix) {
 
     boolean coversConfig(Role wanted, String inNamespace, String name) {
         return scope != Scope.SERVICES && role.includes(wanted) && isIn(inNamespace) && name.startsWith(prefix);
+    }
+
+    /** Whether it permits decrypting the configuration {@code group/dataId} that a namespace stores. */
+    public boolean coversSecrets(String inNamespace, String name) {
+        return hasSecrets && coversConfig(Role.READ, inNamespace, name);
     }
 
     /** Whether there can be a configuration in a namespace that {@link #coversConfig} accepts. */

@@ -67,7 +67,8 @@ record UsersFile(Path path) {
             @Nullable String role,
             @Nullable String namespace,
             @Nullable String service,
-            @Nullable String config) {}
+            @Nullable String config,
+            @Nullable Boolean secrets) {}
 
     /** Reads all entries of the file. */
     UserDirectory read() throws UnusableFileException {
@@ -218,7 +219,11 @@ record UsersFile(Path path) {
         }
         Grant.Scope scope =
                 !config.isEmpty() ? Grant.Scope.CONFIGS : service.isEmpty() ? Grant.Scope.ALL : Grant.Scope.SERVICES;
-        return new Grant(role, namespace, scope, prefix);
+        boolean hasSecrets = Boolean.TRUE.equals(grant.secrets());
+        if (hasSecrets && scope == Grant.Scope.SERVICES) {
+            throw unusable("has a grant with service and secrets for " + name, "secrets in a grant for configurations");
+        }
+        return new Grant(role, namespace, scope, prefix, hasSecrets);
     }
 
     private X500Principal subject(Principal principal, String subject) throws UnusableFileException {
