@@ -31,6 +31,7 @@ import io.roster.proto.xds.HealthStatus;
 import io.roster.proto.xds.Listener;
 import io.roster.proto.xds.LocalityLbEndpoints;
 import io.roster.proto.xds.Node;
+import io.roster.proto.xds.Resource;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -228,6 +229,48 @@ class DiscoveryTest {
     }
 
     @Test
+    void aStarIsNotTheNameOfACluster() throws Exception {
+        full().onNext(request(CLUSTERS, "shop", "*").build());
+
+        assertThat(responses.end().getCode()).isEqualTo(Status.Code.UNIMPLEMENTED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DEFAULT_GROUP/shop", "public/DEFAULT_GROUP/shop"})
+    void endpointsHaveTheNameThatWasAskedFor(String name) throws Exception {
+        register("shop", instance(1));
+
+        full().onNext(request(ENDPOINTS, "public/DEFAULT_GROUP/forbidden", name).build());
+        delta().onNext(subscribe(ENDPOINTS, name).build());
+
+        Any list = responses.next().getResources(0);
+        assertThat(endpoints(list).getClusterName()).isEqualTo(name);
+        assertThat(ports(list)).containsExactly(1);
+        assertThat(changes.next().getResourcesList()).singleElement().satisfies(resource -> {
+            assertThat(resource.getName()).isEqualTo(name);
+            assertThat(resource.getResource()).isEqualTo(list);
+        });
+    }
+
+    @Test
+    void twoNamesOfAServiceAreSubscribedSeparately() throws Exception {
+        StreamObserver<DeltaDiscoveryRequest> stream = delta();
+        stream.onNext(subscribe(ENDPOINTS, "shop").build());
+        assertThat(changes.next().getResourcesList()).hasSize(1);
+        stream.onNext(subscribe(ENDPOINTS, "DEFAULT_GROUP/shop").build());
+        assertThat(changes.next().getResourcesList())
+                .map(Resource::getName)
+                .containsExactly("shop", "DEFAULT_GROUP/shop");
+
+        stream.onNext(subscribe(ENDPOINTS).addResourceNamesUnsubscribe("shop").build());
+        stream.onNext(subscribe(LISTENERS, "shop").build());
+        assertThat(changes.next().getTypeUrl()).isEqualTo(LISTENERS);
+        register("shop", instance(1));
+
+        assertThat(changes.next().getResourcesList()).map(Resource::getName).containsExactly("DEFAULT_GROUP/shop");
+    }
+
+    @Test
     void aFirstDeltaRequestWithoutNamesAsksForAll() throws Exception {
         delta().onNext(subscribe(LISTENERS).build());
 
@@ -306,7 +349,7 @@ class DiscoveryTest {
                 "shop",
                 "a/b/c/d",
                 "\u0000",
-                "*",
+                "**",
                 "\ud83d\ude00",
                 "x".repeat(5_000));
         List<String> types = List.of(LISTENERS, CLUSTERS, ENDPOINTS, "", "unknown");

@@ -7,7 +7,6 @@ import io.grpc.ServerCall;
 import io.roster.proto.xds.DeltaDiscoveryRequest;
 import io.roster.proto.xds.DeltaDiscoveryResponse;
 import io.roster.proto.xds.Resource;
-import io.roster.server.outcome.RegistryException;
 import io.roster.server.transport.grpc.EncodedMessage;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The incremental variant of xDS: requests add and remove names, and responses contain what has changed. */
 final class DeltaDiscoveryStream extends DiscoveryStream<DeltaDiscoveryRequest> {
-
-    private static final String ALL = "*";
 
     DeltaDiscoveryStream(XdsContext context, ServerCall<?, Object> call) {
         super(context, call, EndpointEncoder.DELTA);
@@ -43,11 +40,7 @@ final class DeltaDiscoveryStream extends DiscoveryStream<DeltaDiscoveryRequest> 
 
         unsubscribe(subscription, request.getResourceNamesUnsubscribeList());
         Set<String> added = new LinkedHashSet<>(request.getResourceNamesSubscribeList());
-        if (added.contains(ALL) || (isFirst && added.isEmpty() && type.hasWildcard())) {
-            throw RegistryException.of(
-                    RegistryException.Code.UNIMPLEMENTED,
-                    "a request for all resources of the type " + type.url() + " (expected: their names)");
-        }
+        type.rejectWildcard(added, isFirst);
         // A name that is asked for again is answered again: the client may have dropped its resource.
         if (!added.isEmpty()) {
             subscribe(subscription, added, false, request.getInitialResourceVersionsMap());

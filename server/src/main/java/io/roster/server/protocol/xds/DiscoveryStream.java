@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.xds;
 
+import com.google.common.collect.Lists;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.Any;
 import com.google.rpc.Status;
@@ -27,6 +28,7 @@ import io.roster.server.transport.grpc.EncodedMessage;
 import io.roster.server.transport.grpc.StreamCall;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -160,7 +162,7 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
             Subscription subscription, Collection<String> added, boolean all, Map<String, String> have) {
         subscription.add(added, context.shared().registry().limits().subscriptionsPerClient());
         if (subscription.type() == DiscoveryType.ENDPOINTS) {
-            added.forEach(name -> subscribeToEndpoints(name, have.getOrDefault(name, "")));
+            added.forEach(name -> subscribeToEndpoints(name, have));
             return;
         }
         Map<String, Any> found = new LinkedHashMap<>();
@@ -193,12 +195,17 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
         }
     }
 
-    private void subscribeToEndpoints(String name, String version) {
+    private void subscribeToEndpoints(String name, Map<String, String> have) {
         ServiceName service = readable(name);
         Outbox lists = outbox;
-        // Clusters refer to endpoints by the shortest name.
-        if (service != null && lists != null && ResourceNames.of(service).equals(name)) {
-            lists.subscribe(service, View.ALL, revisionOf(version), revision -> {});
+        if (service == null || lists == null) {
+            return;
+        }
+        List<String> names = subscription(DiscoveryType.ENDPOINTS).namesOf(service);
+        if (names.contains(name)) {
+            // The names of a service share one subscription, which starts from the oldest version.
+            long oldest = Collections.min(Lists.transform(names, each -> revisionOf(have.getOrDefault(each, ""))));
+            lists.subscribe(service, View.ALL, oldest, revision -> {});
         }
     }
 
@@ -218,7 +225,10 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
     protected final void unsubscribe(Subscription subscription, Collection<String> removed) {
         for (String name : removed) {
             ServiceName service = subscription.remove(name) ? context.service(name) : null;
-            if (service != null && outbox != null && subscription.type() == DiscoveryType.ENDPOINTS) {
+            if (service != null
+                    && outbox != null
+                    && subscription.type() == DiscoveryType.ENDPOINTS
+                    && subscription.namesOf(service).isEmpty()) {
                 outbox.unsubscribe(service, View.ALL);
                 subscription.forget(service);
             }
@@ -243,7 +253,9 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
             EndpointEncoder.Encoded list = (EndpointEncoder.Encoded) message;
             long nonce = ++lastNonce;
             subscription(DiscoveryType.ENDPOINTS).sent(nonce, list.service());
-            out().send(new EncodedMessage(head(DiscoveryType.ENDPOINTS, list.version(), nonce), list.resources()));
+            byte[] resources =
+                    encoder.named(list, subscription(DiscoveryType.ENDPOINTS).namesOf(list.service()));
+            out().send(new EncodedMessage(head(DiscoveryType.ENDPOINTS, list.version(), nonce), resources));
         }
 
         @Override

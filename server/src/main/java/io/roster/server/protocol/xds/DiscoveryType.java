@@ -18,6 +18,8 @@ import io.roster.proto.xds.RouteConfiguration;
 import io.roster.proto.xds.RouteMatch;
 import io.roster.proto.xds.Router;
 import io.roster.proto.xds.VirtualHost;
+import io.roster.server.outcome.RegistryException;
+import java.util.Collection;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,9 +52,14 @@ enum DiscoveryType {
         return url;
     }
 
-    /** Whether a first request without names asks for all resources. */
-    boolean hasWildcard() {
-        return this == LISTENER || this == CLUSTER;
+    /** Rejects a request for all resources: the name {@code *}, or a first one for listeners or clusters without names. */
+    void rejectWildcard(Collection<String> names, boolean isFirst) {
+        if (names.contains("*") || (isFirst && names.isEmpty() && (this == LISTENER || this == CLUSTER))) {
+            throw RegistryException.of(
+                    RegistryException.Code.UNIMPLEMENTED,
+                    "a request for all resources of the type " + url
+                            + " (expected: their names; in Envoy, static clusters of the type EDS)");
+        }
     }
 
     /** The type with a URL; null if this server has no such resources. */

@@ -2,7 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.xds;
 
+import com.google.common.primitives.Bytes;
 import com.google.protobuf.Any;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.roster.proto.xds.ClusterLoadAssignment;
 import io.roster.proto.xds.DeltaDiscoveryResponse;
 import io.roster.proto.xds.DiscoveryResponse;
 import io.roster.proto.xds.Resource;
@@ -13,6 +17,7 @@ import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
 import io.roster.server.push.Encoder;
 import io.roster.server.push.PushProtocol;
+import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes the endpoints of a service once for all streams of a kind. Each stream adds the other fields of the response. */
@@ -44,16 +49,52 @@ enum EndpointEncoder implements Encoder {
     public Object full(ServiceSnapshot snapshot, View view) {
         Any endpoints = Any.pack(EndpointList.of(snapshot));
         String version = version(snapshot.epoch(), snapshot.revision());
-        byte[] resources = this == STATE_OF_THE_WORLD
+        return new Encoded(
+                snapshot.service(), version, resource(ResourceNames.of(snapshot.service()), version, endpoints));
+    }
+
+    /** The field {@code resources} with a list once for each name. Only the shortest name is encoded in advance. */
+    byte[] named(Encoded list, Collection<String> names) {
+        if (names.size() == 1 && names.contains(ResourceNames.of(list.service()))) {
+            return list.resources();
+        }
+        Any endpoints = endpointsOf(list);
+        return Bytes.concat(names.stream()
+                .map(name -> resource(name, list.version(), renamed(endpoints, name)))
+                .toArray(byte[][]::new));
+    }
+
+    private Any endpointsOf(Encoded list) {
+        try {
+            return this == STATE_OF_THE_WORLD
+                    ? DiscoveryResponse.parseFrom(list.resources()).getResources(0)
+                    : DeltaDiscoveryResponse.parseFrom(list.resources())
+                            .getResources(0)
+                            .getResource();
+        } catch (InvalidProtocolBufferException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    /** In protobuf the last value of a field wins, so the endpoints need not be parsed. */
+    private static Any renamed(Any endpoints, String name) {
+        ByteString field =
+                ClusterLoadAssignment.newBuilder().setClusterName(name).build().toByteString();
+        return endpoints.toBuilder()
+                .setValue(endpoints.getValue().concat(field))
+                .build();
+    }
+
+    private byte[] resource(String name, String version, Any endpoints) {
+        return this == STATE_OF_THE_WORLD
                 ? DiscoveryResponse.newBuilder().addResources(endpoints).build().toByteArray()
                 : DeltaDiscoveryResponse.newBuilder()
                         .addResources(Resource.newBuilder()
-                                .setName(ResourceNames.of(snapshot.service()))
+                                .setName(name)
                                 .setVersion(version)
                                 .setResource(endpoints))
                         .build()
                         .toByteArray();
-        return new Encoded(snapshot.service(), version, resources);
     }
 
     /** xDS always sends all endpoints of a service. */

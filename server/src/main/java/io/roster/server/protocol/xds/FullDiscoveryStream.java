@@ -7,7 +7,6 @@ import com.google.protobuf.Any;
 import io.grpc.ServerCall;
 import io.roster.proto.xds.DiscoveryRequest;
 import io.roster.proto.xds.DiscoveryResponse;
-import io.roster.server.outcome.RegistryException;
 import io.roster.server.transport.grpc.EncodedMessage;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -40,11 +39,7 @@ final class FullDiscoveryStream extends DiscoveryStream<DiscoveryRequest> {
             return;
         }
 
-        if (isFirst && request.getResourceNamesCount() == 0 && type.hasWildcard()) {
-            throw RegistryException.of(
-                    RegistryException.Code.UNIMPLEMENTED,
-                    "a request for all resources of the type " + type.url() + " (expected: resource_names)");
-        }
+        type.rejectWildcard(request.getResourceNamesList(), isFirst);
         Set<String> removed = new LinkedHashSet<>(subscription.names());
         Set<String> added = new LinkedHashSet<>(request.getResourceNamesList());
         removed.removeAll(added);

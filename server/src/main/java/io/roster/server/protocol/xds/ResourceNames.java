@@ -5,6 +5,8 @@ package io.roster.server.protocol.xds;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.RegistryException;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,14 @@ final class ResourceNames {
         return service.group().equals(ServiceName.DEFAULT_GROUP)
                 ? service.name()
                 : service.group() + '/' + service.name();
+    }
+
+    /** All names of a service, beginning with the shortest. */
+    static List<String> all(ServiceName service) {
+        int shortest = of(service).length();
+        return Stream.of(service.name(), service.group() + '/' + service.name(), service.toString())
+                .filter(name -> name.length() >= shortest)
+                .toList();
     }
 
     /** The service with this name; null if no service can have it. */

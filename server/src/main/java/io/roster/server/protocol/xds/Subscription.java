@@ -61,6 +61,11 @@ final class Subscription {
         return Collections.unmodifiableSet(names);
     }
 
+    /** The names by which the client has asked for a service. */
+    List<String> namesOf(ServiceName service) {
+        return ResourceNames.all(service).stream().filter(names::contains).toList();
+    }
+
     /**
      * The client asks for further names.
      *
