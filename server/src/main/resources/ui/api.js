@@ -4,6 +4,9 @@
 // The calls of the gRPC API over HTTP, and the events that say when to call again.
 import { useEffect, useState } from './preact.js';
 
+/** The sub-path of the server behind a proxy, such as /registry; else empty. */
+export const root = new URL('..', location.href).pathname.replace(/\/+/g, '/').slice(0, -1);
+
 const listeners = new Set();
 
 /** Calls a function for each event: 'change', 'tick', 'calls', 'slow', 'answered', 'connected', 'disconnected', 'unauthenticated'. */
@@ -59,14 +62,16 @@ export async function call(method, request = {}) {
 async function send(path, headers, body) {
   let response;
   try {
-    response = await fetch(path, { method: body === undefined ? 'GET' : 'POST', headers, body });
+    response = await fetch(root + path, { method: body === undefined ? 'GET' : 'POST', headers, body });
   } catch {
     throw new CallError('unavailable', 'the server cannot be reached');
   }
   const answer = await response.json().catch(() => ({}));
   // A wrong password does not end the session.
   if (response.status === 401 && !path.startsWith('/roster.v1.Auth/')) publish('unauthenticated');
-  if (!response.ok) throw new CallError(answer.code ?? String(response.status), answer.message ?? response.statusText);
+  // Errors without a message come from a proxy.
+  if (!answer.message && [502, 503, 504].includes(response.status)) throw new CallError('unavailable', 'the server cannot be reached');
+  if (!response.ok) throw new CallError(answer.code ?? String(response.status), answer.message ?? `HTTP ${response.status} ${response.statusText}`);
   return answer;
 }
 
@@ -113,7 +118,7 @@ function connect() {
   if (!watched || document.hidden) return;
   const { service } = watched;
   const query = service ? `?${new URLSearchParams({ namespace: service.namespace, group: service.group, service: service.name })}` : '';
-  const opened = new EventSource(`/ui/events${query}`);
+  const opened = new EventSource(`${root}/ui/events${query}`);
   source = opened;
   opened.addEventListener('open', () => {
     if (isBroken) publish('connected');
@@ -125,7 +130,7 @@ function connect() {
     if (source !== opened) return;
     // The server also ends the stream when users change. Then it still answers, and the next stream works.
     if (isBroken) publish('disconnected');
-    else fetch('/health/live').catch(() => isBroken && publish('disconnected'));
+    else send('/health/live', {}).catch((error) => error.code === 'unavailable' && isBroken && publish('disconnected'));
     isBroken = true;
     // The browser connects again by itself, but not after an answer that is no stream of events.
     if (opened.readyState !== EventSource.CLOSED) return;

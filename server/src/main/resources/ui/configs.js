@@ -3,7 +3,7 @@
 
 // Pages about configurations.
 import { html, useEffect, useState } from './preact.js';
-import { call, incomplete, useCall } from './api.js';
+import { call, incomplete, root, useCall } from './api.js';
 import { Action, address, Dialog, Failure, Form, NamespaceField, Pages, Table, useFilter } from './parts.js';
 import { Rollout, RunningRollouts, StartRollout } from './rollout.js';
 import { clock, count, fromServer, number, t } from './text.js';
@@ -171,13 +171,14 @@ function Difference({ before, after }) {
 }
 
 /** What the keys of drafts begin with. */
-const DRAFT = 'draft ';
+// Servers under different sub-paths of one host share the browser's storage.
+const DRAFT = `${root}draft `;
 
 /** Removes the drafts of everybody else who has used this browser. After a logout the user is ''. */
 export function keepDraftsOf(user) {
-  if ((localStorage.getItem('drafts of') ?? '') === user) return;
+  if ((localStorage.getItem(`${root}drafts of`) ?? '') === user) return;
   Object.keys(localStorage).filter((key) => key.startsWith(DRAFT)).forEach((key) => localStorage.removeItem(key));
-  localStorage.setItem('drafts of', user);
+  localStorage.setItem(`${root}drafts of`, user);
 }
 
 /** Edits the content and publishes it, if nobody else has published another one meanwhile. */

@@ -3,7 +3,7 @@
 
 // What several pages use.
 import { html, useEffect, useLayoutEffect, useRef, useState } from './preact.js';
-import { call, calls, onEvent, useCall } from './api.js';
+import { call, calls, onEvent, root, useCall } from './api.js';
 import { fromServer, t } from './text.js';
 
 /** The roles of the user: what the pages offer. The server checks every call anyway. */
@@ -199,14 +199,14 @@ export function Commands() {
   useEffect(() => onEvent((event) => event === 'calls' && show((before) => before + 1)), []);
   const isPlain = location.protocol === 'http:';
   const hostPort = `${location.hostname}:${location.port || (isPlain ? 80 : 443)}`;
-  const options = ['--server', `${location.protocol}//${hostPort}`, ...(access.user ? ['--user', access.user] : [])];
+  const options = ['--server', `${location.protocol}//${hostPort}${root}`, ...(access.user ? ['--user', access.user] : [])];
   const line = (words) => words.map(quote).join(' ');
   const command = (method, request) => commands[method]?.(request) || ['call', method, JSON.stringify(request)];
   return html`<details class="card"><summary>${t('The same on the command line')}</summary>
     ${[...calls].map(([method, request]) => html`<pre key=${method}>${line(['roster', ...command(method, request), ...options])}</pre>`)}
     <p class="soft">${t('With curl:')}</p>
     ${[...calls].slice(0, 1).map(([method, request]) => html`<pre>${line(['curl', ...(access.user ? ['-u', access.user] : []),
-      '-H', 'Content-Type: application/json', '-d', JSON.stringify(request), `${location.origin}/roster.v1.${method}`])}</pre>`)}
+      '-H', 'Content-Type: application/json', '-d', JSON.stringify(request), `${location.origin}${root}/roster.v1.${method}`])}</pre>`)}
   </details>`;
 }
 

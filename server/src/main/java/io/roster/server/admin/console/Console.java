@@ -45,10 +45,14 @@ public final class Console implements Feature {
     @Override
     public void addRoutes(Router router) {
         PlainApi api = PlainApi.INSTANCE;
-        for (String path : List.of("/", "/ui", nacosPath, nacosPath + '/')) {
-            if (!path.isEmpty()) {
-                router.add("GET", path, api, Permission.NONE, Console::redirect);
-            }
+        for (String path : List.of("/", "/ui", nacosPath + '/', nacosPath + "/ui", nacosPath + "/index.html")) {
+            router.add("GET", path, api, Permission.NONE, exchange -> redirect(exchange, "ui/"));
+        }
+        if (!nacosPath.isEmpty()) {
+            String home = '.' + nacosPath.substring(nacosPath.lastIndexOf('/')) + HOME;
+            router.add("GET", nacosPath, api, Permission.NONE, exchange -> redirect(exchange, home));
+            // A proxy that was set up for Nacos forwards no other path.
+            router.repeatBelow(nacosPath, List.of(HOME, "/roster.v1.", "/v1/roster/backup", "/health/"));
         }
         router.add("GET", HOME, api, Permission.NONE, exchange -> files.answer(exchange, "index.html"));
         router.addPrefix(
@@ -63,8 +67,9 @@ public final class Console implements Feature {
         router.add("POST", HOME + "logout", api, Permission.NONE, this::logOut);
     }
 
-    private static void redirect(Exchange exchange) {
-        exchange.setHeader("Location", HOME);
+    /** The location is relative, because a proxy may have removed a sub-path. */
+    private static void redirect(Exchange exchange, String location) {
+        exchange.setHeader("Location", location);
         exchange.empty(302);
     }
 

@@ -30,6 +30,8 @@ public record HealthRoutes(Supplier<ServerState> state, Supplier<DurableLogView>
     public void addHealthRoutes(Router router) {
         router.addShort("GET", "/health/live", PlainApi.INSTANCE, Permission.NONE, this::live);
         router.addShort("GET", "/health/ready", PlainApi.INSTANCE, Permission.NONE, this::ready);
+        // The default request of HAProxy's "option httpchk".
+        router.addShort("OPTIONS", "/", PlainApi.INSTANCE, Permission.NONE, this::ready);
     }
 
     private void live(Exchange exchange) {

@@ -36,26 +36,40 @@ final class Connection implements AutoCloseable {
 
     private final ServerAddress address;
     private final @Nullable HttpChannel http;
+
+    /** See {@link HttpChannel#probe}. */
+    private final @Nullable Status probe;
+
     private @Nullable ManagedChannel grpc;
 
     /** Empty for a server without authentication. */
     private String token = "";
 
-    private Connection(ServerAddress address, @Nullable HttpChannel http) {
+    private Connection(ServerAddress address) throws IOException {
+        HttpChannel channel = address.overHttp();
         this.address = address;
-        this.http = http;
+        this.probe = channel.probe();
+        this.http = probe != null && probe.isOk() ? channel : null;
     }
 
-    /** Connects to the first server that accepts connections. */
+    /** Connects to the first server that accepts connections. One that responds with an HTTP error is the last choice. */
     static Connection open(List<ServerAddress> servers) {
         IOException failure = null;
+        Connection lastChoice = null;
         for (ServerAddress server : servers) {
-            HttpChannel http = server.overHttp();
             try {
-                return new Connection(server, http.isMainPort() ? http : null);
+                Connection connection = new Connection(server);
+                if (connection.probe == null || connection.probe.isOk()) {
+                    return connection;
+                }
+                lastChoice = lastChoice == null ? connection : lastChoice;
             } catch (IOException unreachable) {
                 failure = unreachable;
             }
+        }
+        if (lastChoice != null) {
+            // It may be a proxy that forwards only gRPC.
+            return lastChoice;
         }
         throw Status.UNAVAILABLE
                 .withDescription(failure instanceof UnknownHostException ? "unknown host" : null)
@@ -133,7 +147,7 @@ final class Connection implements AutoCloseable {
         if (grpc == null) {
             grpc = address.overGrpc();
         }
-        return grpc;
+        return ClientInterceptors.intercept(grpc, new ProxiedCalls(address.path(), probe));
     }
 
     private Channel authenticated(Channel channel) {

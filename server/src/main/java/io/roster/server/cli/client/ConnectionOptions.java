@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -52,8 +53,13 @@ final class ConnectionOptions {
     /** A command that reconnects asks only once. */
     private @Nullable String knownPassword;
 
+    /** The servers for an error message, once {@link #open} has accepted them. */
     String address() {
-        return server.isBlank() ? LOCAL : server;
+        return addresses().map(ServerAddress::shown).collect(Collectors.joining(","));
+    }
+
+    private Stream<String> addresses() {
+        return Stream.of((server.isBlank() ? LOCAL : server).split(",", -1));
     }
 
     boolean logsIn() {
@@ -66,8 +72,8 @@ final class ConnectionOptions {
         if (server.isBlank()) {
             server = saved.server();
         }
-        Connection connection = Connection.open(Stream.of(address().split(",", -1))
-                .map(each -> address(each, saved))
+        Connection connection = Connection.open(addresses()
+                .flatMap(each -> address(each, saved).candidates().stream())
                 .toList());
         if (user != null) {
             knownPassword = knownPassword == null ? password(user) : knownPassword;
@@ -86,21 +92,25 @@ final class ConnectionOptions {
 
     private ServerAddress address(String text, SavedLogin saved) {
         ServerAddress given = ServerAddress.of(text, isEncrypted, authorities);
-        return authorities == null && saved.server().equals("https://" + given.hostPort())
-                ? ServerAddress.of(
-                        saved.server(), true, saved.authorities().isEmpty() ? null : Path.of(saved.authorities()))
+        return authorities == null && hasTlsOf(saved, given)
+                ? ServerAddress.of(text, true, saved.authorities().isEmpty() ? null : Path.of(saved.authorities()))
                 : given;
     }
 
+    /** All sub-paths of a port have the same certificate. */
+    private static boolean hasTlsOf(SavedLogin saved, ServerAddress address) {
+        return (saved.server() + '/').startsWith("https://" + address.hostPort() + '/');
+    }
+
     private static String url(ServerAddress address) {
-        return (address.trust() == null ? "http://" : "https://") + address.hostPort();
+        return (address.trust() == null ? "http://" : "https://") + address.hostPort() + address.path();
     }
 
     /** What later commands need to connect in the same way. */
     SavedLogin toSave(Connection connection) {
         SavedLogin before = SavedLogin.read();
         String url = url(connection.address());
-        String kept = url.equals(before.server()) ? before.authorities() : "";
+        String kept = hasTlsOf(before, connection.address()) ? before.authorities() : "";
         return new SavedLogin(
                 url, authorities == null ? kept : authorities.toAbsolutePath().toString(), connection.token());
     }

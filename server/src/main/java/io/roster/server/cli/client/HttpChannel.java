@@ -46,24 +46,43 @@ final class HttpChannel extends Channel {
     }
 
     /**
-     * Whether the address is a main port that answers this caller. Otherwise it may be a gRPC port.
+     * Checks whether the address is a main port that responds to this caller.
      *
+     * @return OK if it is, else what came instead; null if that was not HTTP/1, as on a gRPC port
      * @throws IOException if it accepts no connection
      */
-    boolean isMainPort() throws IOException {
+    @Nullable
+    Status probe() throws IOException {
         HttpURLConnection http = open("health/live");
         http.setReadTimeout(CONNECT_TIMEOUT_MS);
         try {
             http.connect();
         } catch (SSLException refused) {
-            return false;
+            return null;
         }
-        try (InputStream answer = http.getInputStream()) {
-            answer.readNBytes(1_024);
-            return http.getResponseCode() == HttpURLConnection.HTTP_OK;
+        try {
+            int code = http.getResponseCode();
+            if (code != HttpURLConnection.HTTP_OK) {
+                return code < 0 ? null : failedProbe(http, refusal(http).getDescription());
+            }
+            try (InputStream answer = http.getInputStream()) {
+                answer.readNBytes(1_024);
+            }
+            return String.valueOf(http.getContentType()).startsWith("text/html")
+                    ? failedProbe(http, "a web page of another application")
+                    : Status.OK;
         } catch (IOException other) {
-            return false;
+            return null;
         }
+    }
+
+    private Status failedProbe(HttpURLConnection http, @Nullable String problem) throws IOException {
+        String advice = switch (http.getResponseCode()) {
+            case 200, 403, 404 -> "; check the path in --server, and that a proxy forwards it";
+            case 400 -> tls == null ? "; a port with TLS needs https://" : "";
+            default -> "";
+        };
+        return Status.UNAVAILABLE.withDescription("GET " + http.getURL().getPath() + ": " + problem + advice);
     }
 
     /**
@@ -116,10 +135,16 @@ final class HttpChannel extends Channel {
 
     /** Reads the body of an error, which has a code and a message. */
     private static Status refusal(HttpURLConnection http) throws IOException {
-        // An older server has no route for a new call. A missing item has its code in the body.
-        boolean hasNoRoute = http.getResponseCode() == HttpURLConnection.HTTP_NOT_FOUND;
-        Status status = (hasNoRoute ? Status.UNIMPLEMENTED : Status.UNKNOWN)
-                .withDescription("HTTP status " + http.getResponseCode());
+        Status status = switch (http.getResponseCode()) {
+            // An older server has no route for a new call. A missing item has its code in the body.
+            case 404 -> Status.UNIMPLEMENTED;
+            case 502, 503, 504 -> Status.UNAVAILABLE;
+            default -> Status.UNKNOWN;
+        };
+        String reason = Objects.toString(http.getResponseMessage(), "");
+        String location = http.getHeaderField("Location");
+        status = status.withDescription(("HTTP status " + http.getResponseCode() + ' ' + reason).strip()
+                + (location == null ? "" : ", to " + location));
         InputStream body = http.getErrorStream();
         if (body == null) {
             return status;

@@ -20,8 +20,11 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -31,23 +34,24 @@ import org.jspecify.annotations.Nullable;
  * Where a command finds a server.
  *
  * @param hostPort the main port or the gRPC port
+ * @param path the sub-path behind a proxy, such as {@code /registry}; else empty
  * @param trust null for plain text
  */
-record ServerAddress(String hostPort, @Nullable TrustManagerFactory trust) {
+record ServerAddress(String hostPort, String path, @Nullable TrustManagerFactory trust) {
 
     private static final Map<String, Integer> DEFAULT_PORTS = Map.of("", 8848, "dns", 8848, "http", 8848, "https", 443);
 
-    /** The paths of the Nacos API and of the console, which people copy with the address. */
-    private static final Pattern IGNORED_PATH = Pattern.compile("/?|/nacos/?|/ui/?(#.*)?");
+    private static final String NACOS_PATH = "/nacos";
+
+    /** A sub-path, and then the page of the console that people copy with the address. */
+    private static final Pattern PATH = Pattern.compile("([\\w.~%/-]*?)(?:/ui)?(?:/index\\.html)?/*(?:#.*)?");
 
     /** Reads an address as people write it. */
     static ServerAddress of(String text, boolean isEncrypted, @Nullable Path authorities) {
         Endpoint typed = Endpoint.parse(text);
         Integer defaultPort = typed == null ? null : DEFAULT_PORTS.get(typed.scheme());
-        if (typed == null
-                || defaultPort == null
-                || !typed.host().matches("[\\w:.%-]+")
-                || !IGNORED_PATH.matcher(typed.path()).matches()) {
+        Matcher path = PATH.matcher(typed == null ? "" : typed.path());
+        if (typed == null || defaultPort == null || !typed.host().matches("[\\w:.%-]+") || !path.matches()) {
             // More than a host, a port and a path may include a password.
             String shown = text.matches("[^@?#;=]*") ? text : "an address with a user or parameters";
             throw new CommandException(
@@ -56,6 +60,7 @@ record ServerAddress(String hostPort, @Nullable TrustManagerFactory trust) {
         boolean isHttps = typed.scheme().equals("https");
         return new ServerAddress(
                 Text.address(typed.host(), typed.portOr(defaultPort)),
+                path.group(1),
                 isHttps || isEncrypted || authorities != null ? trust(authorities) : null);
     }
 
@@ -82,14 +87,33 @@ record ServerAddress(String hostPort, @Nullable TrustManagerFactory trust) {
         return store;
     }
 
+    /** A valid address for an error message. It names the port if the user has not. */
+    static String shown(String text) {
+        Endpoint typed = Objects.requireNonNull(Endpoint.parse(text));
+        String scheme = typed.scheme().startsWith("http") ? typed.scheme() + "://" : "";
+        ServerAddress address = of(text, false, null);
+        boolean maySurprise = typed.scheme().equals("http") && typed.port() == Endpoint.NO_PORT;
+        return scheme
+                + address.hostPort
+                + address.path
+                + (maySurprise ? " (the default port; for port 80, write :80)" : "");
+    }
+
+    /** Where the server may be: {@code /nacos} is usually the path of its Nacos API, but a proxy may forward no other. */
+    List<ServerAddress> candidates() {
+        return path.endsWith(NACOS_PATH)
+                ? List.of(new ServerAddress(hostPort, path.substring(0, path.lastIndexOf('/')), trust), this)
+                : List.of(this);
+    }
+
     HttpChannel overHttp() {
         if (trust == null) {
-            return new HttpChannel(hostPort, null);
+            return new HttpChannel(hostPort + path, null);
         }
         try {
             SSLContext tls = SSLContext.getInstance("TLS");
             tls.init(null, trust.getTrustManagers(), null);
-            return new HttpChannel(hostPort, tls.getSocketFactory());
+            return new HttpChannel(hostPort + path, tls.getSocketFactory());
         } catch (GeneralSecurityException impossible) {
             throw new IllegalStateException("every JDK has TLS", impossible);
         }

@@ -25,6 +25,7 @@ final class BrowserPolicy {
     private static final String LOCALHOST = "localhost";
     private static final String OPTIONS = "OPTIONS";
     private static final String ORIGIN = "Origin";
+    private static final String PROXY_ADVICE = "; a proxy must forward Host with its port, in nginx as $http_host";
 
     private final CorsOrigins origins;
 
@@ -51,7 +52,11 @@ final class BrowserPolicy {
     void check(Exchange request) {
         String host = request.header("Host");
         if (onlyHost != null && host != null && !isThisMachine(host, onlyHost)) {
-            throw refusal("Host", host, "localhost, a loopback address or the value of bind, " + onlyHost);
+            throw refusal(
+                    "Host",
+                    host,
+                    "localhost, a loopback address or the value of bind, " + onlyHost,
+                    PROXY_ADVICE + "; other names need --users");
         }
         if (!request.isRead() && !request.method().equals(OPTIONS)) {
             checkSite(request, host);
@@ -70,10 +75,10 @@ final class BrowserPolicy {
         }
         String site = request.header("Sec-Fetch-Site");
         if (site != null && !site.equals("same-origin") && !site.equals("none")) {
-            throw refusal("Sec-Fetch-Site", site, "same-origin, or an Origin of the setting cors-origins");
+            throw refusal("Sec-Fetch-Site", site, "same-origin, or an Origin of the setting cors-origins", "");
         }
         if (site == null && origin != null && !isOwn(origin, host)) {
-            throw refusal("Origin", origin, "that of this server, or one of the setting cors-origins");
+            throw refusal("Origin", origin, "that of this server, or one of the setting cors-origins", PROXY_ADVICE);
         }
     }
 
@@ -83,9 +88,9 @@ final class BrowserPolicy {
         return authority > 2 && origin.substring(authority).equalsIgnoreCase(host);
     }
 
-    private static HttpError refusal(String header, String value, String expected) {
+    private static HttpError refusal(String header, String value, String expected, String advice) {
         return HttpError.of(
-                403, RegistryException.invalid(header, value, expected).text());
+                403, RegistryException.invalid(header, value, expected).text() + advice);
     }
 
     private static boolean isThisMachine(String host, String bound) {

@@ -174,7 +174,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     private void begin(Exchange begun, HttpRequest head) {
         begun.target(RequestTarget.of(head.uri()));
-        handler.check(head);
+        handler.check(begun, head);
         RequestBody expected = handler.newBody(begun, head);
         if (HttpUtil.is100ContinueExpected(head)) {
             channel.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));

@@ -79,13 +79,17 @@ final class RequestHandler {
      *
      * @throws HttpError if the request cannot be handled
      */
-    void check(HttpRequest head) {
+    void check(Exchange exchange, HttpRequest head) {
         HttpVersion version = head.protocolVersion();
         if (!version.protocolName().equals(HttpVersion.HTTP_1_1.protocolName()) || version.majorVersion() != 1) {
             throw HttpError.of(505, version + " (expected: HTTP/1.1)");
         }
         int hosts = head.headers().getAll(HttpHeaderNames.HOST).size();
-        if (hosts > 1 || (hosts == 0 && version.minorVersion() > 0)) {
+        // Only HTTP/1.1 requires Host, and the health checks of load balancers omit it even there.
+        boolean needsHost = version.minorVersion() > 0
+                && !(exchange.channel() instanceof Http2Request)
+                && !exchange.path().startsWith("/health/");
+        if (hosts > 1 || (hosts == 0 && needsHost)) {
             throw HttpError.of(400, "Host: " + hosts + " headers (expected: 1)");
         }
         String encoding = head.headers().get(HttpHeaderNames.TRANSFER_ENCODING);

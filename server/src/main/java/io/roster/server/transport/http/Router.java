@@ -5,6 +5,7 @@ package io.roster.server.transport.http;
 import io.roster.server.security.Permission;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -23,6 +24,10 @@ public final class Router {
     private final Map<String, Map<String, Route>> exact = new HashMap<>();
     private final Map<String, Route> prefixes = new LinkedHashMap<>();
     private final Map<String, UnknownPath> unknownBelow = new LinkedHashMap<>();
+
+    /** The beginnings of repeated paths, each with the base that it has before the path of the route. */
+    private final Map<String, String> repeated = new LinkedHashMap<>();
+
     private final HttpApi defaultApi;
     private final UnknownPath defaultUnknown;
 
@@ -95,11 +100,17 @@ public final class Router {
         unknownBelow.put(base + '/', unknown);
     }
 
+    /** Serves the paths with these beginnings below a base, too, with the same permissions. */
+    public void repeatBelow(String base, List<String> beginnings) {
+        beginnings.forEach(beginning -> repeated.put(base + beginning, base));
+    }
+
     /** The route of a request; there is always one. Empty segments of the path are ignored: {@code //a/} is {@code /a}. */
     Route find(String requested, String requestedPath) {
-        String path = requestedPath.contains("//")
-                ? EMPTY_SEGMENTS.matcher(requestedPath).replaceAll("/")
-                : requestedPath;
+        String path = withoutBase(
+                requestedPath.contains("//")
+                        ? EMPTY_SEGMENTS.matcher(requestedPath).replaceAll("/")
+                        : requestedPath);
         String method = "HEAD".equals(requested) ? "GET" : requested;
         Map<String, Route> methods = exact.get(path);
         if (methods == null) {
@@ -115,7 +126,19 @@ public final class Router {
                         entry.getValue(), path.substring(entry.getKey().length()));
             }
         }
-        return unknown(path, new TreeSet<>(methods.keySet()));
+        Set<String> allowed = new TreeSet<>(methods.keySet());
+        // A path that only responds to health checks has no resource.
+        allowed.remove("OPTIONS");
+        return unknown(path, allowed);
+    }
+
+    private String withoutBase(String path) {
+        for (Map.Entry<String, String> entry : repeated.entrySet()) {
+            if (path.startsWith(entry.getKey())) {
+                return path.substring(entry.getValue().length());
+            }
+        }
+        return path;
     }
 
     private static Route withParameter(Route route, String value) {

@@ -4,6 +4,7 @@ package io.roster.server.transport.http;
 
 import io.grpc.netty.shaded.io.netty.handler.codec.http.cookie.Cookie;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.cookie.ServerCookieDecoder;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 public final class SessionCookie {
 
     private static final String NAME = "roster-token";
+
+    private static final Pattern SUB_PATH = Pattern.compile("/[\\w.~%/-]{0,255}");
 
     private SessionCookie() {}
 
@@ -38,8 +41,19 @@ public final class SessionCookie {
         exchange.setHeader("Set-Cookie", cookie(exchange, "", 0));
     }
 
+    /**
+     * The attributes that every cookie has, each after a semicolon. A proxy names its sub-path and protocol in headers.
+     * They need no trust, since they only restrict the sender's own cookie.
+     */
+    public static String attributes(Exchange exchange) {
+        String prefix = exchange.header("X-Forwarded-Prefix");
+        String protocols = exchange.header("X-Forwarded-Proto");
+        boolean isSecure = exchange.isSecure() || (protocols != null && protocols.startsWith("https"));
+        return "; Path=" + (prefix != null && SUB_PATH.matcher(prefix).matches() ? prefix : "/") + "; HttpOnly"
+                + (isSecure ? "; Secure" : "");
+    }
+
     private static String cookie(Exchange exchange, String token, long seconds) {
-        return NAME + '=' + token + "; Path=/; Max-Age=" + seconds + "; HttpOnly; SameSite=Strict"
-                + (exchange.isSecure() ? "; Secure" : "");
+        return NAME + '=' + token + attributes(exchange) + "; Max-Age=" + seconds + "; SameSite=Strict";
     }
 }

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The files and events of the console. How people use it is in {@code ConsoleIT}. */
@@ -56,11 +57,20 @@ class ConsoleTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/", "/ui", "/nacos", "/nacos/"})
-    void theAddressesThatPeopleTryLeadToTheConsole(String path) throws Exception {
+    @CsvSource({
+        "/,/ui/",
+        "/ui,/ui/",
+        "/nacos,/nacos/ui/",
+        "/nacos/,/nacos/ui/",
+        "/nacos/ui,/nacos/ui/",
+        "/nacos/index.html,/nacos/ui/"
+    })
+    void theAddressesThatPeopleTryLeadToTheConsole(String path, String home) throws Exception {
         HttpResponse<byte[]> answer = get(path);
         assertThat(answer.statusCode()).isEqualTo(302);
-        assertThat(answer.headers().firstValue("Location")).hasValue("/ui/");
+        String location = answer.headers().firstValue("Location").orElseThrow();
+        assertThat(URI.create("/registry" + path).resolve(location)).hasPath("/registry" + home);
+        assertThat(get(home).statusCode()).isEqualTo(200);
     }
 
     @Test

@@ -16,12 +16,17 @@ import io.roster.server.transport.grpc.CallerAttributes;
 import io.roster.server.transport.grpc.GrpcConnection;
 import java.io.IOException;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decodes unary requests and calls their handlers. It checks for errors in the same order as Nacos, because clients
  * react to the first one. Thread: any.
  */
 final class RequestDispatcher {
+
+    private static final Logger log = LoggerFactory.getLogger(RequestDispatcher.class);
 
     /** Requests that only the servers of a cluster send to each other. */
     private static final Set<String> CLUSTER_ONLY =
@@ -34,6 +39,7 @@ final class RequestDispatcher {
     private final NacosContext context;
     private final RequestHandlers handlers;
     private final int maxMessageBytes;
+    private final AtomicBoolean hasExplainedUnregistered = new AtomicBoolean();
 
     RequestDispatcher(NacosContext context, int maxMessageBytes) {
         this.maxMessageBytes = maxMessageBytes;
@@ -70,10 +76,21 @@ final class RequestDispatcher {
         if (handler == null) {
             refuse(response, GrpcErrorCode.NO_HANDLER, "RequestHandler Not Found");
         } else if (session == null) {
+            explainUnregistered(connection);
             refuse(response, GrpcErrorCode.UNREGISTERED, "Connection is unregistered.");
         } else {
             ResponseWriter writer = new ResponseWriter(response, handler.responseType());
             session.onLoop(() -> writer.guard(() -> handle(session, handler, payload, writer, call)));
+        }
+    }
+
+    private void explainUnregistered(NacosConnection connection) {
+        if (!hasExplainedUnregistered.getAndSet(true)) {
+            log.info(
+                    "a Nacos client at {} got \"Connection is unregistered\". This is normal during a reconnect. If it"
+                            + " persists, the likely cause is an HTTP/2 proxy such as nginx grpc_pass: Nacos clients need"
+                            + " a TCP proxy. This is logged only once",
+                    connection.peer().address());
         }
     }
 
