@@ -61,6 +61,10 @@ public final class AccountEditor {
 
     /** The same for a user who is authenticated already. */
     public CompletableFuture<Void> setOwnPassword(String user, String password) {
+        if (!Principal.isName(user)) {
+            throw RegistryException.precondition(
+                    user + " has no password on this server (expected: a change at its identity provider)");
+        }
         if (password.isEmpty() || Passwords.isTooLong(password)) {
             throw RegistryException.invalid("new_password", "unusable", "1 to " + Passwords.MAX_BYTES + " bytes");
         }

@@ -2,101 +2,53 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security;
 
-import com.google.common.base.Ticker;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import io.roster.server.client.ClientNetwork;
-import io.roster.server.loop.Threads;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
-import java.security.SecureRandom;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.HexFormat;
-import java.util.Map;
+import io.roster.server.security.ldap.LdapSearch;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks passwords on a separate thread, because a bcrypt check takes tens of milliseconds. Logins with the same user
- * and password share one check, and its result is cached for a minute: some clients send the password with each
- * request, and many programs of one user may start at once. Only different passwords count as failed logins, so a
- * program with an outdated password does not lock out its neighbours. Thread: any.
+ * Checks passwords and issues login tokens. Local users and those of the LDAP directory have separate threads, queues
+ * and limits, so that a hanging directory cannot lock out local users. Thread: any.
  */
 public final class LoginService implements AutoCloseable {
 
     /** The longest name that the users file may contain. */
     private static final int MAX_NAME_LENGTH = 128;
 
-    /** Checks that may wait; they take some seconds. */
-    private static final int QUEUE = 100;
-
-    /** Logins that may share one check: more than the programs that start at once. */
-    private static final int MAX_SHARED = 1_000;
-
-    private static final int FAILURES_OF_USER = 5;
-    private static final int FAILURES_OF_ADDRESS = 20;
-    private static final int REFILL_MS = 6_000;
+    private static final int MAX_LDAP_PASSWORD_LENGTH = 1_024;
+    private static final int LDAP_THREADS = 4;
     private static final int MAX_SOURCES = 10_000;
-    private static final int CACHE_SIZE = 1_000;
-    private static final long CACHE_MS = 60_000;
 
     private final Supplier<UserDirectory> directory;
     private final LoginTokens tokens;
     private final AuditLog audit;
-    private final LoginLimiter byUser;
-    private final LoginLimiter byAddress;
-    private final String salt;
+    private final LongSupplier nowMs;
+    private final PasswordChecks<User> localChecks;
+    private final PasswordChecks<LdapProvider.Match> ldapChecks;
 
-    /** The checks that wait or run, by digest. Guarded by this object's lock, like the next two fields. */
-    private final Map<String, Check> checks = new HashMap<>();
-
-    private final LoginQueue<Check> waiting = new LoginQueue<>(QUEUE);
-    /**
-     * Whether recent passwords were correct, so that the same one costs no second bcrypt check. The key is the digest of
-     * the password, followed by the hash that it was compared with.
-     */
-    private final Cache<String, Boolean> checked;
-
-    /** The number of the last login of each user from each host, by their digest. */
-    private final Cache<String, Long> lastLogins =
+    /** The number of the last login of each user from each host. */
+    private final Cache<UserAtHost, Long> lastLogins =
             CacheBuilder.newBuilder().maximumSize(MAX_SOURCES).build();
 
     private final LongAdder accepted = new LongAdder();
     private final LongAdder refused = new LongAdder();
 
-    /** Runs {@link #checkNext} once for each check in {@link #waiting}, so its own queue is bounded, too. */
-    private final ThreadPoolExecutor thread =
-            Threads.pool("roster-login", 1, Integer.MAX_VALUE, new ThreadPoolExecutor.AbortPolicy());
+    private record UserAtHost(String user, String host) {}
 
     /**
-     * A password that waits for its check.
+     * A user whose password is correct.
      *
-     * @param source the client
-     * @param digest the salted digest of user and password
-     * @param logins the number of logins that share the check
+     * @param local null for a user of the LDAP directory
      */
-    private record Check(
-            String user,
-            String password,
-            Source source,
-            String digest,
-            AtomicInteger logins,
-            CompletableFuture<User> result) {}
-
-    /**
-     * What is limited: the network of a client, and one user from this network.
-     *
-     * @param user the digest of user and network
-     */
-    private record Source(String network, String user) {}
+    private record Verified(Principal principal, @Nullable User local) {}
 
     /**
      * @param nowMs a monotonic clock
@@ -105,21 +57,9 @@ public final class LoginService implements AutoCloseable {
         this.directory = directory;
         this.tokens = tokens;
         this.audit = audit;
-        this.byUser = new LoginLimiter(FAILURES_OF_USER, REFILL_MS, MAX_SOURCES, nowMs);
-        this.byAddress = new LoginLimiter(FAILURES_OF_ADDRESS, REFILL_MS, MAX_SOURCES, nowMs);
-        this.checked = CacheBuilder.newBuilder()
-                .maximumSize(CACHE_SIZE)
-                .expireAfterWrite(Duration.ofMillis(CACHE_MS))
-                .ticker(new Ticker() {
-                    @Override
-                    public long read() {
-                        return TimeUnit.MILLISECONDS.toNanos(nowMs.getAsLong());
-                    }
-                })
-                .build();
-        byte[] random = new byte[16];
-        new SecureRandom().nextBytes(random);
-        this.salt = HexFormat.of().formatHex(random);
+        this.nowMs = nowMs;
+        this.localChecks = new PasswordChecks<>("roster-login", 1, nowMs);
+        this.ldapChecks = new PasswordChecks<>("roster-ldap", LDAP_THREADS, nowMs);
     }
 
     /**
@@ -145,18 +85,19 @@ public final class LoginService implements AutoCloseable {
      *
      * @param host the address of the client without the port
      * @return the login; fails with a RegistryException: UNAUTHENTICATED, or RESOURCE_EXHAUSTED if there were too many
-     *     attempts
+     *     attempts; with LDAP also UNAVAILABLE, or PERMISSION_DENIED if no rule matches
      */
     public CompletableFuture<Login> login(String user, String password, String host) {
         return check(user, password, host).thenApply(known -> {
-            lastLogins.put(digest(user, host), accepted());
-            return new Login(tokens.issue(known), tokens.lifetimeMs(), known.principal());
+            String token = known.local() == null ? tokens.issue(known.principal()) : tokens.issue(known.local());
+            lastLogins.put(new UserAtHost(known.principal().name(), host), accepted());
+            return new Login(token, tokens.lifetimeMs(), known.principal());
         });
     }
 
     /** A number that grows with each login of a user from a host; 0 if none is known. */
     public long lastLogin(String user, String host) {
-        return lastLogins.asMap().getOrDefault(digest(user, host), 0L);
+        return lastLogins.asMap().getOrDefault(new UserAtHost(user, host), 0L);
     }
 
     /** The user that a token names, valid or not; empty if it names none. */
@@ -195,11 +136,11 @@ public final class LoginService implements AutoCloseable {
 
     /** Checks the password of a request that has no token. Fails as {@link #login}. */
     public CompletableFuture<Principal> verify(String user, String password, String host) {
-        return check(user, password, host).thenApply(User::principal);
+        return check(user, password, host).thenApply(Verified::principal);
     }
 
-    private CompletableFuture<User> check(String name, String password, String host) {
-        return admit(name, password, ClientNetwork.of(host)).whenComplete((user, failure) -> {
+    private CompletableFuture<Verified> check(String name, String password, String host) {
+        return admit(name, password, host).whenComplete((user, failure) -> {
             (failure == null ? accepted : refused).increment();
             if (failure != null) {
 
@@ -213,159 +154,58 @@ public final class LoginService implements AutoCloseable {
         });
     }
 
-    /**
-     * Answers or refuses a login if this needs no check; otherwise the login waits for its check. The caller's thread
-     * may be an event loop.
-     */
-    private CompletableFuture<User> admit(String name, String password, String network) {
+    private CompletableFuture<Verified> admit(String name, String password, String host) {
         if (name.length() > MAX_NAME_LENGTH) {
-            return refused(unauthenticated(
-                    "user: " + name.length() + " characters (expected: at most " + MAX_NAME_LENGTH + ")"));
+            return rejected("user: " + name.length() + " characters (expected: at most " + MAX_NAME_LENGTH + ")");
         }
-        if (Passwords.isTooLong(password)) {
-            return refused(unauthenticated("password: too long (expected: at most " + Passwords.MAX_BYTES + " bytes)"));
-        }
-        String digest = digest(name, password);
-        Source source = new Source(network, digest(name, network));
-        User user = directory.get().user(name);
-        Check check;
-        Check removed;
-        synchronized (this) {
-            Boolean isCorrect = checked.getIfPresent(digest + hashOf(user));
-            if (Boolean.FALSE.equals(isCorrect)) {
-                return refused(wrongPassword());
-            }
-            // Also for a cached password: otherwise a client could guess without limit while it is cached.
-            long waitMs = takeAttempt(source);
-            if (waitMs > 0) {
-                return refused(tooMany("too many failed logins, or too many at the same time", waitMs));
-            }
-            if (user != null && isCorrect != null) {
-                giveBackAttempt(source);
-                return CompletableFuture.completedFuture(user);
-            }
-            Check same = checks.get(digest);
-            if (same != null) {
-                giveBackAttempt(source);
-                return same.logins().incrementAndGet() <= MAX_SHARED
-                        ? same.result().copy()
-                        : refused(tooManyAtOnce());
-            }
-            check = new Check(name, password, source, digest, new AtomicInteger(1), new CompletableFuture<>());
-            checks.put(digest, check);
-            removed = waiting.add(network, check);
-        }
-        if (removed == null) {
-            start(check);
-        } else {
-            fail(removed, tooManyAtOnce());
-        }
-        return check.result().copy();
-    }
-
-    /** The salted digest of a name together with another text. */
-    private String digest(String name, String text) {
-        // The length makes the text unambiguous.
-        return ApiToken.sha256Of(salt + name.length() + ' ' + name + text);
-    }
-
-    /** The hash of a user's password; empty for an unknown user. */
-    private static String hashOf(@Nullable User user) {
-        return user == null ? "" : user.hash();
-    }
-
-    private long takeAttempt(Source source) {
-        long waitMs = byAddress.take(source.network());
-        if (waitMs == 0) {
-            waitMs = byUser.take(source.user());
-            if (waitMs > 0) {
-                byAddress.giveBack(source.network());
-            }
-        }
-        return waitMs;
-    }
-
-    private void giveBackAttempt(Source source) {
-        byAddress.giveBack(source.network());
-        byUser.giveBack(source.user());
-    }
-
-    private void start(Check check) {
-        try {
-            thread.execute(this::checkNext);
-        } catch (RejectedExecutionException closed) {
-            fail(check, tooManyAtOnce());
-        }
-    }
-
-    private void checkNext() {
-        Check check;
-        synchronized (this) {
-            check = waiting.poll();
-        }
-        if (check == null) {
-            return;
-        }
-        try {
-            compare(check);
-        } catch (RuntimeException | Error failure) {
-            fail(check, failure);
-            throw failure;
-        }
-    }
-
-    private void compare(Check check) {
         UserDirectory users = directory.get();
-        User user = users.user(check.user());
+        LdapProvider ldap = users.ldap();
+        return ldap == null || users.user(name) != null
+                ? checkLocally(users, name, password, host)
+                : checkInLdap(ldap, name, password, host);
+    }
+
+    private CompletableFuture<Verified> checkLocally(UserDirectory users, String name, String password, String host) {
+        if (Passwords.isTooLong(password)) {
+            return rejected("password: too long (expected: at most " + Passwords.MAX_BYTES + " bytes)");
+        }
+        User user = users.user(name);
         // An unknown user costs a check, too: the response time does not reveal whether a user exists.
-        String hash = user == null ? users.hashForUnknown(check.user()) : user.hash();
-        boolean isCorrect = Passwords.match(check.password(), hash) && user != null;
-        synchronized (this) {
-            checks.remove(check.digest());
-            checked.put(check.digest() + hashOf(user), isCorrect);
-            if (isCorrect) {
-                giveBackAttempt(check.source());
-            }
+        String hash = user == null ? users.hashForUnknown(name) : user.hash();
+        Supplier<Optional<User>> comparison = () -> Optional.ofNullable(Passwords.match(password, hash) ? user : null);
+        return localChecks
+                .check(name, password, user == null ? "" : hash, host, comparison)
+                .thenApply(known -> new Verified(current(known.principal()), known));
+    }
+
+    private CompletableFuture<Verified> checkInLdap(LdapProvider ldap, String name, String password, String host) {
+        if (password.length() > MAX_LDAP_PASSWORD_LENGTH) {
+            return rejected("password: too long (expected: at most " + MAX_LDAP_PASSWORD_LENGTH + " characters)");
         }
-        if (isCorrect) {
-            check.result().complete(user);
-        } else {
-            check.result().completeExceptionally(wrongPassword());
+        long queuedMs = nowMs.getAsLong();
+        Supplier<Optional<LdapProvider.Match>> comparison =
+                () -> Optional.ofNullable(ldap.check(name, password, nowMs.getAsLong() - queuedMs));
+        // All spellings share a limit, but not a result: the directory may tell them apart.
+        return ldapChecks
+                .check(LdapSearch.fold(name), password, ldap.version() + name, host, comparison)
+                .thenApply(match -> new Verified(current(ldap.principal(match)), null));
+    }
+
+    private Principal current(Principal checked) {
+        Principal present = directory.get().current(checked);
+        if (present == null) {
+            throw PasswordChecks.wrongPassword();
         }
+        return present;
     }
 
-    /** Ends a check that was not made; it does not count as a failed login. */
-    private void fail(Check check, Throwable reason) {
-        synchronized (this) {
-            checks.remove(check.digest());
-            giveBackAttempt(check.source());
-        }
-        check.result().completeExceptionally(reason);
-    }
-
-    private static CompletableFuture<User> refused(RegistryException refusal) {
-        return CompletableFuture.failedFuture(refusal);
-    }
-
-    private static RegistryException wrongPassword() {
-        return unauthenticated("unknown user or wrong password");
-    }
-
-    private static RegistryException unauthenticated(String reason) {
-        return RegistryException.of(RegistryException.Code.UNAUTHENTICATED, reason);
-    }
-
-    private static RegistryException tooManyAtOnce() {
-        return tooMany("too many logins at once", 1_000);
-    }
-
-    private static RegistryException tooMany(String what, long waitMs) {
-        long seconds = TimeUnit.MILLISECONDS.toSeconds(waitMs + 999);
-        return RegistryException.exhausted(what + "; try again in " + seconds + " s");
+    private static CompletableFuture<Verified> rejected(String reason) {
+        return CompletableFuture.failedFuture(RegistryException.of(RegistryException.Code.UNAUTHENTICATED, reason));
     }
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        localChecks.close();
+        ldapChecks.close();
     }
 }

@@ -31,9 +31,12 @@ final class UserDirectory {
     /** The principals that are durable data. */
     private final Map<String, Account> accounts = new HashMap<>();
 
+    private @Nullable LdapProvider ldap;
+
     /** This directory and the durable accounts. If both have a name, the durable account has no effect. */
     UserDirectory with(Accounts durable) {
         UserDirectory all = new UserDirectory();
+        all.ldap = ldap;
         all.principals.putAll(principals);
         all.users.putAll(users);
         all.hashes.addAll(hashes);
@@ -64,6 +67,15 @@ final class UserDirectory {
      */
     boolean add(Principal principal) {
         return principals.putIfAbsent(principal.name(), principal) == null;
+    }
+
+    void useLdap(LdapProvider provider) {
+        ldap = provider;
+    }
+
+    @Nullable
+    LdapProvider ldap() {
+        return ldap;
     }
 
     void addUser(User user) {

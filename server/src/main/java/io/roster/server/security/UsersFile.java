@@ -44,6 +44,7 @@ record UsersFile(Path path) {
 
     private record Content(
             @Nullable String tokenKey,
+            @Nullable LdapEntry ldap,
             @Nullable List<@Nullable UserEntry> users,
             @Nullable List<@Nullable TokenEntry> tokens,
             @Nullable List<@Nullable CertificateEntry> certificates) {}
@@ -74,6 +75,9 @@ record UsersFile(Path path) {
     UserDirectory read() throws UnusableFileException {
         Content content = content();
         UserDirectory directory = new UserDirectory();
+        if (content.ldap() != null) {
+            directory.useLdap(content.ldap().read(new ProviderReader(this, directory)));
+        }
         forEach("users", content.users(), user -> {
             Principal principal = principal(directory, user.name(), user.grants());
             String hash = text(user.password());

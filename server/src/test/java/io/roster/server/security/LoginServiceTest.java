@@ -23,7 +23,9 @@ class LoginServiceTest {
             () -> users, new LoginTokens(new byte[32], 60_000, () -> nowMs), new AuditLog(), () -> nowMs);
 
     LoginServiceTest() {
-        users.addUser(new User(new Principal("deployer", List.of()), UsersText.SECRET));
+        Principal deployer = new Principal("deployer", List.of());
+        users.add(deployer);
+        users.addUser(new User(deployer, UsersText.SECRET));
     }
 
     @AfterEach
