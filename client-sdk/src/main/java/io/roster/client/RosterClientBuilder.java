@@ -9,6 +9,7 @@ import io.roster.client.internal.registration.Registrations.Lifetime;
 import io.roster.client.internal.session.ChannelFactory;
 import io.roster.client.internal.session.ClientIdentity;
 import io.roster.client.internal.session.ServerAddress;
+import io.roster.client.internal.session.TokenFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -193,6 +194,25 @@ public final class RosterClientBuilder {
         return this;
     }
 
+    /**
+     * Authenticates by the token in a file, such as a Kubernetes service account token. The file is read now, and again
+     * whenever the client sends the token. Replaces {@link #token} and {@link #credentials}.
+     *
+     * @throws RosterException INVALID_ARGUMENT if the file has no token now
+     */
+    public RosterClientBuilder tokenFile(Path file) {
+        try {
+            identity = new TokenFile(file);
+            return this;
+        } catch (IOException unusable) {
+            throw new RosterException(
+                    RosterException.Code.INVALID_ARGUMENT,
+                    "tokenFile: " + unusable.getMessage() + " (expected: a file with one token)",
+                    "tokenFile",
+                    unusable);
+        }
+    }
+
     /** Authenticates by a login with user and password. Replaces {@link #token}. */
     public RosterClientBuilder credentials(String user, String password) {
         identity = new ClientIdentity.Password(user, password);
@@ -238,6 +258,9 @@ public final class RosterClientBuilder {
     private String cacheName() {
         String user = identity instanceof ClientIdentity.Password login ? login.user() : "";
         String token = identity instanceof ClientIdentity.Token fixed ? fixed.secret() : "";
+        if (identity instanceof TokenFile file) {
+            token = file.owner();
+        }
         String addresses = servers.stream()
                 .map(ServerAddress::toString)
                 .sorted()

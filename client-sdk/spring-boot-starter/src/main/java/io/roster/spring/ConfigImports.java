@@ -23,7 +23,8 @@ final class ConfigImports implements AutoCloseable {
     private record Login(
             List<String> servers,
             @Nullable String user,
-            @Nullable String token) {}
+            @Nullable String token,
+            @Nullable String tokenFile) {}
 
     private final Map<Login, RosterClient> clients = new HashMap<>();
     private final Map<ConfigName, ImportedConfig> imports = new LinkedHashMap<>();
@@ -46,7 +47,7 @@ final class ConfigImports implements AutoCloseable {
     }
 
     private void subscribe(ImportedConfig config, RosterProperties properties, String application) {
-        Login login = new Login(properties.server(), properties.user(), properties.token());
+        Login login = new Login(properties.server(), properties.user(), properties.token(), properties.tokenFile());
         config.subscribe(
                 properties.server(),
                 () -> clients.computeIfAbsent(login, absent -> properties.connectForImports(application)));

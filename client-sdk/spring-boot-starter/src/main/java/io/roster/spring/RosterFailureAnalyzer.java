@@ -32,7 +32,7 @@ final class RosterFailureAnalyzer implements FailureAnalyzer {
         return switch (failure.code()) {
             case TIMEOUT ->
                 "Check that a server is running, and check roster.server, roster.tls-ca and roster.timeout.";
-            case UNAUTHENTICATED -> "Check roster.user and roster.password, or roster.token.";
+            case UNAUTHENTICATED -> "Check roster.user and roster.password, or roster.token or roster.token-file.";
             case PERMISSION_DENIED -> "Check roster.namespace and roster.group, or ask an operator for the permission.";
             case INVALID_ARGUMENT -> "Check spring.application.name, spring.config.import and the roster.* properties.";
             default -> null;

@@ -28,6 +28,7 @@ record RosterProperties(
         @Nullable String user,
         @DefaultValue("") String password,
         @Nullable String token,
+        @Nullable String tokenFile,
         @Nullable String tlsCa,
         @DefaultValue Map<String, String> labels,
         @DefaultValue Own instance,
@@ -111,6 +112,10 @@ record RosterProperties(
         }
         if (token != null) {
             client.token(token);
+        }
+        // The variable ROSTER_TOKEN_FILE may be set for the command line, so other credentials take precedence.
+        if (user == null && token == null && tokenFile != null && !tokenFile.isBlank()) {
+            client.tokenFile(Path.of(tokenFile));
         }
         if (tlsCa != null) {
             client.tls(Path.of(tlsCa));

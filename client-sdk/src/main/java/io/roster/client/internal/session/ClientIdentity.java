@@ -3,7 +3,8 @@
 package io.roster.client.internal.session;
 
 /** How a client authenticates. The text form contains no secret. */
-public sealed interface ClientIdentity {
+public sealed interface ClientIdentity
+        permits ClientIdentity.Anonymous, ClientIdentity.Token, ClientIdentity.Password, TokenFile {
 
     /** By its TLS certificate or not at all. */
     record Anonymous() implements ClientIdentity {}

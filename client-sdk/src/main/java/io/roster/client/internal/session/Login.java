@@ -29,7 +29,7 @@ final class Login {
     private final Channel channel;
     private final ClientIdentity identity;
     private final Runnable onDenied;
-    private final TokenCredentials credentials = new TokenCredentials();
+    private final TokenCredentials credentials;
     private EventLoop.@Nullable Timer renewal;
     private boolean isClosed;
 
@@ -38,6 +38,7 @@ final class Login {
         this.loop = loop;
         this.channel = channel;
         this.identity = identity;
+        credentials = new TokenCredentials(identity instanceof TokenFile file ? file : null);
     }
 
     /** The credentials for all calls of the session. */

@@ -12,7 +12,13 @@ final class TokenCredentials extends CallCredentials {
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
+    private final @Nullable TokenFile file;
     private volatile @Nullable String token;
+
+    /** With a file, each call reads its token from there. */
+    TokenCredentials(@Nullable TokenFile file) {
+        this.file = file;
+    }
 
     void set(String accessToken) {
         token = accessToken;
@@ -20,11 +26,19 @@ final class TokenCredentials extends CallCredentials {
 
     @Override
     public void applyRequestMetadata(RequestInfo call, Executor executor, MetadataApplier applier) {
+        if (file == null) {
+            applier.apply(headers(token));
+        } else {
+            // This is gRPC's executor for blocking work, also on a channel with a direct executor.
+            executor.execute(() -> applier.apply(headers(file.current())));
+        }
+    }
+
+    private static Metadata headers(@Nullable String current) {
         Metadata headers = new Metadata();
-        String current = token;
         if (current != null) {
             headers.put(AUTHORIZATION, "Bearer " + current);
         }
-        applier.apply(headers);
+        return headers;
     }
 }
