@@ -22,6 +22,11 @@ public interface AcknowledgingConfigListener extends ConfigListener {
         default boolean isCanary() {
             return false;
         }
+
+        /** Whether the content has decrypted secrets. Do not log it then; the reason of a rejection is not sent. */
+        default boolean holdsSecrets() {
+            return false;
+        }
     }
 
     /** Like {@link ConfigListener#onChange}. An exception rejects the content. */

@@ -29,7 +29,8 @@ record ClientSettings(
         Lifetime lifetime,
         @Nullable Executor listenerExecutor,
         ClientIdentity identity,
-        @Nullable Path cacheDirectory) {
+        @Nullable Path cacheDirectory,
+        boolean cachesSecrets) {
     private static final int MAX_LABELS = 32;
 
     static final long DEFAULT_TIMEOUT_MS = 5_000;

@@ -88,7 +88,7 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
         String namespace = settings.namespace();
         calls = new Calls(loop, settings.timeoutMs(), () -> serverStatus().summary());
         cache = new LocalCache(loop, settings.cacheDirectory(), settings.app());
-        configCache = new ConfigCache(cache);
+        configCache = new ConfigCache(cache, settings.cachesSecrets());
         answers = new Answers(loop, calls);
         registrations = new Registrations(loop, calls, settings.lifetime(), random);
         subscriptions = new Subscriptions(loop, calls, cache, listeners, random, namespace);

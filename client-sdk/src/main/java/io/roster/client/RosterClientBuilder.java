@@ -41,6 +41,7 @@ public final class RosterClientBuilder {
     private ClientIdentity identity = new ClientIdentity.Anonymous();
     private ChannelFactory channels = ChannelFactory.PLAINTEXT;
     private @Nullable Path localCache;
+    private boolean cachesSecrets;
 
     /** Who the client's certificate says it is; empty without one. */
     private String certificateOwner = "";
@@ -232,6 +233,15 @@ public final class RosterClientBuilder {
     }
 
     /**
+     * Whether the {@link #localCache} also saves configurations with decrypted secrets, as plain text in private files.
+     * Default: false, so reading them needs a server.
+     */
+    public RosterClientBuilder cacheSecrets(boolean isAllowed) {
+        cachesSecrets = isAllowed;
+        return this;
+    }
+
+    /**
      * Makes the client. It connects in the background.
      *
      * @throws RosterException INVALID_ARGUMENT without a server or with a value out of range
@@ -252,7 +262,8 @@ public final class RosterClientBuilder {
                 lifetime,
                 listenerExecutor,
                 identity,
-                localCache == null ? null : localCache.resolve(cacheName()));
+                localCache == null ? null : localCache.resolve(cacheName()),
+                cachesSecrets);
     }
 
     private String cacheName() {

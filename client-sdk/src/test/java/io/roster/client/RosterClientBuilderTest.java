@@ -31,7 +31,8 @@ final class RosterClientBuilderTest {
                         Lifetime.CONNECTION,
                         null,
                         new ClientIdentity.Anonymous(),
-                        null));
+                        null,
+                        false));
     }
 
     @Test
@@ -46,6 +47,7 @@ final class RosterClientBuilderTest {
                 .timeout(Duration.ofMillis(250))
                 .gracePeriod(Duration.ofMillis(750))
                 .heartbeats()
+                .cacheSecrets(true)
                 .listenerExecutor(executor)
                 .credentials("deployer", "hunter2")
                 .settings();
@@ -61,7 +63,8 @@ final class RosterClientBuilderTest {
                         Lifetime.HEARTBEATS,
                         executor,
                         new ClientIdentity.Password("deployer", "hunter2"),
-                        null));
+                        null,
+                        true));
         assertThat(settings.toString()).contains("deployer").doesNotContain("hunter2");
     }
 

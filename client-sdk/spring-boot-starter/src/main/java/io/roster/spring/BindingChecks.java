@@ -108,7 +108,7 @@ final class BindingChecks {
             check.run();
             checks.add(check);
         } catch (RuntimeException | LinkageError unsuitable) {
-            log.debug("a bean cannot be checked before a refresh", unsuitable);
+            log.debug("a bean cannot be checked before a refresh: {}", ConfigImports.withoutMessage(unsuitable));
         }
     }
 

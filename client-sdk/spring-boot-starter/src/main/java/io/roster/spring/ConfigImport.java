@@ -155,7 +155,15 @@ final class ConfigImport
         if (config.isEmpty() && !location.isOptional && !imported.existedAtStart()) {
             throw new ConfigDataResourceNotFoundException(location);
         }
-        return new ConfigData(config.map(found -> ConfigFormats.parse(location.toString(), found))
-                .orElse(List.of()));
+        try {
+            return new ConfigData(config.map(found -> ConfigFormats.parse(location.toString(), found))
+                    .orElse(List.of()));
+        } catch (IllegalArgumentException broken) {
+            // Parsers quote the lines around a mistake.
+            throw imported.hasSeenSecrets()
+                    ? new IllegalArgumentException(
+                            location + " cannot be parsed: " + ConfigImports.withoutMessage(broken))
+                    : broken;
+        }
     }
 }

@@ -69,8 +69,13 @@ final class ConfigImports implements AutoCloseable {
         return problems;
     }
 
+    /** Placeholders carry a secret into other imports, so the message of any failure may then quote one. */
+    boolean hasSeenSecrets() {
+        return all().stream().anyMatch(ImportedConfig::hasSeenSecrets);
+    }
+
     /** A failure in one line for operators: its first cause, and the property if it is known. */
-    static String reason(Throwable failure) {
+    String reason(Throwable failure) {
         String property = "";
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof BindException binding) {
@@ -78,7 +83,16 @@ final class ConfigImports implements AutoCloseable {
             }
         }
         return property
-                + NestedExceptionUtils.getMostSpecificCause(failure).toString().replaceAll("\\s+", " ");
+                + (hasSeenSecrets()
+                        ? withoutMessage(failure)
+                        : NestedExceptionUtils.getMostSpecificCause(failure)
+                                .toString()
+                                .replaceAll("\\s+", " "));
+    }
+
+    static String withoutMessage(Throwable failure) {
+        return NestedExceptionUtils.getMostSpecificCause(failure).getClass().getName()
+                + " (its message may quote a secret)";
     }
 
     @Override

@@ -104,14 +104,13 @@ final class ConfigWatcher implements AutoCloseable {
         try {
             refresh.run(source -> imported.reads() > reads && imported.owns(source), isWithdrawal);
         } catch (RuntimeException | LinkageError | StackOverflowError unusable) {
+            String reason = imports.reason(unusable);
+            Throwable logged = imports.hasSeenSecrets() ? new IllegalArgumentException(reason) : unusable;
             imported.use(former);
             imports.all().stream().filter(each -> !formerImports.contains(each)).forEach(imports::remove);
-            imported.reject(next, ConfigImports.reason(unusable));
+            imported.reject(next, reason);
             log.error(
-                    "{} cannot be used with revision {}; the application keeps its values",
-                    imported,
-                    revision,
-                    unusable);
+                    "{} cannot be used with revision {}; the application keeps its values", imported, revision, logged);
             return false;
         }
         if (imported.reads() > reads) {

@@ -90,7 +90,7 @@ final class FormerValues {
         try {
             step.run();
         } catch (BeansException | UnsupportedOperationException unsupported) {
-            log.debug("a property cannot be restored directly", unsupported);
+            log.debug("a property cannot be restored directly: {}", ConfigImports.withoutMessage(unsupported));
         }
     }
 }

@@ -138,7 +138,7 @@ final class ImportLifecycle implements ApplicationListener<SpringApplicationEven
         for (ImportedConfig each : imports.all()) {
             ImportedConfig.Delivery used = each.inUse();
             if (used != null) {
-                each.reject(used, "the application failed to start: " + ConfigImports.reason(failure));
+                each.reject(used, "the application failed to start: " + imports.reason(failure));
             }
         }
         close(id);

@@ -52,6 +52,7 @@ final class ImportedConfig {
 
     private boolean existedAtStart;
     private boolean isNamed;
+    private boolean hasSeenSecrets;
     private int reads;
 
     ImportedConfig(ConfigName name, Runnable onDelivery) {
@@ -103,6 +104,11 @@ final class ImportedConfig {
     /** The application imports it by its name, not only as the variant for a profile. */
     synchronized void markNamed() {
         isNamed = true;
+    }
+
+    /** Whether any content so far had decrypted secrets. Beans may still hold those of an earlier one. */
+    synchronized boolean hasSeenSecrets() {
+        return hasSeenSecrets;
     }
 
     synchronized boolean existedAtStart() {
@@ -234,6 +240,7 @@ final class ImportedConfig {
                     return;
                 }
                 pending = new Delivery(config, acknowledgement);
+                hasSeenSecrets |= acknowledgement.holdsSecrets();
             }
             first.complete(null);
             onDelivery.run();

@@ -62,9 +62,12 @@ record RosterProperties(
      *
      * @param enabled whether the application starts from saved configurations and lists while no server responds
      * @param directory where they are saved
+     * @param secrets whether configurations with decrypted secrets are saved too
      */
     record Cache(
-            @DefaultValue("true") boolean enabled, @Nullable String directory) {
+            @DefaultValue("true") boolean enabled,
+            @Nullable String directory,
+            @DefaultValue("false") boolean secrets) {
         Path path() {
             return directory == null || directory.isBlank()
                     ? Path.of(System.getProperty("user.home"), ".cache", "roster-client")
@@ -121,7 +124,7 @@ record RosterProperties(
             client.tls(Path.of(tlsCa));
         }
         if (cache.enabled()) {
-            client.localCache(cacheDirectory);
+            client.localCache(cacheDirectory).cacheSecrets(cache.secrets());
         }
         return client.build();
     }

@@ -18,6 +18,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -120,6 +121,15 @@ public final class LocalCache {
         }
     }
 
+    /** Deletes this application's value soon. */
+    public void remove(CacheKey<?> key) {
+        String name = key.fileName(application);
+        write(name, files -> {
+            replaced.remove(name);
+            files.delete(name);
+        });
+    }
+
     /** Restores the former value if this client has replaced it by the given one. */
     public <T extends MessageLite> void revert(CacheKey<T> key, T value) {
         String name = key.fileName(application);
@@ -143,6 +153,12 @@ public final class LocalCache {
      * @param then is called on the loop afterwards, in any case
      */
     public <T extends MessageLite> void load(CacheKey<T> key, Call<?> call, Consumer<Saved<T>> onFound, Runnable then) {
+        load(key, value -> true, call, onFound, then);
+    }
+
+    /** The same, but a value that fails a test on the disk thread is deleted instead. */
+    public <T extends MessageLite> void load(
+            CacheKey<T> key, Predicate<T> mayKeep, Call<?> call, Consumer<Saved<T>> onFound, Runnable then) {
         if (!isEnabled() || isDenied) {
             then.run();
             return;
@@ -153,6 +169,10 @@ public final class LocalCache {
                 Saved<byte[]> file = hasDeniedFiles ? null : files.read(key.fileName(application));
                 if (file != null) {
                     Saved<T> saved = new Saved<>(key.parser().parseFrom(file.value()), file.at());
+                    if (!mayKeep.test(saved.value())) {
+                        files.delete(key.fileName(application));
+                        return;
+                    }
                     loop.execute(() -> {
                         if (!isDenied && !call.answer().isDone()) {
                             logUse(key, saved);

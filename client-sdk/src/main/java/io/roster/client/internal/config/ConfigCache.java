@@ -14,16 +14,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The configurations in the local cache. Loop only, except for {@link #age}. */
 public final class ConfigCache {
+    private static final Logger log = LoggerFactory.getLogger(ConfigCache.class);
+
     private final LocalCache cache;
+    private final boolean savesSecrets;
+    private boolean hasLoggedSecrets;
 
     /** When those were saved that the application has from the cache. */
     private final Map<ConfigName, Instant> stale = new ConcurrentHashMap<>();
 
-    public ConfigCache(LocalCache cache) {
+    public ConfigCache(LocalCache cache, boolean savesSecrets) {
         this.cache = cache;
+        this.savesSecrets = savesSecrets;
     }
 
     public Optional<Duration> age(ConfigName name) {
@@ -34,6 +41,7 @@ public final class ConfigCache {
     public void load(ConfigName name, Call<?> call, Consumer<Configuration> onFound, Runnable then) {
         cache.load(
                 CacheKey.config(name),
+                this::mayKeep,
                 call,
                 saved -> {
                     stale.put(name, saved.at());
@@ -49,8 +57,18 @@ public final class ConfigCache {
 
     /** Saves a version, unless it is a canary: that may have been rolled back when the application next starts. */
     public void save(ConfigName name, Configuration version) {
-        if (cache.isEnabled() && (version.getRemoved() || version.getGray().isEmpty())) {
+        if (!cache.isEnabled() || (!version.getRemoved() && !version.getGray().isEmpty())) {
+            return;
+        }
+        if (mayKeep(version)) {
             cache.saveRevertibly(CacheKey.config(name), essentials(version));
+            return;
+        }
+        // An earlier version is outdated, and may have the same secret from before it was sealed.
+        cache.remove(CacheKey.config(name));
+        if (!hasLoggedSecrets) {
+            hasLoggedSecrets = true;
+            log.info("the local cache omits configurations with secrets, such as {}; they need a server", name);
         }
     }
 
@@ -63,6 +81,11 @@ public final class ConfigCache {
         cache.onDenied(CacheKey.config(name));
     }
 
+    /** An application would take ciphertext for its password. Older clients have saved it. Any thread. */
+    private boolean mayKeep(Configuration version) {
+        return version.getHoldsSecrets() ? savesSecrets : !ConfigMessages.isSealed(version);
+    }
+
     private static Configuration essentials(Configuration version) {
         return version.getRemoved()
                 ? ConfigMessages.ABSENT
@@ -72,6 +95,7 @@ public final class ConfigCache {
                         .setContent(version.getContent())
                         .setMd5(version.getMd5())
                         .setType(version.getType())
+                        .setHoldsSecrets(version.getHoldsSecrets())
                         .build();
     }
 }

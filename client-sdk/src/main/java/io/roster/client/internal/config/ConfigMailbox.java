@@ -18,6 +18,8 @@ final class ConfigMailbox extends Mailbox<Configuration> {
     /** The message of an exception may quote a whole content. */
     private static final int MAX_REASON_CHARS = 1_000;
 
+    private static final String WITHHELD = "the reason is withheld, because it may quote a secret";
+
     private final ConfigListener listener;
     private final Runnable onOutcome;
 
@@ -50,8 +52,11 @@ final class ConfigMailbox extends Mailbox<Configuration> {
         Optional<Config> config = ConfigMessages.config(version);
         boolean isCanary = config.isPresent() && !version.getGray().isEmpty();
         Delivery before = last;
-        Delivery delivery = new Delivery(config.map(Config::content), isCanary);
+        Delivery delivery = new Delivery(config.map(Config::content), isCanary, version.getHoldsSecrets());
         if (before != null && before.content.equals(delivery.content)) {
+            if (delivery.holdsSecrets) {
+                before.holdsSecrets = true;
+            }
             if (!isCanary) {
                 before.isCanary = false;
             }
@@ -67,23 +72,40 @@ final class ConfigMailbox extends Mailbox<Configuration> {
             }
         } catch (Throwable failure) {
             delivery.rejected(failure.toString());
+            if (delivery.holdsSecrets) {
+                throw withoutMessages(failure);
+            }
             throw failure;
         }
+    }
+
+    /** For the log. */
+    private static RuntimeException withoutMessages(Throwable failure) {
+        RuntimeException safe = new RuntimeException(failure.getClass().getName() + ": " + WITHHELD);
+        safe.setStackTrace(failure.getStackTrace());
+        return safe;
     }
 
     private final class Delivery implements AcknowledgingConfigListener.Acknowledgement {
         private final Optional<String> content;
         private volatile @Nullable String error;
         private volatile boolean isCanary;
+        private volatile boolean holdsSecrets;
 
-        Delivery(Optional<String> content, boolean isCanary) {
+        Delivery(Optional<String> content, boolean isCanary, boolean holdsSecrets) {
             this.content = content;
             this.isCanary = isCanary;
+            this.holdsSecrets = holdsSecrets;
         }
 
         @Override
         public boolean isCanary() {
             return isCanary;
+        }
+
+        @Override
+        public boolean holdsSecrets() {
+            return holdsSecrets;
         }
 
         @Override
@@ -94,9 +116,10 @@ final class ConfigMailbox extends Mailbox<Configuration> {
 
         @Override
         public void rejected(String reason) {
-            error = reason.isBlank()
+            String shown = holdsSecrets ? WITHHELD : reason;
+            error = shown.isBlank()
                     ? "no reason given"
-                    : reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARS));
+                    : shown.substring(0, Math.min(shown.length(), MAX_REASON_CHARS));
             onOutcome.run();
         }
     }

@@ -37,9 +37,15 @@ public final class ConfigMessages {
         return GetConfigRequest.newBuilder()
                 .setKey(key(name))
                 .putAllLabels(labels)
+                .setDecrypt(true)
                 .setClientIp(session.hello().getClientIp())
                 .setProcess(session.hello().getProcess())
                 .build();
+    }
+
+    /** Whether the content has a sealed value that the server has not decrypted. It may be in a comment. */
+    static boolean isSealed(Configuration version) {
+        return !version.getHoldsSecrets() && version.getContent().contains("roster-sealed.v1.");
     }
 
     /** A configuration with its content; empty if it does not exist. */

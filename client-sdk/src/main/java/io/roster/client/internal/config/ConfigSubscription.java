@@ -55,6 +55,9 @@ final class ConfigSubscription {
     /** Whether a server has denied access, and none has sent an event since. */
     private boolean isDenied;
 
+    /** Whether the present stream cannot decrypt the configuration. It exists, although no content comes. */
+    private boolean isUndecryptable;
+
     /** Counts the versions in events, so that a late response does not replace a newer version. */
     private int versions;
 
@@ -133,6 +136,7 @@ final class ConfigSubscription {
                 .setWatchId(next.watchId())
                 .setProcess(session.hello().getProcess())
                 .putAllLabels(labels)
+                .setDecrypt(true)
                 .setClientIp(session.hello().getClientIp());
         if (latest != null) {
             // The server's data may have been restored meanwhile.
@@ -157,7 +161,11 @@ final class ConfigSubscription {
     private void onEvent(Session session, ConfigEvent event) {
         attempt = 0;
         isDenied = false;
-        isUnconfirmed = event.getUnconfirmed() && !event.hasConfig();
+        isUndecryptable = event.hasFailure() || (isUndecryptable && !event.hasConfig());
+        isUnconfirmed = isUndecryptable || (event.getUnconfirmed() && !event.hasConfig());
+        if (event.hasFailure()) {
+            onUndecryptable(event.getFailure().getReason());
+        }
         if (isUnconfirmed) {
             return;
         }
@@ -179,6 +187,17 @@ final class ConfigSubscription {
         if (!isFetching) {
             revision = Math.max(revision, event.getRevision());
         }
+    }
+
+    /** The stream stays open, and sends the content when the server has the key again. */
+    private void onUndecryptable(String reason) {
+        versions++;
+        isFetching = false;
+        if (latest != null) {
+            log.warn("the server cannot decrypt {}; its listeners keep the last content: {}", name, reason);
+        }
+        endWaiting(new RosterException(
+                RosterException.Code.FAILED_PRECONDITION, "subscribe to the configuration " + name + ": " + reason));
     }
 
     /** Each reconnect repeats the version. A large content is not requested again for that. */
@@ -216,6 +235,9 @@ final class ConfigSubscription {
     }
 
     private void onReceived(Configuration version) {
+        if (ConfigMessages.isSealed(version) && (latest == null || !ConfigMessages.isSealed(latest))) {
+            log.warn("{} has sealed values that were not decrypted; using them needs the secrets grant", name);
+        }
         isFromCache = false;
         cache.onReceived(name);
         publish(version);
@@ -319,6 +341,7 @@ final class ConfigSubscription {
     private void endStream() {
         number++;
         isFetching = false;
+        isUndecryptable = false;
         if (reports != null) {
             reports.end();
             reports = null;
