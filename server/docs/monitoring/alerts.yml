@@ -27,6 +27,11 @@ groups:
         for: 5m
         annotations:
           summary: "{{ $labels.instance }} cannot write its {{ $labels.kind }}; roster status shows the reason"
+      - alert: RosterAuditLogFailing
+        expr: roster_problem{kind="audit-log"} == 1
+        for: 1m
+        annotations:
+          summary: "{{ $labels.instance }} cannot write all audit events; roster status shows the reason"
       - alert: RosterLogNotApplied
         expr: roster_problem{kind="log-not-applied"} == 1
         for: 1m

@@ -21,7 +21,7 @@ final class DataDirectory {
 
     /** The names that servers give their files and directories there. */
     private static final Pattern OWN =
-            Pattern.compile("(registry\\.|token\\.key|durable|configs|move\\.plan|member-).*");
+            Pattern.compile("(registry\\.|token\\.key|durable|configs|move\\.plan|member-).*|audit");
 
     /** A file or directory that only another product has in its data directory, and the name of that product. */
     private static final Map<String, String> OTHERS = Map.of(
@@ -46,7 +46,8 @@ final class DataDirectory {
 
     private static boolean hasOwnFiles(Path directory) throws IOException {
         try (Stream<Path> entries = Files.list(directory)) {
-            return entries.anyMatch(DataDirectory::isOwn);
+            // Other products may have a directory named audit, too.
+            return entries.anyMatch(entry -> isOwn(entry) && !entry.endsWith("audit"));
         }
     }
 

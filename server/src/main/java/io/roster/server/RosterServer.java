@@ -16,6 +16,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -106,6 +107,11 @@ public final class RosterServer implements AutoCloseable {
     /** The DNS port that was bound; 0 if DNS is off. */
     public int dnsPort() {
         return ports.dnsPort();
+    }
+
+    /** The method and path of each route of the main port. */
+    Set<String> routes() {
+        return ports.features().onMainPort().permissions().keySet();
     }
 
     /** All services of the gRPC port. */

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server;
 
+import com.google.common.collect.Streams;
 import io.roster.server.admin.api.ServerVersion;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.HistoryLimits;
@@ -14,6 +15,7 @@ import io.roster.server.durable.Namespaces;
 import io.roster.server.durable.UpgradeBackup;
 import io.roster.server.durable.ratis.RatisLog;
 import io.roster.server.outcome.Problem;
+import io.roster.server.security.audit.AuditStore;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
@@ -32,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * @param durable null if it keeps no durable data
  * @param commands writes a command to the durable log if it belongs there, and applies it
  */
-record ServerData(@Nullable DurableStore durable, DurableCommands commands, SavedState saved) {
+record ServerData(@Nullable DurableStore durable, DurableCommands commands, SavedState saved, AuditStore audit) {
 
     private static final Logger log = LoggerFactory.getLogger(ServerData.class);
 
@@ -53,7 +55,11 @@ record ServerData(@Nullable DurableStore durable, DurableCommands commands, Save
                 new DurableCommands(store, node.registry(), config.node().quota());
         SavedState saved =
                 base.resources().add(SavedState.open(config, node, commands, base.loop(), group.findFormerClients()));
-        return new ServerData(config.isDurable() ? store : null, commands, saved);
+        AuditStore audit = base.access().audit().store();
+        if (config.isDurable() || saved.isOn()) {
+            audit.keepIn(config.dataDirectory().resolve("audit"));
+        }
+        return new ServerData(config.isDurable() ? store : null, commands, saved, audit);
     }
 
     private static DurableStore newStore(ServerConfig config, RegistryNode node, LogPeers peers) {
@@ -98,9 +104,10 @@ record ServerData(@Nullable DurableStore durable, DurableCommands commands, Save
     }
 
     List<Problem> problems() {
-        return Stream.concat(
+        return Streams.concat(
                         durable == null ? Stream.empty() : durable.problems(),
-                        Problem.Kind.REGISTRY_SNAPSHOT.because(saved.problem()))
+                        Problem.Kind.REGISTRY_SNAPSHOT.because(saved.problem()),
+                        Problem.Kind.AUDIT_LOG.because(audit.problem()))
                 .toList();
     }
 

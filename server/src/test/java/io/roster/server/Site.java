@@ -158,6 +158,10 @@ final class Site implements AutoCloseable {
         return printed.toString();
     }
 
+    RosterServer server() {
+        return server;
+    }
+
     Admin admin() {
         return server.admin();
     }

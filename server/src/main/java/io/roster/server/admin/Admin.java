@@ -6,6 +6,7 @@ import io.grpc.ServerServiceDefinition;
 import io.roster.proto.v1.OperatorGrpc;
 import io.roster.server.admin.access.AccessCalls;
 import io.roster.server.admin.access.AccessOperations;
+import io.roster.server.admin.access.AuditCalls;
 import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.Feature;
 import io.roster.server.admin.api.ServerInfo;
@@ -133,6 +134,7 @@ public record Admin(
         methods.later(OperatorGrpc.getDrainMethod(), drains::drainOne);
         HistoryCalls.addTo(methods, context);
         AccessCalls.addTo(methods, accounts);
+        new AuditCalls(context).addTo(methods);
         return methods.service().build();
     }
 }

@@ -30,7 +30,7 @@ final class Help {
           rollout start|status|list|pause|resume|exclude|promote|abort     canary rollouts
         Administration
           status, members, clients        server status; cluster members; connected clients
-          namespace list|create|delete,  user list|set|delete,  token list|create|delete
+          namespace list|create|delete,  user list|set|delete,  token list|create|delete,  audit
           download-backup, verify-backup  take a backup over the network; check one without restoring
           login, logout, call             save the server and login; forget them; call the API
           migrate check|start|enable-writes|status|held|clients|back|finish|writes|undo    from Nacos

@@ -17,6 +17,8 @@ public record Problem(Kind kind, String reason) {
         RAFT_SNAPSHOT,
         /** The ephemeral instances are not saved, so a restart would begin without them or with old ones. */
         REGISTRY_SNAPSHOT,
+        /** Audit events cannot be written, or were lost lately. */
+        AUDIT_LOG,
         /** The server has stopped applying the Raft log, so its clients may get old durable data. */
         LOG_NOT_APPLIED;
 

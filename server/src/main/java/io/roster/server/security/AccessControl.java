@@ -67,7 +67,10 @@ public final class AccessControl implements AutoCloseable {
         LoginTokens tokens = new LoginTokens(key, tokenLifetimeMs, System::currentTimeMillis);
         AccessControl access = new AccessControl(new UsersFile(users), tokens, nowMs);
         access.read();
-        watch.watch(before, access::read);
+        watch.watch(before, () -> {
+            access.read();
+            access.audit.changedByServer("ReloadUsers", "the users file", List.of());
+        });
         access.editor = new AccountEditor(
                 new UsersEditor(users, watch.thread(), Objects.requireNonNull(access.logins), access::read),
                 watch.thread(),
@@ -350,9 +353,8 @@ public final class AccessControl implements AutoCloseable {
         return directory.views();
     }
 
-    /** The last events of the audit log, the newest first. */
-    public List<AuditEvent> recentEvents() {
-        return audit.recent();
+    public AuditLog audit() {
+        return audit;
     }
 
     /** What a caller may do now. */
@@ -371,7 +373,21 @@ public final class AccessControl implements AutoCloseable {
      * @param outcome OK, or the reason of the refusal
      */
     public void auditOperation(Caller caller, String action, String on, String outcome) {
-        audit.done(caller, action, on, outcome);
+        audit.operated(caller, action, on, List.of(), outcome);
+    }
+
+    /** Records a logout, before the login ends. An invalid token has no login to end, and is ignored. */
+    public void auditLogout(String token, String from) {
+        try {
+            auditAccess(new Caller(authenticateToken(token), from), "logout", "server", "OK");
+        } catch (RegistryException invalid) {
+            log.debug("a logout from {} has no valid token", from);
+        }
+    }
+
+    /** Records a login, an export or a decryption in the audit log. */
+    public void auditAccess(Caller caller, String action, String on, String outcome) {
+        audit.accessed(caller.principal().name(), caller.from(), action, on, outcome);
     }
 
     @Override
@@ -379,6 +395,7 @@ public final class AccessControl implements AutoCloseable {
         if (logins != null) {
             logins.close();
         }
+        audit.store().close();
     }
 
     /** Tests whether a caller has a role for a service. Each test uses the present permissions. */

@@ -3,19 +3,21 @@
 package io.roster.server.security;
 
 import io.roster.server.core.command.CommandExecutor;
+import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.audit.AuditKind;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes registry commands on behalf of callers: it authorizes each command and records in the audit log what
- * operators changed. Thread: any.
+ * Executes registry commands on behalf of callers: it authorizes each command and records in the audit log the
+ * durable changes and those of operators. Thread: any.
  */
 public final class AuthorizedRegistry {
 
@@ -72,7 +74,7 @@ public final class AuthorizedRegistry {
             }
         }
         if (role != Role.OPERATE) {
-            executor.execute(command, ack);
+            executor.execute(command, command instanceof DurableCommand ? recorded(caller, command, ack) : ack);
             return;
         }
         Ack<T> audited = audited(caller, command, ack);
@@ -92,9 +94,30 @@ public final class AuthorizedRegistry {
 
     private <T extends @Nullable Object> Ack<T> audited(Caller caller, RegistryCommand<T> command, Ack<T> ack) {
         return outcome -> {
-            access.auditOperation(caller, nameOf(command), command.service().toString(), outcome.text());
+            access.audit()
+                    .operated(
+                            caller,
+                            nameOf(command),
+                            command.service().toString(),
+                            AuditDetails.of(command),
+                            outcome.text());
             ack.done(outcome);
         };
+    }
+
+    /** Applications register too often for a log line each. */
+    private <T extends @Nullable Object> Ack<T> recorded(Caller caller, RegistryCommand<T> command, Ack<T> ack) {
+        return Ack.keyed(ack.requestKey(), outcome -> {
+            access.audit()
+                    .record(
+                            AuditKind.CHANGE,
+                            caller,
+                            nameOf(command),
+                            command.service().toString(),
+                            AuditDetails.of(command),
+                            outcome.text());
+            ack.done(outcome);
+        });
     }
 
     private static String nameOf(RegistryCommand<?> command) {

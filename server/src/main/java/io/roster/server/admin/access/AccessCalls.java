@@ -12,6 +12,7 @@ import io.roster.proto.v1.Principal;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Accounts;
+import io.roster.server.security.AuditDetails;
 import io.roster.server.security.PrincipalView;
 import io.roster.server.security.Role;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ public final class AccessCalls {
                     caller,
                     "SetUser",
                     user.getName(),
+                    AuditDetails.of(grants, user.getRolesList()),
                     editor -> editor.setUser(user.getName(), password, grants, user.getRolesList()));
         });
         methods.empty(
@@ -47,7 +49,12 @@ public final class AccessCalls {
         methods.empty(OperatorGrpc.getSetUserRoleMethod(), (request, caller) -> {
             String name = request.getRole().getName();
             var grants = grants(request.getRole().getGrantsList());
-            return operations.change(caller, "SetUserRole", name, editor -> editor.editRole(name, present -> grants));
+            return operations.change(
+                    caller,
+                    "SetUserRole",
+                    name,
+                    AuditDetails.of(grants, List.of()),
+                    editor -> editor.editRole(name, present -> grants));
         });
         methods.empty(
                 OperatorGrpc.getDeleteUserRoleMethod(),
@@ -60,6 +67,7 @@ public final class AccessCalls {
                             caller,
                             "CreateToken",
                             request.getName(),
+                            AuditDetails.of(grants, List.of()),
                             editor -> editor.createToken(request.getName(), grants))
                     .thenApply(token -> CreateTokenResponse.newBuilder()
                             .setToken(token.secret())

@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.access;
 
-import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.AccountEditor;
 import io.roster.server.security.Accounts;
+import io.roster.server.security.AuditLog;
 import io.roster.server.security.Caller;
 import io.roster.server.security.PrincipalView;
 import io.roster.server.security.Role;
@@ -46,21 +46,29 @@ public final class AccessOperations {
      */
     public <T> CompletableFuture<T> change(
             Caller caller, String action, String name, Function<AccountEditor, CompletableFuture<T>> change) {
+        return change(caller, action, name, List.of(), change);
+    }
+
+    /** The same with details for the audit log, such as the grants. */
+    public <T> CompletableFuture<T> change(
+            Caller caller,
+            String action,
+            String name,
+            List<String> details,
+            Function<AccountEditor, CompletableFuture<T>> change) {
         access.authorizeAll(caller, Role.OPERATE, action);
-        return audited(caller, action, name, change.apply(access.editor()));
+        return audited(caller, action, name, details, change.apply(access.editor()));
     }
 
     /** Gives the caller another password; this needs no permission. */
     public CompletableFuture<Void> setOwnPassword(Caller caller, String action, String password) {
         String name = caller.authenticatedName();
-        return audited(caller, action, name, access.editor().setOwnPassword(name, password));
+        return audited(caller, action, name, List.of(), access.editor().setOwnPassword(name, password));
     }
 
-    private <T> CompletableFuture<T> audited(Caller caller, String action, String name, CompletableFuture<T> change) {
-        return change.whenComplete((done, failure) -> access.auditOperation(
-                caller,
-                action,
-                name,
-                failure == null ? "OK" : String.valueOf(Futures.cause(failure).getMessage())));
+    private <T> CompletableFuture<T> audited(
+            Caller caller, String action, String name, List<String> details, CompletableFuture<T> change) {
+        return change.whenComplete(
+                (done, failure) -> access.audit().operated(caller, action, name, details, AuditLog.outcome(failure)));
     }
 }

@@ -132,6 +132,6 @@ public final class Backups implements Feature {
     }
 
     private void audit(Caller caller, String outcome) {
-        context.access().auditOperation(caller, ACTION, "the server", outcome);
+        context.access().audit().backedUp(caller, outcome);
     }
 }

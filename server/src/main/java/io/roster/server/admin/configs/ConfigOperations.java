@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.configs;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.roster.proto.cluster.v1.ListenedConfigs;
 import io.roster.server.cluster.member.Answers;
@@ -28,8 +29,11 @@ import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
+import io.roster.server.security.AuditDetails;
+import io.roster.server.security.AuditLog;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import io.roster.server.security.audit.AuditKind;
 import io.roster.server.storage.ConfigMapper;
 import io.roster.server.text.Text;
 import java.io.IOException;
@@ -284,7 +288,12 @@ public final class ConfigOperations {
     private void executeAudited(
             Caller caller, String action, String subject, ConfigCommand command, Ack<@Nullable Void> ack) {
         store.execute(command, Ack.keyed(ack.requestKey(), outcome -> {
-            access.auditOperation(caller, action, subject, outcome.text());
+            List<String> details = new ArrayList<>(AuditDetails.of(command));
+            details.removeIf(detail -> detail.endsWith(' ' + subject));
+            if (outcome.revision() > 0) {
+                details.add(0, "revision " + outcome.revision());
+            }
+            access.audit().operated(caller, action, subject, details, outcome.text());
             ack.done(outcome);
         }));
     }
@@ -307,6 +316,19 @@ public final class ConfigOperations {
                     changes.add(count);
                     return outcome.revision();
                 });
+    }
+
+    /** Records an export in the audit log, once its archive is written or has failed. */
+    void auditExport(Caller caller, String action, List<ConfigEntry> entries, @Nullable Throwable failure) {
+        List<String> names = Lists.transform(entries, entry -> entry.key().toString());
+        access.audit()
+                .record(
+                        AuditKind.ACCESS,
+                        caller,
+                        action,
+                        "export of " + names.size() + " configurations",
+                        names,
+                        AuditLog.outcome(failure));
     }
 
     /** The configurations in numbers. Needs no permission. */

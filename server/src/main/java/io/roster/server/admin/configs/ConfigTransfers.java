@@ -86,12 +86,14 @@ public final class ConfigTransfers {
      *
      * @param isVersion1 whether to use the format of Nacos 1
      */
-    public CompletableFuture<byte[]> archive(List<ConfigEntry> entries, boolean isVersion1) {
+    public CompletableFuture<byte[]> archive(
+            Caller caller, String action, List<ConfigEntry> entries, boolean isVersion1) {
         Iterable<ConfigArchive.Item> items = () -> entries.stream()
                 .filter(entry -> entry.current() != null)
                 .map(this::item)
                 .iterator();
-        return CompletableFuture.supplyAsync(() -> ConfigArchive.write(items, isVersion1, MAX_ARCHIVE_BYTES), archives);
+        return CompletableFuture.supplyAsync(() -> ConfigArchive.write(items, isVersion1, MAX_ARCHIVE_BYTES), archives)
+                .whenComplete((archive, failure) -> configs.auditExport(caller, action, entries, failure));
     }
 
     /** For calls that read an archive: it can take seconds, and much memory. */

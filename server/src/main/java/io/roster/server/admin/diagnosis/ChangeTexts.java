@@ -88,10 +88,8 @@ record ChangeTexts(AdminContext context) {
     }
 
     private String operator(ServiceName service, long changedMs) {
-        return context.access().recentEvents().stream()
-                .filter(event -> !event.isRefused()
-                        && event.on().equals(service.toString())
-                        && Math.abs(event.atMs() - changedMs) < AUDIT_MS)
+        return context.access().audit().recentOperations().stream()
+                .filter(event -> event.on().equals(service.toString()) && Math.abs(event.atMs() - changedMs) < AUDIT_MS)
                 .min(Comparator.comparingLong(event -> Math.abs(event.atMs() - changedMs)))
                 .map(event -> " (" + event.caller() + " from " + Text.host(event.from()) + ')')
                 .orElse("");

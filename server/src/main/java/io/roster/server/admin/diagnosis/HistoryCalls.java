@@ -3,7 +3,6 @@
 package io.roster.server.admin.diagnosis;
 
 import com.google.common.collect.Lists;
-import io.roster.proto.v1.ListAuditEventsResponse;
 import io.roster.proto.v1.ListChange;
 import io.roster.proto.v1.ListChangesResponse;
 import io.roster.proto.v1.ListInstancesAtResponse;
@@ -18,7 +17,6 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.ServiceHistory;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.security.AuditEvent;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
 import java.time.Instant;
@@ -51,10 +49,6 @@ public final class HistoryCalls {
                         .thenApply(all -> ListInstancesAtResponse.newBuilder()
                                 .addAllInstances(Lists.transform(all, NativeEncoder::instance))
                                 .build()));
-        methods.now(OperatorGrpc.getListAuditEventsMethod(), (request, caller) -> {
-            context.authorize(caller, "ListAuditEvents");
-            return events(context.access().recentEvents());
-        });
     }
 
     private static ServiceName authorized(AdminContext context, Caller caller, ServiceRef named, String action) {
@@ -92,21 +86,6 @@ public final class HistoryCalls {
             }
         }
         return List.copyOf(list.values());
-    }
-
-    private static ListAuditEventsResponse events(List<AuditEvent> events) {
-        ListAuditEventsResponse.Builder response = ListAuditEventsResponse.newBuilder();
-        for (AuditEvent event : events) {
-            response.addEventsBuilder()
-                    .setAtMs(event.atMs())
-                    .setCaller(event.caller())
-                    .setAddress(event.from())
-                    .setAction(event.action())
-                    .setTarget(event.on())
-                    .setOutcome(event.outcome())
-                    .setRefused(event.isRefused());
-        }
-        return response.build();
     }
 
     private static ListChange message(io.roster.server.core.state.ListChange change) {

@@ -29,6 +29,7 @@ import io.roster.server.core.state.ScannedService;
 import io.roster.server.durable.DurableDrains;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.AuditLog;
 import io.roster.server.security.Caller;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -263,13 +264,7 @@ public final class DrainCalls {
         return context.drains()
                 .execute(command)
                 .whenComplete((done, failure) -> context.access()
-                        .auditOperation(
-                                caller,
-                                action,
-                                selection.toString(),
-                                failure == null
-                                        ? "OK"
-                                        : String.valueOf(Futures.cause(failure).getMessage())));
+                        .auditOperation(caller, action, selection.toString(), AuditLog.outcome(failure)));
     }
 
     private DrainEffect undrain(UndrainRequest request, Caller caller) {

@@ -21,11 +21,14 @@ import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.Rollout.Exclusion;
+import io.roster.server.config.Rollout.Outcome;
 import io.roster.server.config.Steps;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.AuditLog;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
@@ -142,8 +145,22 @@ public record RolloutCalls(AdminContext context, ConfigOperations configs, Confi
             String action,
             BiFunction<Caller, ConfigKey, RolloutStatus> operation) {
         ConfigKey key = authorize(caller, given, action);
-        RolloutStatus changed = operation.apply(caller, key);
-        context.access().auditOperation(caller, action, key.toString(), "OK");
+        RolloutStatus changed;
+        try {
+            changed = operation.apply(caller, key);
+        } catch (RuntimeException failure) {
+            context.access().auditOperation(caller, action, key.toString(), AuditLog.outcome(failure));
+            throw failure;
+        }
+        Outcome end = changed.rollout().outcome();
+        context.access()
+                .audit()
+                .operated(
+                        caller,
+                        action,
+                        key.toString(),
+                        end == null ? List.of() : List.of(end.kind().name().toLowerCase(Locale.ROOT)),
+                        "OK");
         return encoder(caller, changed).details().build();
     }
 

@@ -176,18 +176,26 @@ final class RolloutChecks implements AutoCloseable {
                         context.registry().nowMs()));
     }
 
-    private static void logChange(ConfigKey key, Rollout rollout, Verdict verdict) {
+    private void logChange(ConfigKey key, Rollout rollout, Verdict verdict) {
         Outcome outcome = verdict.outcome();
         Progress next = verdict.progress();
         if (outcome != null && outcome.kind() == Outcome.Kind.PROMOTED) {
+            audit("PromoteRollout", key, rollout);
             log.info("the rollout of {} is {}", key, outcome.text());
         } else if (outcome != null) {
+            audit("RollBackRollout", key, rollout);
             log.warn("the rollout of {} is rolled back {}", key, outcome.text());
         } else if (next.step() > rollout.progress().step()) {
+            audit("AdvanceRollout", key, rollout);
             log.info(
                     "the rollout of {} goes on to {} %, at most {} clients",
                     key, rollout.steps().all().get(next.step()).percent(), next.quota());
         }
+    }
+
+    /** Omits the reason, in which a client may quote the content. */
+    private void audit(String action, ConfigKey key, Rollout rollout) {
+        context.access().audit().changedByServer(action, key.toString(), List.of("revision " + rollout.revision()));
     }
 
     private void onFailure(ConfigKey key, Throwable failure) {

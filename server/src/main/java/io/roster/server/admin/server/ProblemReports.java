@@ -54,6 +54,7 @@ public final class ProblemReports {
         return switch (problem.kind()) {
             case RAFT_SNAPSHOT -> MemberProblem.Kind.KIND_RAFT_SNAPSHOT;
             case REGISTRY_SNAPSHOT -> MemberProblem.Kind.KIND_REGISTRY_SNAPSHOT;
+            case AUDIT_LOG -> MemberProblem.Kind.KIND_AUDIT_LOG;
             case LOG_NOT_APPLIED -> MemberProblem.Kind.KIND_LOG_NOT_APPLIED;
         };
     }

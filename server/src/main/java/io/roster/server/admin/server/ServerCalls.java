@@ -15,11 +15,12 @@ import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.Question;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.cluster.member.Answers;
-import io.roster.server.cluster.member.Members;
 import io.roster.server.core.state.HeldRemovals;
+import io.roster.server.security.AuditLog;
 import io.roster.server.security.Caller;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** The calls of the Operator service about the server and its cluster. Thread: any. */
 public final class ServerCalls {
@@ -104,32 +105,67 @@ public final class ServerCalls {
         });
         methods.later(
                 OperatorGrpc.getAddMemberMethod(),
-                (request, caller) -> audited(context, caller, "ChangeMembers", "AddMember", request.getMember())
-                        .change(request.getMember(), true)
+                (request, caller) -> audited(
+                                context,
+                                caller,
+                                "ChangeMembers",
+                                "AddMember",
+                                request.getMember(),
+                                member -> context.members().change(member, true))
                         .thenApply(failed -> AddMemberResponse.newBuilder()
                                 .addAllFailed(failed)
                                 .build()));
         methods.later(
                 OperatorGrpc.getRemoveMemberMethod(),
-                (request, caller) -> audited(context, caller, "ChangeMembers", "RemoveMember", request.getMember())
-                        .change(request.getMember(), false)
+                (request, caller) -> audited(
+                                context,
+                                caller,
+                                "ChangeMembers",
+                                "RemoveMember",
+                                request.getMember(),
+                                member -> context.members().change(member, false))
                         .thenApply(failed -> RemoveMemberResponse.newBuilder()
                                 .addAllFailed(failed)
                                 .build()));
         methods.empty(
                 OperatorGrpc.getTransferLeaderMethod(),
-                (request, caller) -> audited(context, caller, "TransferLeader", "TransferLeader", request.getMember())
-                        .lead(request.getMember()));
+                (request, caller) -> audited(
+                        context,
+                        caller,
+                        "TransferLeader",
+                        "TransferLeader",
+                        request.getMember(),
+                        member -> context.members().lead(member).thenApply(done -> List.of())));
         methods.empty(
                 OperatorGrpc.getForgetMemberMethod(),
-                (request, caller) -> audited(context, caller, "ForgetMember", "ForgetMember", request.getMember())
-                        .forget(request.getMember()));
+                (request, caller) -> audited(
+                        context,
+                        caller,
+                        "ForgetMember",
+                        "ForgetMember",
+                        request.getMember(),
+                        member -> context.members().forget(member).thenApply(done -> List.of())));
     }
 
-    /** Authorizes a change of a member and records it: under one name if it is denied, and another if not. */
-    private static Members audited(AdminContext context, Caller caller, String denied, String action, String member) {
+    /**
+     * Authorizes a change of a member, and records its request and its outcome. A denial has another name.
+     *
+     * @param change completes with the members that have not made the change
+     */
+    private static CompletableFuture<List<String>> audited(
+            AdminContext context,
+            Caller caller,
+            String denied,
+            String action,
+            String member,
+            Function<String, CompletableFuture<List<String>>> change) {
         context.authorize(caller, denied);
         context.access().auditOperation(caller, action, member, "requested");
-        return context.members();
+        return CompletableFuture.completedFuture(member).thenCompose(change).whenComplete((failed, failure) -> {
+            String outcome = failure != null || failed.isEmpty()
+                    ? AuditLog.outcome(failure)
+                    : "failed on " + String.join(", ", failed);
+            context.access().auditOperation(caller, action, member, outcome);
+        });
     }
 }

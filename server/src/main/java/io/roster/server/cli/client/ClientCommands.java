@@ -87,6 +87,7 @@ public final class ClientCommands {
         ALL.put("download-backup", DownloadBackupCommand.class);
         ALL.put("members", MembersCommand.class);
         ALL.put("clients", ClientsCommand.class);
+        ALL.put("audit", AuditCommand.class);
         ALL.put("namespace list", NamespaceCommands.ListAll.class);
         ALL.put("namespace create", NamespaceCommands.Create.class);
         ALL.put("namespace delete", NamespaceCommands.Delete.class);

@@ -35,6 +35,7 @@ import io.roster.server.loop.Threads;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
+import io.roster.server.security.AuditDetails;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -81,19 +82,31 @@ public record OwnSide(
 
     <T extends @Nullable Object> void execute(RegistryCommand<T> command) {
         await(Futures.<T>applied(ack -> executor.execute(command, ack)));
+        if (command instanceof DurableCommand) {
+            audit(command);
+        }
     }
 
     /** Writes a value of the source, which does not count as a change made here. */
     <T extends @Nullable Object> void copy(DurableCommand<T> command) {
         await(Futures.<T>applied(ack -> executor.execute(command, journal.asCopy(ack))));
+        audit(command);
     }
 
     void copy(ConfigCommand command) {
         await(Futures.<@Nullable Void>applied(ack -> configs.execute(command, journal.<@Nullable Void>asCopy(ack))));
+        access.audit().changedByServer("Migration.Config", "configurations", AuditDetails.of(command));
     }
 
     void copy(NamespaceCommand command) {
         await(Futures.<@Nullable Void>applied(ack -> namespaces.execute(command, journal.<@Nullable Void>asCopy(ack))));
+        String action = command instanceof NamespaceCommand.Remove ? "DeleteNamespace" : "SetNamespace";
+        access.audit().changedByServer("Migration." + action, command.id(), List.of());
+    }
+
+    private void audit(RegistryCommand<?> command) {
+        String action = "Migration." + command.getClass().getSimpleName();
+        access.audit().changedByServer(action, command.service().toString(), AuditDetails.of(command));
     }
 
     List<ClaimView> claims(ServiceName service) {

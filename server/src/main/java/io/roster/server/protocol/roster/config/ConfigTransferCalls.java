@@ -118,7 +118,7 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
             return CompletableFuture.completedFuture(ExportConfigsResponse.getDefaultInstance());
         }
         return configs.transfers()
-                .archive(entries, false)
+                .archive(caller, "Config.Export", entries, false)
                 .thenApply(archive -> ExportConfigsResponse.newBuilder()
                         .setConfigs(entries.size())
                         .setArchive(UnsafeByteOperations.unsafeWrap(archive))

@@ -105,13 +105,14 @@ final class ConfigTransferCalls extends NacosCalls {
                     .forEach(entries::add);
         }
         boolean isVersion1 = parameters.flag("export", false);
-        exchange.answerDirectly(transfers.archive(entries, isVersion1), archive -> {
-            exchange.setHeader(
-                    "Content-Disposition",
-                    "attachment;filename=nacos_config_export_" + FILE_TIME.format(ZonedDateTime.now(ZoneOffset.UTC))
-                            + ".zip");
-            exchange.send(200, "application/octet-stream", archive);
-        });
+        exchange.answerDirectly(
+                transfers.archive(exchange.caller(), exchange.action(), entries, isVersion1), archive -> {
+                    exchange.setHeader(
+                            "Content-Disposition",
+                            "attachment;filename=nacos_config_export_"
+                                    + FILE_TIME.format(ZonedDateTime.now(ZoneOffset.UTC)) + ".zip");
+                    exchange.send(200, "application/octet-stream", archive);
+                });
     }
 
     /** A configuration in the answer to an import. */

@@ -54,7 +54,11 @@ final class UserCalls extends NacosCalls {
 
     private void change(
             Exchange exchange, String name, String message, Function<AccountEditor, CompletableFuture<Void>> change) {
-        answer(exchange, message, operations.change(exchange.caller(), exchange.action(), name, change));
+        List<String> details = Stream.of(ROLE, "resource", "action")
+                .filter(parameter -> exchange.parameters().find(parameter) != null)
+                .map(parameter -> parameter + ' ' + exchange.parameters().find(parameter))
+                .toList();
+        answer(exchange, message, operations.change(exchange.caller(), exchange.action(), name, details, change));
     }
 
     /** As in Nacos, it is no error to remove what is not there. */

@@ -1,0 +1,133 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.client;
+
+import io.roster.proto.v1.AuditEvent;
+import io.roster.proto.v1.ListAuditEventsRequest;
+import io.roster.proto.v1.ListAuditEventsResponse;
+import io.roster.server.text.Durations;
+import io.roster.server.text.Text;
+import io.roster.server.text.Timestamps;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The command {@code audit}. */
+@Command(
+        description = "Searches the audit logs of all servers, newest event first. Fails if a server does not respond.")
+final class AuditCommand extends ServerCommand {
+
+    @Parameters(paramLabel = "WORD", description = "Only events that contain all these words, ignoring case.")
+    private List<String> words = new ArrayList<>();
+
+    @Option(names = "--caller", paramLabel = "NAME", description = "Only events of this user, token or certificate.")
+    private String caller = "";
+
+    @Option(names = "--kind", paramLabel = "KIND", description = "Only one kind of event: change, access or denied.")
+    private @Nullable Kind kind;
+
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            description = "Only events from this time on: an age such as 2h, "
+                    + "or a local time such as 14:03, 2026-03-01 or 2026-03-01T14:03.")
+    private String since = "";
+
+    @Option(names = "--until", paramLabel = "TIME", description = "Only events before this time.")
+    private String until = "";
+
+    @Option(names = "--limit", paramLabel = "COUNT", description = "Maximum number of events; 0 for all. Default: 100.")
+    private int limit = 100;
+
+    private enum Kind {
+        change,
+        access,
+        denied
+    }
+
+    @Override
+    void run(Connection server, PrintWriter out) {
+        if (limit < 0) {
+            throw new CommandException("--limit: " + limit + " (expected: >= 0)");
+        }
+        ListAuditEventsRequest.Builder request = request();
+        Set<String> problems = new LinkedHashSet<>();
+        int left = limit == 0 ? Integer.MAX_VALUE : limit;
+        do {
+            ListAuditEventsResponse page = server.operator()
+                    .listAuditEvents(request.setPageSize(Math.min(PAGE, left)).build());
+            if (!page.getFiltered()) {
+                throw new CommandException(
+                        "this older server cannot search its audit log; try: roster call ListAuditEvents");
+            }
+            print(page, table(page), out);
+            problems.add(page.getProblem());
+            left -= page.getEventsCount();
+            request.setPageToken(page.getNextPageToken());
+        } while (left > 0 && !request.getPageToken().isEmpty() && !out.checkError());
+        if (left == 0 && !request.getPageToken().isEmpty()) {
+            invocation.warn("there are older events; --limit 0 prints all");
+        }
+        problems.remove("");
+        requireComplete(String.join("; ", problems));
+    }
+
+    private ListAuditEventsRequest.Builder request() {
+        ListAuditEventsRequest.Builder request = ListAuditEventsRequest.newBuilder()
+                .setAllServers(true)
+                .setCaller(caller)
+                .setText(String.join(" ", words))
+                .setSinceMs(epochMs("--since", since))
+                .setUntilMs(epochMs("--until", until));
+        if (!until.isEmpty() && request.getUntilMs() < request.getSinceMs()) {
+            throw new CommandException("--until: " + until + " (expected: not before --since)");
+        }
+        return kind == null
+                ? request
+                : request.setKind(AuditEvent.Kind.valueOf("KIND_" + kind.name().toUpperCase(Locale.ROOT)));
+    }
+
+    /** Returns 0, which means no bound, only for an empty string. */
+    private static long epochMs(String option, String text) {
+        if (text.isEmpty()) {
+            return 0;
+        }
+        ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
+        long ageMs = Durations.millis(text);
+        Instant time = ageMs == Durations.INVALID
+                ? Timestamps.parse(text.matches("\\d{4}-\\d\\d-\\d\\d") ? text + "T00:00" : text, now)
+                : now.toInstant().minusMillis(ageMs);
+        if (time == null) {
+            throw new CommandException(option + ": " + Text.shown(text)
+                    + " (expected: an age such as 2h, or a time such as 2026-03-01T14:03)");
+        }
+        return Math.max(1, time.toEpochMilli());
+    }
+
+    private static Table table(ListAuditEventsResponse page) {
+        Table table = new Table("TIME", "SERVER", "CALLER", "ADDRESS", "ACTION", "TARGET", "OUTCOME");
+        for (AuditEvent event : page.getEventsList()) {
+            table.row(
+                    Table.time(event.getAtMs()),
+                    event.getServer().isEmpty() ? "-" : event.getServer(),
+                    event.getCaller(),
+                    event.getAddress().isEmpty() ? "-" : event.getAddress(),
+                    event.getAction(),
+                    event.getTarget(),
+                    (event.getRefused() ? "denied: " : "")
+                            + event.getOutcome()
+                            + (event.getDetail().isEmpty() ? "" : " (" + event.getDetail() + ')'));
+        }
+        return table;
+    }
+}
