@@ -165,7 +165,8 @@ class AuditTest extends Sites {
     @Test
     void anUnusableDirectoryIsAProblemUntilItIsRepaired() throws IOException {
         Site site = site("data");
-        Path audit = Files.createFile(folder.resolve("data/audit"));
+        Path audit =
+                Files.createFile(Files.createDirectories(folder.resolve("data")).resolve("audit"));
         site.publish("orders", "a");
 
         Site.eventually(() -> assertThat(site.roster("status")).contains("cannot write all audit events: " + audit));

@@ -56,7 +56,15 @@ public final class AccountEditor {
     public CompletableFuture<Void> changePassword(String user, String oldPassword, String newPassword, String host) {
         return file.logins()
                 .verify(user, oldPassword, host)
-                .thenCompose(known -> setOwnPassword(known.name(), newPassword));
+                .thenCompose(known -> setOwnPassword(known.name(), newPassword)
+                        .whenComplete((done, failure) -> file.logins()
+                                .audit()
+                                .operated(
+                                        new Caller(known, host),
+                                        "ChangePassword",
+                                        known.name(),
+                                        List.of(),
+                                        AuditLog.outcome(failure))));
     }
 
     /** The same for a user who is authenticated already. */

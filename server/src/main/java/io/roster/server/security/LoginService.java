@@ -4,7 +4,6 @@ package io.roster.server.security;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.ldap.LdapSearch;
 import java.util.Optional;
@@ -36,6 +35,10 @@ public final class LoginService implements AutoCloseable {
 
     /** The number of the last login of each user from each host. */
     private final Cache<UserAtHost, Long> lastLogins =
+            CacheBuilder.newBuilder().maximumSize(MAX_SOURCES).build();
+
+    /** The names of recent logins, also of LDAP users. */
+    private final Cache<String, Boolean> acceptedNames =
             CacheBuilder.newBuilder().maximumSize(MAX_SOURCES).build();
 
     private final LongAdder accepted = new LongAdder();
@@ -91,6 +94,7 @@ public final class LoginService implements AutoCloseable {
         return check(user, password, host).thenApply(known -> {
             String token = known.local() == null ? tokens.issue(known.principal()) : tokens.issue(known.local());
             lastLogins.put(new UserAtHost(known.principal().name(), host), accepted());
+            audit.accessed(known.principal().name(), host, "login", "server", "OK");
             return new Login(token, tokens.lifetimeMs(), known.principal());
         });
     }
@@ -139,18 +143,21 @@ public final class LoginService implements AutoCloseable {
         return check(user, password, host).thenApply(Verified::principal);
     }
 
+    AuditLog audit() {
+        return audit;
+    }
+
     private CompletableFuture<Verified> check(String name, String password, String host) {
         return admit(name, password, host).whenComplete((user, failure) -> {
             (failure == null ? accepted : refused).increment();
-            if (failure != null) {
-
-                audit.refused(
-                        name,
-                        host,
-                        "login",
-                        "server",
-                        String.valueOf(Futures.cause(failure).getMessage()));
+            if (failure == null) {
+                acceptedNames.put(name, true);
+                return;
             }
+            // An unknown name may be a password that was typed into the wrong field.
+            boolean isKnown = directory.get().user(name) != null || acceptedNames.getIfPresent(name) != null;
+            audit.refused(
+                    isKnown ? name : Principal.ANONYMOUS.name(), host, "login", "server", AuditLog.outcome(failure));
         });
     }
 

@@ -100,7 +100,7 @@ public record OwnSide(
 
     void copy(NamespaceCommand command) {
         await(Futures.<@Nullable Void>applied(ack -> namespaces.execute(command, journal.<@Nullable Void>asCopy(ack))));
-        String action = command instanceof NamespaceCommand.Remove ? "DeleteNamespace" : "SetNamespace";
+        String action = command instanceof NamespaceCommand.Remove ? "RemoveNamespace" : "PutNamespace";
         access.audit().changedByServer("Migration." + action, command.id(), List.of());
     }
 

@@ -57,7 +57,7 @@ final class AuditFiles {
             PrivateFiles.createDirectories(directory);
         }
         Iterator<AuditEvent> rest = events.iterator();
-        for (long number = Iterables.getFirst(numbers(), 1L); rest.hasNext(); number++) {
+        for (long number = numbers().stream().findFirst().orElse(1L); rest.hasNext(); number++) {
             fill(path(number), rest);
         }
         for (long old : Iterables.skip(numbers(), kind.maxFiles())) {
