@@ -4,9 +4,12 @@ package io.roster.server.cli.client;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
 import io.roster.proto.v1.AuthGrpc;
@@ -22,6 +25,7 @@ import java.net.HttpURLConnection;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The connection of one command to a server. Used by one thread. */
@@ -43,7 +47,7 @@ final class Connection implements AutoCloseable {
     private @Nullable ManagedChannel grpc;
 
     /** Empty for a server without authentication. */
-    private String token = "";
+    private Supplier<String> token = () -> "";
 
     private Connection(ServerAddress address) throws IOException {
         HttpChannel channel = address.overHttp();
@@ -82,18 +86,28 @@ final class Connection implements AutoCloseable {
     }
 
     String token() {
-        return token;
+        return token.get();
     }
 
     void use(String secret) {
+        String checked = checkedToken(secret);
+        token = () -> checked;
+    }
+
+    /** Each call reads its token from the file. */
+    void use(TokenFile file) {
+        token = file::current;
+    }
+
+    static String checkedToken(String secret) {
         if (!secret.matches("[!-~]*")) {
             throw new CommandException("token: it has spaces or other characters that no token has");
         }
-        token = secret;
+        return secret;
     }
 
     void logIn(String user, String password) {
-        token = "";
+        use("");
         use(AuthGrpc.newBlockingStub(channel())
                 .withDeadlineAfter(TIMEOUT_S, TimeUnit.SECONDS)
                 .login(LoginRequest.newBuilder()
@@ -135,7 +149,7 @@ final class Connection implements AutoCloseable {
     /** See {@link HttpChannel#get}; null if the address is a gRPC port. */
     @Nullable
     HttpURLConnection get(String path) throws IOException {
-        return http == null ? null : http.get(path, token);
+        return http == null ? null : http.get(path, token());
     }
 
     /** The channel for unary calls, with the credentials of the caller. */
@@ -151,12 +165,18 @@ final class Connection implements AutoCloseable {
     }
 
     private Channel authenticated(Channel channel) {
-        if (token.isEmpty()) {
-            return channel;
-        }
-        Metadata headers = new Metadata();
-        headers.put(AUTHORIZATION, "Bearer " + token);
-        return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+        return ClientInterceptors.intercept(channel, new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                Metadata headers = new Metadata();
+                String current = token();
+                if (!current.isEmpty()) {
+                    headers.put(AUTHORIZATION, "Bearer " + current);
+                }
+                return MetadataUtils.newAttachHeadersInterceptor(headers).interceptCall(method, options, next);
+            }
+        });
     }
 
     static CallOptions options() {

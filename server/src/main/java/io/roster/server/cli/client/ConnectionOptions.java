@@ -2,10 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.client;
 
-import io.roster.server.security.SettingFiles;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -53,6 +50,9 @@ final class ConnectionOptions {
     /** A command that reconnects asks only once. */
     private @Nullable String knownPassword;
 
+    /** A command that reconnects cannot read a pipe again. */
+    private @Nullable TokenFile knownToken;
+
     /** The servers for an error message, once {@link #open} has accepted them. */
     String address() {
         return addresses().map(ServerAddress::shown).collect(Collectors.joining(","));
@@ -79,8 +79,8 @@ final class ConnectionOptions {
             knownPassword = knownPassword == null ? password(user) : knownPassword;
             connection.logIn(user, knownPassword);
         } else if (tokenFile != null) {
-            byte[] token = SettingFiles.withoutByteOrderMark(Files.readAllBytes(tokenFile));
-            connection.use(new String(token, StandardCharsets.UTF_8).strip());
+            knownToken = knownToken == null ? new TokenFile(tokenFile) : knownToken;
+            connection.use(knownToken);
         } else {
             // No other server gets the saved token.
             connection.use(Objects.requireNonNullElse(
