@@ -85,6 +85,10 @@ class NginxIT {
                 useHttp("127.0.0.4:" + port);
                 useSdk("127.0.0.5:" + port);
                 useNacos("127.0.0.6:" + port);
+                try (ExternalProgram client = nacosClient("127.0.0.3:" + port)) {
+                    client.writeLine("get a");
+                    server.awaitLine(line -> line.contains("grpc_pass: Nacos clients need a TCP proxy"));
+                }
             }
         }
     }
@@ -103,13 +107,17 @@ class NginxIT {
         }
     }
 
-    private static void useNacos(String proxy) throws IOException {
-        try (ExternalProgram client = ExternalProgram.java(
+    private static ExternalProgram nacosClient(String proxy) {
+        return ExternalProgram.java(
                 List.of("-Dnacos.server.grpc.port.offset=0", "-Dcom.alibaba.nacos.client.local.ip=" + CLIENT),
                 "test-classes",
                 NacosVersion.V2_5_1.jars(),
                 NacosConfigProgram.class.getName(),
-                proxy)) {
+                proxy);
+    }
+
+    private static void useNacos(String proxy) throws IOException {
+        try (ExternalProgram client = nacosClient(proxy)) {
             assertThat(client.ask("get a", "got a=")).isEqualTo("beta");
             assertThat(call(proxy, "Operator/ListClients", "{}"))
                     .contains("\"reportedIp\":\"" + CLIENT, "\"address\":\"127.2.0.2:");

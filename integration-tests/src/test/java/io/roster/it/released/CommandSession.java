@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.roster.client.Instance;
 import io.roster.client.RosterClient;
+import io.roster.it.DocumentedProxy;
 import io.roster.it.RosterProcess;
 import io.roster.it.ServerProgram;
 import io.roster.it.Timeouts;
@@ -45,8 +46,9 @@ final class CommandSession implements AutoCloseable {
     private final int port = RosterProcess.freePorts();
     private final Map<String, String> variables = new HashMap<>();
     private final List<Runnable> closers = new ArrayList<>();
+    private List<String> serverOptions = List.of("--server=127.0.0.1:" + port);
 
-    record Result(int exitCode, String output) {
+    record Result(int exitCode, String output, String errors) {
 
         /** The exit code; for JSON also its fields, and {@code one-line} if it is not indented. */
         Set<String> form() {
@@ -79,6 +81,14 @@ final class CommandSession implements AutoCloseable {
         variables.putAll(Map.of("$DIR", folder.toString(), "$DATA", data.toString(), "$PORT", Integer.toString(port)));
         startSource();
         startApplication(token);
+    }
+
+    /** Later commands go through a proxy of the manual, with TLS and a sub-path. */
+    void useProxy(String program) throws Exception {
+        DocumentedProxy proxy = new DocumentedProxy(program, folder, port, text -> text);
+        closers.add(proxy::close);
+        serverOptions =
+                List.of("--server=https://127.0.0.1:" + proxy.port() + "/registry", "--ca=" + proxy.certificate());
     }
 
     private void startSource() throws Exception {
@@ -125,10 +135,10 @@ final class CommandSession implements AutoCloseable {
             return runAsProcess(line);
         }
         StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
         try {
-            int exitCode =
-                    ClientCommands.run(name, arguments, new PrintWriter(out), new PrintWriter(new StringWriter()));
-            return new Result(exitCode, out.toString());
+            int exitCode = ClientCommands.run(name, arguments, new PrintWriter(out), new PrintWriter(err));
+            return new Result(exitCode, out.toString(), err.toString());
         } catch (CommandLine.ParameterException wrongArguments) {
             // The main program chooses the exit code for these.
             return runAsProcess(line);
@@ -147,6 +157,7 @@ final class CommandSession implements AutoCloseable {
                 jar));
         command.addAll(arguments(line));
         Path output = folder.resolve("output");
+        Path errors = folder.resolve("errors");
         Process process = ServerProgram.process(
                         command,
                         Map.of(
@@ -161,7 +172,7 @@ final class CommandSession implements AutoCloseable {
                         .toFile())
                 .redirectOutput(output.toFile())
                 .redirectErrorStream(false)
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(errors.toFile())
                 .start();
         try {
             if (line.endsWith(" &")) {
@@ -173,7 +184,7 @@ final class CommandSession implements AutoCloseable {
             assertThat(process.waitFor(Timeouts.PROCESS.toSeconds(), TimeUnit.SECONDS))
                     .as("%s has ended", line)
                     .isTrue();
-            return new Result(process.exitValue(), Files.readString(output));
+            return new Result(process.exitValue(), Files.readString(output), Files.readString(errors));
         } finally {
             process.destroyForcibly();
         }
@@ -184,7 +195,8 @@ final class CommandSession implements AutoCloseable {
         arguments.remove("&");
         variables.forEach((name, value) -> arguments.replaceAll(word -> word.replace(name, value)));
         if (ClientCommands.nameIn(arguments) != null) {
-            arguments.addAll(List.of("--server=127.0.0.1:" + port, "--token-file=" + folder.resolve("token")));
+            arguments.addAll(serverOptions);
+            arguments.add("--token-file=" + folder.resolve("token"));
         }
         return arguments;
     }

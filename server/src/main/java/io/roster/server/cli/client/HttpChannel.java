@@ -18,6 +18,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.URL;
+import java.security.cert.CertificateException;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -48,7 +49,7 @@ final class HttpChannel extends Channel {
     /**
      * Checks whether the address is a main port that responds to this caller.
      *
-     * @return OK if it is, else what came instead; null if that was not HTTP/1, as on a gRPC port
+     * @return OK if it is, else what came instead; null if it speaks another protocol, as a gRPC port does
      * @throws IOException if it accepts no connection
      */
     @Nullable
@@ -58,7 +59,10 @@ final class HttpChannel extends Channel {
         try {
             http.connect();
         } catch (SSLException refused) {
-            return null;
+            return refused.getCause() instanceof CertificateException
+                    ? Status.UNAVAILABLE.withDescription("its certificate is not accepted: " + refused.getMessage()
+                            + "; check the host name and --ca")
+                    : null;
         }
         try {
             int code = http.getResponseCode();
