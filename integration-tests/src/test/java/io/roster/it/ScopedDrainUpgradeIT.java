@@ -74,6 +74,10 @@ class ScopedDrainUpgradeIT {
             awaitListedIn(cluster, List.of());
             run(upgraded + 1_000, "undrain --app billing -n test", 0);
             awaitListedIn(cluster, List.of("test"));
+
+            // The old server's drains are missing from the audit log, and the command says so.
+            assertThat(run(upgraded, "audit billing", 1)).contains("Undrain", "an older version");
+            assertThat(run(old, "audit billing", 1)).contains("this older server cannot search");
         }
     }
 

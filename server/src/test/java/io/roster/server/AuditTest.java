@@ -175,6 +175,9 @@ class AuditTest extends Sites {
         Files.delete(audit);
         Site.eventually(() -> assertThat(site.roster("status")).doesNotContain("audit events"));
         assertThat(audit.resolve("changes-000001.jsonl")).content().contains("/orders");
+
+        Files.write(audit.resolve("access-000001.jsonl"), new byte[100]);
+        assertFails(site, "audit", "/orders", "access-000001.jsonl has no readable event");
     }
 
     @Test

@@ -149,6 +149,10 @@ final class AuditFiles {
                 }
             }
         }
+        if (bytes > 0 && times.getCount() == 0) {
+            throw new IOException(
+                    path(number) + " has no readable event (expected: JSON lines as the server writes them)");
+        }
         spans.put(number, new Span(bytes, times.getMin(), times.getMax()));
     }
 }
