@@ -8,6 +8,8 @@ import io.roster.server.admin.api.ServerInfo;
 import io.roster.server.admin.backup.Backups;
 import io.roster.server.admin.console.Console;
 import io.roster.server.admin.metrics.MetricsRoutes;
+import io.roster.server.admin.secrets.SecretCalls;
+import io.roster.server.admin.secrets.SecretKeyFile;
 import io.roster.server.admin.server.HealthRoutes;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.core.command.CommandExecutor;
@@ -66,6 +68,7 @@ final class Features {
         add(health);
         add(context.operator());
         add(new MetricsRoutes(context.admin(), context.metrics()));
+        add(secrets());
         add(new Backups(context.admin(), data.durable()));
         add(migration(data, commands, configs, mainPort));
         addIf(Setting.CONSOLE, () -> new Console(context.admin(), config.contextPath()));
@@ -133,6 +136,14 @@ final class Features {
         if (config.isOn(setting)) {
             add(feature.get());
         }
+    }
+
+    private Feature secrets() {
+        SecretKeyFile keys = base.secretKeys();
+        if (keys != null) {
+            keys.supply(context.operator().configs().delivery(), base.files(), base.access());
+        }
+        return new SecretCalls(context.admin(), context.operator().configs());
     }
 
     Feature migration(

@@ -114,6 +114,11 @@ public final class RosterServer implements AutoCloseable {
         return ports.features().onMainPort().permissions().keySet();
     }
 
+    /** All routes of the main port, for tests. */
+    Set<String> httpRoutes() {
+        return ports.features().onMainPort().permissions().keySet();
+    }
+
     /** All services of the gRPC port. */
     List<ServerServiceDefinition> grpcServices() {
         return ports.grpc().services();

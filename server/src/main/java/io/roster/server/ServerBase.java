@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server;
 
+import io.roster.server.admin.secrets.SecretKeyFile;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.FileWatcher;
@@ -33,6 +34,7 @@ record ServerBase(
         FileWatcher files,
         @Nullable ServerTls tls,
         AccessControl access,
+        @Nullable SecretKeyFile secretKeys,
         NettyEventLoops loops,
         StreamLimits streams,
         RegistryNode node) {
@@ -42,6 +44,8 @@ record ServerBase(
     static ServerBase open(ServerConfig config, Resources resources, UnaryOperator<EventLoop> clock)
             throws IOException {
         DataDirectory.check(config.dataDirectory());
+        Path keyPath = config.secretKeys();
+        SecretKeyFile secretKeys = keyPath == null ? null : SecretKeyFile.open(keyPath, config.dataDirectory());
         FileWatcher files = resources.add(new FileWatcher());
         TlsFiles tlsFiles = config.tls();
         ServerTls tls = tlsFiles == null ? null : ServerTls.open(tlsFiles, files);
@@ -67,7 +71,7 @@ record ServerBase(
                     heartbeatMs,
                     config.millis(Setting.HEARTBEAT_INTERVAL));
         }
-        return new ServerBase(config, resources, files, tls, access, loops, streams, node);
+        return new ServerBase(config, resources, files, tls, access, secretKeys, loops, streams, node);
     }
 
     /** The loop for timers. */

@@ -7,6 +7,7 @@ import io.roster.server.admin.api.ServerInfo;
 import io.roster.server.admin.api.ServerState;
 import io.roster.server.admin.api.ServerVersion;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.outcome.Problem;
 import io.roster.server.protocol.Protocol;
 import io.roster.server.settings.BindFailedException;
 import io.roster.server.settings.ResourceLimits;
@@ -23,6 +24,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,7 +65,7 @@ final class ServerPorts {
                 base.streams(),
                 state,
                 data::logView,
-                data::problems,
+                () -> problems(data),
                 group.members(),
                 this::dnsName,
                 plainText::hosts);
@@ -119,6 +121,14 @@ final class ServerPorts {
     /** 0 if DNS is off. */
     int dnsPort() {
         return dns == null ? 0 : dns.endpoint().port();
+    }
+
+    private List<Problem> problems(ServerData data) {
+        // Another member may ask while the features are created.
+        Stream<Problem> ofSecrets = features == null
+                ? Stream.empty()
+                : features.context().operator().configs().delivery().problems();
+        return Stream.concat(data.problems().stream(), ofSecrets).toList();
     }
 
     private String dnsName(ServiceName service) {

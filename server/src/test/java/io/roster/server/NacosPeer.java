@@ -15,12 +15,13 @@ import io.roster.proto.nacos.RequestGrpc;
 final class NacosPeer {
     private final ManagedChannel channel;
     private final String reportedIp;
+    private final ReceivedStream<Payload> pushes = new ReceivedStream<>();
     private final StreamObserver<Payload> stream;
 
     NacosPeer(ManagedChannel channel, String reportedIp) throws InterruptedException {
         this.channel = channel;
         this.reportedIp = reportedIp;
-        ReceivedStream<Payload> pushes = new ReceivedStream<>();
+
         stream = BiRequestStreamGrpc.newStub(channel).requestBiStream(pushes);
         stream.onNext(payload("ConnectionSetupRequest", "{'abilityTable':{}}"));
         pushes.next();
@@ -29,6 +30,14 @@ final class NacosPeer {
     /** Ends its stream, as the Java client does when it is shut down. */
     void shutDown() {
         stream.onCompleted();
+    }
+
+    /** Waits for a request of the server with this type; returns its body. */
+    String awaitPush(String type) throws InterruptedException {
+        Payload push = pushes.next();
+        return push.getMetadata().getType().equals(type)
+                ? push.getBody().getValue().toStringUtf8()
+                : awaitPush(type);
     }
 
     String subscribe(String service) {

@@ -181,7 +181,8 @@ class RoutePermissionsTest {
             "roster.v1.Config/ListRollouts",
             "roster.v1.Registry/Connect",
             "roster.v1.Registry/ListServices",
-            "roster.v1.Registry/Search");
+            "roster.v1.Registry/Search",
+            "roster.v1.Secrets/ResealValue");
 
     @Test
     void withoutCredentialsOnlyHealthAndLoginAreOpen() {
@@ -235,6 +236,7 @@ class RoutePermissionsTest {
                 "roster.v1.Config/Import",
                 "roster.v1.Config/Publish",
                 "roster.v1.Config/Rollback",
+                "roster.v1.Secrets/Seal",
                 "roster.v1.Registry/RegisterInstance",
                 "roster.v1.Registry/DeregisterInstance",
                 "roster.v1.Registry/Heartbeat");

@@ -162,6 +162,10 @@ final class Site implements AutoCloseable {
         return server;
     }
 
+    Set<String> routes() {
+        return server.httpRoutes();
+    }
+
     Admin admin() {
         return server.admin();
     }

@@ -98,8 +98,14 @@ public record ConfigEntry(
         return Iterables.find(shownGrays(), gray -> gray.name().equals(name), null);
     }
 
+    /** The versions that a client may get. */
+    public List<ConfigVersion> inForce() {
+        return Stream.concat(Stream.ofNullable(current), shownGrays().stream().map(GrayVersion::version))
+                .toList();
+    }
+
     /** Whether a client may get the version with this revision. */
-    boolean isInForce(long revision) {
+    public boolean isInForce(long revision) {
         Rollout running = runningRollout();
         return currentRevision() == revision
                 || (running != null && running.revision() == revision)

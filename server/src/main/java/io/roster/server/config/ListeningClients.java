@@ -62,6 +62,9 @@ public final class ListeningClients implements ConfigListener {
             return List.of();
         }
 
+        /** Keys or grants for secrets have changed, so the client may be due another content of the same version. */
+        default void onSecretsChanged() {}
+
         /** Whether the client is between two long polls. */
         default boolean isAbsent() {
             return false;
@@ -128,6 +131,11 @@ public final class ListeningClients implements ConfigListener {
         reported = revision;
         notified.forEach(client -> client.onReported(revision));
         notified.clear();
+    }
+
+    /** Notifies all clients; see {@link Waiter#onSecretsChanged}. Not for an event loop. */
+    public void onSecretsChanged() {
+        all().distinct().forEach(Waiter::onSecretsChanged);
     }
 
     /** All changes until this revision have been reported; 0 before the first one. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public record ResolvedConfig(
         @Nullable ConfigEntry entry, @Nullable ConfigVersion version, Source source) {
 
-    static final ResolvedConfig NONE = new ResolvedConfig(null, null, Source.NONE);
+    public static final ResolvedConfig NONE = new ResolvedConfig(null, null, Source.NONE);
 
     /** The revision of the version; 0 if there is none. */
     public long revision() {

@@ -19,6 +19,8 @@ public record Problem(Kind kind, String reason) {
         REGISTRY_SNAPSHOT,
         /** Audit events cannot be written, or were lost lately. */
         AUDIT_LOG,
+        /** A configuration cannot be decrypted, so clients with the secrets grant cannot read it. */
+        SECRETS,
         /** The server has stopped applying the Raft log, so its clients may get old durable data. */
         LOG_NOT_APPLIED;
 

@@ -254,6 +254,18 @@ public final class ServerConfig {
         return hasUsers ? values.path(Setting.USERS) : null;
     }
 
+    /** The file with the keys for sealed values; null if there is none. */
+    public @Nullable Path secretKeys() {
+        if (text(Setting.SECRET_KEYS).isEmpty()) {
+            return null;
+        }
+        if (users() == null) {
+            throw ConfigException.of(
+                    Setting.SECRET_KEYS, text(Setting.SECRET_KEYS), "also --users FILE, which grants the secrets");
+        }
+        return values.path(Setting.SECRET_KEYS);
+    }
+
     public TokenKey tokenKey() {
         return new TokenKey(text(Setting.TOKEN_KEY).isEmpty() ? null : values.path(Setting.TOKEN_KEY), dataDirectory());
     }

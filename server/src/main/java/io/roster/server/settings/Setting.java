@@ -486,6 +486,13 @@ public enum Setting {
             ValueType.FILE,
             "File with the key that signs login tokens: at least 256 bits in base64. Set it if data-dir may be lost, as in a"
                     + " container without a volume: tokens then stay valid."),
+    SECRET_KEYS(
+            Group.SECURITY,
+            "",
+            "none",
+            ValueType.FILE,
+            "File with the keys for sealed values in configurations, one per line: the first encrypts, all decrypt."
+                    + " It must be outside data-dir, needs users, and is reloaded when it changes."),
     NACOS_TOKENS(
             Group.SECURITY,
             "false",

@@ -43,12 +43,13 @@ public final class UsersText {
         return this;
     }
 
-    /** Each grant has the form {@code role namespace [prefix]}; a prefix with a slash is one of configurations. */
+    /** Each grant has the form {@code role namespace [prefix] [+secrets]}; a prefix with a slash is one of configurations. */
     private static String entry(String name, String key, String value, String... grants) {
         List<String> given = new ArrayList<>();
         for (String grant : grants) {
-            String[] words = grant.split(" ", -1);
+            String[] words = grant.replace(" +secrets", "").split(" ", -1);
             given.add("{\"role\":\"" + words[0] + "\",\"namespace\":\"" + words[1] + "\""
+                    + (grant.endsWith(" +secrets") ? ",\"secrets\":true" : "")
                     + (words.length > 2 ? ",\"" + kind(words[2]) + "\":\"" + words[2] + "\"" : "") + "}");
         }
         return "{\"name\":\"" + name + "\",\"" + key + "\":\"" + value + "\",\"grants\":[" + String.join(",", given)

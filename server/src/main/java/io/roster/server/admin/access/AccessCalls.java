@@ -103,6 +103,7 @@ public final class AccessCalls {
         Grant.Builder message = Grant.newBuilder()
                 .setRole(Grant.Role.valueOf("ROLE_" + grant.role().name()))
                 .setNamespace(grant.namespace())
+                .setSecrets(grant.hasSecrets())
                 .setServicePrefix(grant.servicePrefix());
         if (grant.scope() == io.roster.server.security.Grant.Scope.CONFIGS) {
             message.setConfigPrefix(grant.prefix().isEmpty() ? ALL_CONFIGS : grant.prefix());
@@ -121,6 +122,9 @@ public final class AccessCalls {
                     throw RegistryException.invalid(
                             "grants.role", message.getRoleValue(), "ROLE_READ, ROLE_WRITE or ROLE_OPERATE");
             };
+            if (message.getSecrets()) {
+                throw RegistryException.invalid("grants.secrets", true, "false; only the users file can grant secrets");
+            }
             String config = message.getConfigPrefix();
             if (!config.isEmpty() && !message.getServicePrefix().isEmpty()) {
                 throw RegistryException.invalid("grants.config_prefix", config, "no service_prefix at the same time");

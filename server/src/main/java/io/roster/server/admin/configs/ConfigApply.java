@@ -64,8 +64,11 @@ public record ConfigApply(ConfigOperations configs, ConfigChecks checks) {
         List<ConfigCommand> commands = plan.commands();
         if (request.getCheckOnly() && !plan.hasConflict()) {
             configs.all().checkQuotas(commands);
+            return configs.secretChecks()
+                    .dryRun(caller, new ConfigCommand.Batch(commands))
+                    .thenApply(accepted -> response.build());
         }
-        if (request.getCheckOnly() || plan.hasConflict() || commands.isEmpty()) {
+        if (plan.hasConflict() || commands.isEmpty()) {
             return CompletableFuture.completedFuture(response.build());
         }
         boolean makesRevision = !commands.stream().allMatch(ConfigCommand.Own.class::isInstance);

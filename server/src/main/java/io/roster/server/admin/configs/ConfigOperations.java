@@ -22,6 +22,7 @@ import io.roster.server.config.ListenerEndings;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
 import io.roster.server.config.ReleasedRollouts;
+import io.roster.server.config.ResolvedConfig;
 import io.roster.server.config.ReturningListeners;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.Threads;
@@ -71,6 +72,8 @@ public final class ConfigOperations {
     private final ListenerEndings endings;
     private final ReturningListeners returning;
     private final Members members;
+    private final ConfigDelivery delivery;
+    private final SecretChecks secretChecks;
     private final ConfigTransfers transfers = new ConfigTransfers(this);
     private final SyntaxLog syntaxLog = new SyntaxLog();
     private final LongAdder changes = new LongAdder();
@@ -90,6 +93,8 @@ public final class ConfigOperations {
         this.access = access;
         this.clients = clients;
         this.members = members;
+        this.delivery = new ConfigDelivery(this, access);
+        this.secretChecks = new SecretChecks(this, delivery);
         this.returning = new ReturningListeners(store);
         this.endings = new ListenerEndings(store::configs, members::wallClockMs);
         members.others().answer(LISTENED_CONFIGS, address -> listenedHere(new String(address, StandardCharsets.UTF_8)));
@@ -113,7 +118,7 @@ public final class ConfigOperations {
         return searches;
     }
 
-    private static String name(ConfigKey key) {
+    static String name(ConfigKey key) {
         return key.group() + '/' + key.dataId();
     }
 
@@ -149,19 +154,19 @@ public final class ConfigOperations {
         return store.configs().find(key);
     }
 
-    /** The gray version or rollout with a name, own or inherited; null if there is none. Needs no permission. */
-    public @Nullable ConfigVersion grayVersion(ConfigKey key, String name) {
+    /** The gray version or rollout with a name, own or inherited. Needs no permission. */
+    public ResolvedConfig resolveGray(ConfigKey key, String name) {
         for (String namespace : all().lineage().withAncestors(key.namespace())) {
             ConfigEntry entry = all().find(key.in(namespace));
             GrayVersion gray = entry == null ? null : entry.shownGray(name);
             if (gray != null) {
-                return gray.version();
+                return new ResolvedConfig(entry, gray.version(), ResolvedConfig.Source.GRAY);
             }
             if (entry != null && entry.current() != null) {
                 break;
             }
         }
-        return null;
+        return ResolvedConfig.NONE;
     }
 
     /** The namespaces that have configurations, sorted. */
@@ -193,11 +198,15 @@ public final class ConfigOperations {
 
     /** The content of a version. Fails with INTERNAL if its file is damaged. */
     public CompletableFuture<byte[]> content(ConfigVersion version) {
-        reads.increment();
+        countRead();
         byte[] cached = store.configs().contents().cached(version.digest());
         return cached != null
                 ? CompletableFuture.completedFuture(cached)
                 : CompletableFuture.supplyAsync(() -> read(version), disk);
+    }
+
+    void countRead() {
+        reads.increment();
     }
 
     /**
@@ -241,7 +250,7 @@ public final class ConfigOperations {
     }
 
     /** A new gray version has the attributes of the stable version, own or inherited, unless it names others. */
-    private ConfigCommand withAttributes(ConfigCommand command) {
+    ConfigCommand withAttributes(ConfigCommand command) {
         if (!(command instanceof ConfigCommand.Publish gray) || gray.gray().isEmpty()) {
             return command;
         }
@@ -287,7 +296,7 @@ public final class ConfigOperations {
 
     private void executeAudited(
             Caller caller, String action, String subject, ConfigCommand command, Ack<@Nullable Void> ack) {
-        store.execute(command, Ack.keyed(ack.requestKey(), outcome -> {
+        secretChecks.executeIfAccepted(caller, command, store, Ack.keyed(ack.requestKey(), outcome -> {
             List<String> details = new ArrayList<>(AuditDetails.of(command));
             details.removeIf(detail -> detail.endsWith(' ' + subject));
             if (outcome.revision() > 0) {
@@ -334,6 +343,16 @@ public final class ConfigOperations {
     /** The configurations in numbers. Needs no permission. */
     public ConfigStats stats() {
         return new ConfigStats(store.configs().count(), changes.sum(), reads.sum(), clients.counts());
+    }
+
+    /** What applications get. Everything else reads stored contents. */
+    public ConfigDelivery delivery() {
+        return delivery;
+    }
+
+    /** For dry runs; each executed command is checked anyway. */
+    public SecretChecks secretChecks() {
+        return secretChecks;
     }
 
     /** For writes that get no other check. */

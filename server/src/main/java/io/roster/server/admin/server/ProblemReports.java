@@ -55,6 +55,7 @@ public final class ProblemReports {
             case RAFT_SNAPSHOT -> MemberProblem.Kind.KIND_RAFT_SNAPSHOT;
             case REGISTRY_SNAPSHOT -> MemberProblem.Kind.KIND_REGISTRY_SNAPSHOT;
             case AUDIT_LOG -> MemberProblem.Kind.KIND_AUDIT_LOG;
+            case SECRETS -> MemberProblem.Kind.KIND_SECRETS;
             case LOG_NOT_APPLIED -> MemberProblem.Kind.KIND_LOG_NOT_APPLIED;
         };
     }

@@ -14,6 +14,7 @@ import io.roster.proto.v1.DrainsGrpc;
 import io.roster.proto.v1.MoveGrpc;
 import io.roster.proto.v1.OperatorGrpc;
 import io.roster.proto.v1.RegistryGrpc;
+import io.roster.proto.v1.SecretsGrpc;
 import io.roster.server.text.Suggestion;
 import java.io.PrintWriter;
 import java.util.List;
@@ -88,6 +89,7 @@ final class CallCommand extends ServerCommand {
                         ConfigGrpc.getServiceDescriptor(),
                         MoveGrpc.getServiceDescriptor(),
                         DrainsGrpc.getServiceDescriptor(),
+                        SecretsGrpc.getServiceDescriptor(),
                         DiagnosisGrpc.getServiceDescriptor(),
                         AuthGrpc.getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream())

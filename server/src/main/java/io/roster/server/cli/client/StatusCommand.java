@@ -71,6 +71,7 @@ final class StatusCommand extends ServerCommand {
                 case KIND_RAFT_SNAPSHOT -> "cannot write Raft snapshots";
                 case KIND_REGISTRY_SNAPSHOT -> "cannot write registry snapshots";
                 case KIND_AUDIT_LOG -> "cannot write all audit events";
+                case KIND_SECRETS -> "cannot decrypt secrets";
                 case KIND_LOG_NOT_APPLIED -> "has stopped applying the Raft log";
                 case KIND_UNSPECIFIED, UNRECOGNIZED -> "reports";
             };

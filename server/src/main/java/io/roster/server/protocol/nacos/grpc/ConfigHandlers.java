@@ -4,7 +4,9 @@ package io.roster.server.protocol.nacos.grpc;
 
 import static java.util.Map.entry;
 
+import io.roster.server.admin.configs.ConfigDelivery;
 import io.roster.server.admin.configs.ConfigOperations;
+import io.roster.server.admin.configs.DeliveredContent;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigClient;
 import io.roster.server.config.ConfigCommand;
@@ -12,6 +14,7 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
+import io.roster.server.config.ResolvedConfig;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
@@ -63,22 +66,33 @@ final class ConfigHandlers {
         ConfigBody body = request.body().config;
         ConfigKey key = key(body);
         configs.authorize(request.caller(), Role.READ, key, request.type());
-        ConfigVersion version = version(key, request, body.tag);
+        ResolvedConfig wanted = resolve(key, request, body.tag);
+        ConfigVersion version = wanted.version();
         if (version == null) {
             request.response().refuse(CONFIG_NOT_FOUND, "config data not exist");
             onRead(request, body, "");
             return;
         }
-        ContentReads.read(configs, version, read -> {
+        ContentReads.deliver(configs, request.caller(), wanted, request.type(), read -> {
             var unused =
                     read.whenComplete((content, failure) -> request.response().guard(() -> {
+                        if (ConfigDelivery.isUndecryptable(failure)) {
+                            // Clients would report the usual code, 400, as a concurrent change and drop the message.
+                            request.response()
+                                    .refuse(
+                                            GrpcErrorCode.SERVER_ERROR,
+                                            String.valueOf(
+                                                    Futures.cause(failure).getMessage()));
+                            return;
+                        }
                         Futures.rethrow(failure);
                         respond(request, key, version, content);
                     }));
         });
     }
 
-    private void respond(Request request, ConfigKey key, ConfigVersion version, byte[] content) {
+    private void respond(Request request, ConfigKey key, ConfigVersion version, DeliveredContent delivered) {
+        byte[] content = delivered.bytes();
         if (isTooLong(content)) {
             String md5 = version.digest().md5Text();
             ConfigListening listening = request.session().configs();
@@ -94,14 +108,14 @@ final class ConfigHandlers {
             json.writeUTF8String(content, 0, content.length);
             json.writeStringField("encryptedDataKey", version.attributes().encryptedDataKey());
             json.writeStringField("contentType", version.attributes().type());
-            json.writeStringField("md5", version.digest().md5Text());
+            json.writeStringField("md5", delivered.md5());
             json.writeNumberField("lastModified", version.change().atMs());
             json.writeBooleanField("beta", version.gray().equals(GrayRule.BETA));
             if (version.gray().startsWith(ConfigNames.TAG)) {
                 json.writeStringField("tag", version.gray().substring(ConfigNames.TAG.length()));
             }
         });
-        onRead(request, request.body().config, version.digest().md5Text());
+        onRead(request, request.body().config, delivered.md5());
     }
 
     private static RegistryException tooLong(byte[] content) {
@@ -137,12 +151,12 @@ final class ConfigHandlers {
     }
 
     /** The version for a client; with a tag only the version of this tag. */
-    private @Nullable ConfigVersion version(ConfigKey key, Request request, String tag) {
+    private ResolvedConfig resolve(ConfigKey key, Request request, String tag) {
         if (tag.isEmpty()) {
             ConfigClient client = request.session().configs().client(request.caller(), request.clientIp());
-            return configs.all().resolve(key, client).version();
+            return configs.all().resolve(key, client);
         }
-        return configs.grayVersion(key, ConfigNames.TAG + tag);
+        return configs.resolveGray(key, ConfigNames.TAG + tag);
     }
 
     private void publish(Request request) {

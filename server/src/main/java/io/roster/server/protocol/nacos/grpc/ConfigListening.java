@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.grpc;
 
+import io.roster.server.admin.configs.ConfigDelivery;
 import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.client.ClientHosts;
 import io.roster.server.config.ConfigClient;
@@ -64,8 +65,8 @@ final class ConfigListening implements ListeningClients.Waiter {
     /** Counts the memory of the listeners; null before the first one. */
     private Budget.@Nullable Reservation memory;
 
-    /** Who has listened last; its permissions may change. */
-    private Caller caller = new Caller(Principal.ANONYMOUS, "");
+    /** Who has listened last; its permissions may change. Written by the loop. */
+    private volatile Caller caller = new Caller(Principal.ANONYMOUS, "");
 
     /** Null until an operator asks for a report. */
     private @Nullable ClientReports reports;
@@ -99,7 +100,7 @@ final class ConfigListening implements ListeningClients.Waiter {
 
         /** Whether the client knows that it must read the configuration again. */
         private boolean knowsOfChange;
-        /** Whether the client keeps a content that this server may be missing. It is compared again each second. */
+        /** Whether the client keeps a content that this server may be missing or has not decrypted. Compared each second. */
         private boolean isUnconfirmed;
 
         /** Before this time the client is not notified; 0 if it can be notified at once. */
@@ -256,11 +257,19 @@ final class ConfigListening implements ListeningClients.Waiter {
     private boolean hasChanged(ConfigKey key, Listener listener) {
         ResolvedConfig wanted = configs.all().resolve(key, client);
         String present = wanted.md5();
-        boolean mustRead = configs.returning().mustRead(wanted, listener.md5);
-        listener.isUnconfirmed = !mustRead && !present.equals(listener.md5);
+        ConfigDelivery delivery = configs.delivery();
+        boolean mustRead = delivery.mustRead(caller, wanted, listener.md5, () -> loop.execute(() -> compareAgain(key)));
+        listener.isUnconfirmed = !mustRead && !present.equals(delivery.storedMd5(caller, wanted, listener.md5));
         return mustRead
                 && (present.isEmpty() || !present.equals(listener.tooLongMd5))
                 && configs.readable(caller).test(key);
+    }
+
+    private void compareAgain(ConfigKey key) {
+        Listener listener = listeners.get(key);
+        if (listener != null && listener.isUnconfirmed) {
+            notifyIfDue(key, listener);
+        }
     }
 
     /** The client has tried to read a content that is too long for this protocol. */
@@ -279,8 +288,9 @@ final class ConfigListening implements ListeningClients.Waiter {
 
     @Override
     public ListeningClient describe(ConfigKey key, String md5) {
-        return ListeningClient.of(
-                client, port, Objects.requireNonNull(session), configs.all().resolve(key, client), md5, false);
+        ResolvedConfig wanted = configs.all().resolve(key, client);
+        String stored = configs.delivery().storedMd5(caller, wanted, md5);
+        return ListeningClient.of(client, port, Objects.requireNonNull(session), wanted, stored, false);
     }
 
     @Override
@@ -299,7 +309,8 @@ final class ConfigListening implements ListeningClients.Waiter {
         loop.execute(() -> {
             ClientReports open = reports == null ? new ClientReports(loop, out, context.requestIds()) : reports;
             reports = open;
-            Listener listener = key == null ? null : listeners.get(key);
+            // A report about a configuration quotes the content that the client has.
+            Listener listener = key == null || configs.delivery().mayHavePlainText(caller) ? null : listeners.get(key);
             open.ask(listener == null ? "" : listener.name.groupKey(), answer);
         });
         return answer;
@@ -329,6 +340,12 @@ final class ConfigListening implements ListeningClients.Waiter {
             changed.notifications = 0;
             notifyIfDue(key, changed);
         }
+    }
+
+    @Override
+    public void onSecretsChanged() {
+        loop.execute(() ->
+                loop.forEachInSlices(List.copyOf(listeners.keySet()).iterator(), SLICE, this::onChange, () -> {}));
     }
 
     private void notifyIfDue(ConfigKey key, Listener listener) {

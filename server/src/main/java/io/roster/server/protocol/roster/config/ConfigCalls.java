@@ -18,6 +18,7 @@ import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.admin.configs.ConfigApply;
 import io.roster.server.admin.configs.ConfigChecks;
 import io.roster.server.admin.configs.ConfigOperations;
+import io.roster.server.admin.configs.SecretChecks;
 import io.roster.server.admin.rollout.RolloutCalls;
 import io.roster.server.admin.rollout.Rollouts;
 import io.roster.server.client.ClientHosts;
@@ -29,6 +30,7 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
+import io.roster.server.config.ResolvedConfig;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
@@ -40,12 +42,14 @@ import io.roster.server.security.Role;
 import io.roster.server.text.Text;
 import io.roster.server.transport.grpc.OutboundMarshaller;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The Config service and its calls about one configuration. Thread: any. */
 public final class ConfigCalls {
 
+    private static final String GET = "Config.Get";
     private static final String PUBLISH = "Config.Publish";
 
     private final ConfigOperations configs;
@@ -107,23 +111,37 @@ public final class ConfigCalls {
 
     private CompletableFuture<Configuration> get(GetConfigRequest request, Caller caller) {
         ConfigKey key = decoder.configKey(request.getKey());
-        configs.authorize(caller, Role.READ, key, "Config.Get");
-        ConfigVersion version;
-        if (request.getRevision() != 0) {
-            ConfigEntry entry = configs.all().find(key);
-            ConfigVersion earlier = entry == null ? null : entry.version(request.getRevision());
-            version = earlier == null || earlier.isRemoval() ? null : earlier;
-        } else if (request.getGray().isEmpty()) {
-            ConfigClient client = client(caller, request.getClientIp(), request.getProcess(), request.getLabelsMap());
-            version = configs.all().resolve(key, client).version();
-        } else {
-            version = configs.grayVersion(key, request.getGray());
-        }
-        if (version == null) {
+        configs.authorize(caller, Role.READ, key, GET);
+        ResolvedConfig wanted = resolve(request, key, caller);
+        ConfigVersion version = wanted.version();
+        if (version == null || version.isRemoval()) {
             throw RegistryException.notFound("configuration " + key + " does not exist");
         }
-        ConfigVersion found = version;
-        return ContentReads.read(configs, found).thenApply(content -> ConfigEncoder.version(key, found, content));
+        boolean decrypts = request.getDecrypt() && configs.delivery().decryptsFor(caller, wanted.entry());
+        if (decrypts && Objects.requireNonNull(wanted.entry()).isInForce(version.revision())) {
+            return ContentReads.deliver(configs, caller, wanted, GET)
+                    .thenApply(content -> ConfigEncoder.delivered(key, version, content));
+        }
+        return ContentReads.read(configs, version).thenApply(content -> {
+            if (decrypts && SecretChecks.hasSealedValue(content)) {
+                throw RegistryException.precondition(
+                        "revision " + version.revision() + " is not decrypted (expected: a version in force)");
+            }
+            return ConfigEncoder.version(key, version, content);
+        });
+    }
+
+    private ResolvedConfig resolve(GetConfigRequest request, ConfigKey key, Caller caller) {
+        if (request.getRevision() != 0) {
+            ConfigEntry entry = configs.all().find(key);
+            return entry == null
+                    ? ResolvedConfig.NONE
+                    : new ResolvedConfig(entry, entry.version(request.getRevision()), ResolvedConfig.Source.OWN);
+        } else if (!request.getGray().isEmpty()) {
+            return configs.resolveGray(key, request.getGray());
+        }
+        ConfigClient client = client(caller, request.getClientIp(), request.getProcess(), request.getLabelsMap());
+        return configs.all().resolve(key, client);
     }
 
     private CompletableFuture<PublishConfigResponse> publish(PublishConfigRequest request, Caller caller) {
@@ -139,11 +157,12 @@ public final class ConfigCalls {
         return checks.accept(caller, key, request).thenCompose(accepted -> {
             PublishConfigResponse.Builder response =
                     PublishConfigResponse.newBuilder().setCheck(accepted.check());
-            if (request.getCheckOnly()) {
-                return CompletableFuture.completedFuture(response.build());
-            }
+
             ConfigCommand command = new ConfigCommand.Publish(
                     key, request.getGray(), rule, accepted.content(), accepted.attributes(), condition, change);
+            if (request.getCheckOnly()) {
+                return configs.secretChecks().dryRun(caller, command).thenApply(done -> response.build());
+            }
             return execute(caller, key, PUBLISH, command, request.getRequestKey())
                     .thenApply(revision -> response.setRevision(revision).build());
         });

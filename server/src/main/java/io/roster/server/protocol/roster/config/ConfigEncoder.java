@@ -7,6 +7,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.roster.proto.v1.ConfigKey;
 import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.GrayRule;
+import io.roster.server.admin.configs.DeliveredContent;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigVersion;
@@ -59,6 +60,16 @@ public final class ConfigEncoder {
             case PERCENT ->
                 message.setPercent(Integer.parseInt(rule.expression())).build();
         };
+    }
+
+    /** A version as an application gets it. */
+    static Configuration delivered(
+            io.roster.server.config.ConfigKey key, ConfigVersion version, DeliveredContent content) {
+        return version(key, version, content.bytes()).toBuilder()
+                .setMd5(content.md5())
+                .setLength(content.bytes().length)
+                .setHoldsSecrets(content.holdsSecrets())
+                .build();
     }
 
     /** A version with its content, which is neither copied nor decoded. */

@@ -10,6 +10,7 @@ import io.roster.proto.v1.ConfigSelector;
 import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.GoAway;
 import io.roster.proto.v1.WatchConfigsRequest;
+import io.roster.server.admin.configs.ConfigDelivery;
 import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.client.ClientHosts;
 import io.roster.server.client.CloseReason;
@@ -23,9 +24,11 @@ import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
 import io.roster.server.config.ResolvedConfig;
 import io.roster.server.config.ReturningListeners;
+import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.ContentReads;
 import io.roster.server.protocol.roster.call.OpenStreams;
 import io.roster.server.protocol.roster.call.RosterContext;
 import io.roster.server.security.Caller;
@@ -56,6 +59,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     /** Longer contents must be requested, because most callers do not need them at once. */
     private static final int MAX_CONTENT_BYTES = 64 << 10;
 
+    private static final String WATCH = "Config.Watch";
     private static final int MAX_SELECTORS = 1_000;
 
     /** The memory of a place in {@link #changed}. */
@@ -71,6 +75,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     private final Acknowledgements acknowledgements;
     private final ServerCall<?, ?> call;
     private final WatchedVersions versions;
+    private final WatchedSecrets secrets;
     private final Caller caller;
     private final Budget.Reservation memory;
     private final long openedAtMs;
@@ -134,6 +139,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         this.acknowledgements = acknowledgements;
         this.call = call;
         this.versions = new WatchedVersions(memory);
+        this.secrets = new WatchedSecrets(configs.delivery(), caller);
         this.openedAtMs = context.shared().operator().server().members().wallClockMs();
     }
 
@@ -158,6 +164,10 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         client = ConfigCalls.client(caller, wanted.getClientIp(), wanted.getProcess(), wanted.getLabelsMap());
         isResumed = wanted.getAfterRevision() != 0;
         watchId = wanted.getWatchId();
+        if (wanted.getDecrypt()) {
+            secrets.enable();
+        }
+        isResync = secrets.needsEverything();
         memory.add(Budget.bytes(client.labels())
                 + 2L * client.process().length()
                 + wanted.getSelectorsList().stream()
@@ -286,7 +296,8 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     }
 
     private void authorize() {
-        selected.keys().forEach(key -> configs.authorize(caller, Role.READ, key, "Config.Watch"));
+        selected.keys().forEach(key -> configs.authorize(caller, Role.READ, key, WATCH));
+        secrets.checkGrants();
     }
 
     @Override
@@ -303,7 +314,8 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     public ListeningClient describe(ConfigKey key, String md5) {
         ResolvedConfig wanted = configs.all().resolve(key, client);
         Long inRollout = versions.sentInRollout(key);
-        boolean isCurrent = inRollout == null ? wasSent(key, wanted) : inRollout == wanted.revision();
+        boolean isCurrent = !secrets.failed().contains(key)
+                && (inRollout == null ? wasSent(key, wanted) : inRollout == wanted.revision());
         long has = isCurrent ? wanted.revision() : Objects.requireNonNullElse(inRollout, 0L);
         String session = client.process().isEmpty() ? peer().address() : client.process();
         return new ListeningClient(
@@ -337,7 +349,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
                         return false;
                     }
                     if (report.revision() != 0) {
-                        versions.onReport(key, report);
+                        versions.onReport(key, secrets.withoutSecrets(report));
                     }
                     isLeaving |= isLast;
                     return true;
@@ -348,6 +360,15 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     @Override
     public void onChange(ConfigKey key) {
         onLoop(() -> changed.add(key));
+    }
+
+    @Override
+    public void onSecretsChanged() {
+        onLoop(() -> {
+            if (changed.addAll(secrets.failed())) {
+                push();
+            }
+        });
     }
 
     /** Only now is it known which revision the caller has after these changes: a later one may concern it, too. */
@@ -393,28 +414,24 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
 
     private void send(ConfigKey key) {
         ResolvedConfig wanted = configs.all().resolve(key, client);
-        if (hasAlready(key, wanted)) {
+        if (hasAlready(key, wanted) && !secrets.failed().contains(key)) {
             return;
         }
         ConfigVersion version = wanted.version();
         if (version == null) {
             send(key, wanted, removal(key, wanted.entry()));
-        } else if (version.digest().length() > MAX_CONTENT_BYTES) {
+        } else if (version.digest().length() > MAX_CONTENT_BYTES && !secrets.decrypts(wanted)) {
             send(key, wanted, ConfigEncoder.version(key, version).build());
         } else {
             isReading = true;
-            var unused = configs.content(version)
-                    .whenComplete((content, failure) -> onLoop(() -> {
+            SecretKeys keys = configs.delivery().keys();
+            var unused = CompletableFuture.completedFuture(version)
+                    .thenCompose(same -> read(key, wanted, version))
+                    .whenComplete((config, failure) -> onLoop(() -> {
                         isReading = false;
                         if (failure != null) {
-                            log.error("the content of {} cannot be read", key, failure);
-                            refuse(RegistryException.of(
-                                    RegistryException.Code.INTERNAL,
-                                    "a content cannot be read; see the log of the server"));
-                            return;
-                        }
-                        Configuration config = ConfigEncoder.version(key, version, content);
-                        if (out().hasRoomFor(config)) {
+                            onUnreadable(key, failure, keys);
+                        } else if (out().hasRoomFor(config)) {
                             send(key, wanted, config);
                         } else {
                             isWaitingForRoom = true;
@@ -422,6 +439,31 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
                         }
                         push();
                     }));
+        }
+    }
+
+    private CompletableFuture<Configuration> read(ConfigKey key, ResolvedConfig wanted, ConfigVersion version) {
+        if (!secrets.decrypts(wanted)) {
+            return configs.content(version).thenApply(content -> ConfigEncoder.version(key, version, content));
+        }
+        return ContentReads.deliver(configs, caller, wanted, WATCH).thenApply(content -> {
+            Configuration config = ConfigEncoder.delivered(key, version, content);
+            return config.getLength() > MAX_CONTENT_BYTES
+                    ? config.toBuilder().clearContent().build()
+                    : config;
+        });
+    }
+
+    /** @param tried the keys when the read began */
+    private void onUnreadable(ConfigKey key, Throwable failure, SecretKeys tried) {
+        if (!tried.equals(configs.delivery().keys())) {
+            changed.add(key);
+        } else if (ConfigDelivery.isUndecryptable(failure)) {
+            send(secrets.onFailure(key, failure));
+        } else {
+            log.error("the content of {} cannot be read", key, failure);
+            refuse(RegistryException.of(
+                    RegistryException.Code.INTERNAL, "a content cannot be read; see the log of the server"));
         }
     }
 
@@ -458,6 +500,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
 
     private void send(ConfigKey key, ResolvedConfig wanted, Configuration config) {
         versions.onSent(key, wanted);
+        secrets.onSent(key);
         if (unconfirmed.contains(key)) {
             unconfirmed = Set.copyOf(Sets.difference(unconfirmed, Set.of(key)));
         }

@@ -11,6 +11,7 @@ import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.admin.configs.ConfigTransfers;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigCheck;
+import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.archive.ConfigArchive;
 import io.roster.server.security.Caller;
@@ -49,7 +50,9 @@ record ImportCall(ConfigOperations configs, ConfigChecks checks, NativeDecoder d
             configs.all().checkQuotas(plan.commands());
         }
         return request.getCheckOnly()
-                ? CompletableFuture.completedFuture(response.build())
+                ? configs.secretChecks()
+                        .dryRun(caller, new ConfigCommand.Batch(plan.commands()))
+                        .thenApply(accepted -> response.build())
                 : configs.transfers()
                         .publish(caller, namespace, plan, IMPORT)
                         .thenApply(done -> response.setRevision(done.revision()).build());

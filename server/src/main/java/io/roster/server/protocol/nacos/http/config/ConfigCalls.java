@@ -4,6 +4,8 @@ package io.roster.server.protocol.nacos.http.config;
 
 import com.google.common.base.CharMatcher;
 import io.grpc.netty.shaded.io.netty.handler.codec.DateFormatter;
+import io.roster.server.admin.configs.ConfigDelivery;
+import io.roster.server.admin.configs.DeliveredContent;
 import io.roster.server.client.ClientHosts;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigClient;
@@ -13,6 +15,7 @@ import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
 import io.roster.server.config.ResolvedConfig;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.ContentReads;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
@@ -33,6 +36,8 @@ import java.time.Instant;
 import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -85,8 +90,8 @@ final class ConfigCalls extends NacosCalls {
                 tag == null ? Map.of() : Map.of(GrayRule.TAG_LABEL, tag));
     }
 
-    /** The version for the caller, or null. With the parameter tag only the version of this tag. */
-    private @Nullable ConfigVersion version(Exchange exchange, ConfigKey key) {
+    /** The version for the caller. With the parameter tag only the version of this tag. */
+    private ResolvedConfig resolve(Exchange exchange, ConfigKey key) {
         configs.authorize(exchange.caller(), Role.READ, key, exchange.action());
         String tag = exchange.parameters().find("tag");
         if (tag == null) {
@@ -95,21 +100,36 @@ final class ConfigCalls extends NacosCalls {
             if (resolved.source() == ResolvedConfig.Source.ROLLOUT) {
                 polls.onRead(client.identity(key.namespace()));
             }
-            return resolved.version();
+            return resolved;
         }
-        return configs.grayVersion(key, ConfigNames.TAG + tag);
+        return configs.resolveGray(key, ConfigNames.TAG + tag);
+    }
+
+    /** After status 500, clients keep their local copy and try another member, which may have the key. */
+    private void deliver(Exchange exchange, ResolvedConfig wanted, Consumer<DeliveredContent> respond) {
+        CompletableFuture<DeliveredContent> read =
+                ContentReads.deliver(configs, exchange.caller(), wanted, exchange.action());
+        var unused = read.whenComplete((content, failure) -> {
+            if (ConfigDelivery.isUndecryptable(failure)) {
+                String reason = String.valueOf(Futures.cause(failure).getMessage());
+                exchange.answerAfter(REFUSAL_MS, held -> held.fail(NacosError.of(500, ErrorCode.SERVER, reason)));
+            } else {
+                exchange.answerDirectly(read, respond);
+            }
+        });
     }
 
     /** Versions 1 and 2. */
     void get(Exchange exchange) {
-        ConfigVersion version = version(exchange, reader.configKey(exchange.parameters()));
+        ResolvedConfig wanted = resolve(exchange, reader.configKey(exchange.parameters()));
+        ConfigVersion version = wanted.version();
         if (version == null) {
             throw NacosError.notFound("config data not exist");
         }
-        exchange.answerDirectly(ContentReads.read(configs, version), content -> {
+        deliver(exchange, wanted, content -> {
             exchange.setHeader(
                     "Config-Type", ConfigRules.inOneLine(version.attributes().type()));
-            exchange.setHeader("Content-MD5", version.digest().md5Text());
+            exchange.setHeader("Content-MD5", content.md5());
             exchange.setHeader(
                     "Encrypted-Data-Key",
                     ConfigRules.inOneLine(version.attributes().encryptedDataKey()));
@@ -124,9 +144,9 @@ final class ConfigCalls extends NacosCalls {
                 exchange.setHeader("tag", encode(version.gray().substring(ConfigNames.TAG.length())));
             }
             if (exchange.api() == NacosApi.WRAPPED) {
-                exchange.data(JsonText.of(content));
+                exchange.data(JsonText.of(content.bytes()));
             } else {
-                exchange.send(200, "text/plain;charset=UTF-8", content);
+                exchange.send(200, "text/plain;charset=UTF-8", content.bytes());
             }
         });
     }
@@ -137,21 +157,24 @@ final class ConfigCalls extends NacosCalls {
 
     /** Version 3 for clients; a missing configuration has status 200. */
     void getOfClient(Exchange exchange) {
-        ConfigVersion version = version(exchange, reader.configKey(exchange.parameters()));
+        ResolvedConfig wanted = resolve(exchange, reader.configKey(exchange.parameters()));
+        ConfigVersion version = wanted.version();
         if (version == null) {
             exchange.json(200, ErrorCode.RESOURCE_NOT_FOUND.reply(null));
             return;
         }
-        exchange.answerDirectly(
-                ContentReads.read(configs, version),
+        exchange.setHeader("Cache-Control", "no-cache,no-store");
+        deliver(
+                exchange,
+                wanted,
                 content -> exchange.data(object().put("resultCode", 200)
                         .put("errorCode", 0)
                         .putNull("message")
                         .putNull("requestId")
-                        .putPOJO("content", JsonText.of(content))
+                        .putPOJO("content", JsonText.of(content.bytes()))
                         .put("encryptedDataKey", version.attributes().encryptedDataKey())
                         .put("contentType", version.attributes().type())
-                        .put("md5", version.digest().md5Text())
+                        .put("md5", content.md5())
                         .put("lastModified", version.change().atMs())
                         .put("tag", ConfigNames.tag(version))
                         .put("beta", version.gray().equals(GrayRule.BETA))
@@ -244,7 +267,9 @@ final class ConfigCalls extends NacosCalls {
 
         StringBuilder changed = new StringBuilder();
         listened.forEach((key, each) -> {
-            if (configs.returning().mustRead(configs.all().resolve(key, client), each.md5())) {
+            // A content that is not decrypted yet is compared while this poll is held, or by the next one.
+            if (configs.delivery()
+                    .mustRead(exchange.caller(), configs.all().resolve(key, client), each.md5(), () -> {})) {
                 changed.append(each.answer());
             }
         });

@@ -12,10 +12,12 @@ import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.ListenerSession;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
+import io.roster.server.config.ResolvedConfig;
 import io.roster.server.config.Rollout;
 import io.roster.server.core.model.Budget;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.ProtocolContext;
+import io.roster.server.security.Caller;
 import io.roster.server.transport.http.Exchange;
 import java.time.Duration;
 import java.util.Map;
@@ -104,6 +106,7 @@ final class ConfigPolls {
     /** One request, with the text that answers a change of each configuration. */
     final class Poll implements ListeningClients.Waiter {
 
+        private final Caller caller;
         private final ConfigClient client;
         private final Map<ConfigKey, Listened> listened;
         private final Budget.Reservation memory;
@@ -115,7 +118,8 @@ final class ConfigPolls {
         /** Null until the request is held back; changes before that are found then. */
         private volatile Exchange.@Nullable Held held;
 
-        private Poll(ConfigClient client, Map<ConfigKey, Listened> listened, Budget.Reservation memory) {
+        private Poll(Caller caller, ConfigClient client, Map<ConfigKey, Listened> listened, Budget.Reservation memory) {
+            this.caller = caller;
             this.memory = memory;
             this.client = client;
             this.listened = listened;
@@ -181,9 +185,16 @@ final class ConfigPolls {
         @Override
         public void onChange(ConfigKey key) {
             String md5 = Objects.requireNonNull(listened.get(key)).md5();
-            if (configs.returning().mustRead(configs.all().resolve(key, client), md5)) {
+            if (!hasEnded
+                    && configs.delivery()
+                            .mustRead(caller, configs.all().resolve(key, client), md5, () -> onChange(key))) {
                 answer(key);
             }
+        }
+
+        @Override
+        public void onSecretsChanged() {
+            listened.keySet().forEach(this::onChange);
         }
 
         @Override
@@ -208,13 +219,9 @@ final class ConfigPolls {
 
         private ListeningClient description(ConfigKey key, String md5) {
             boolean isResumed = readers.getIfPresent(client.identity(key.namespace())) == null;
-            return ListeningClient.of(
-                    client,
-                    0,
-                    new ListenerSession("", 0, isResumed),
-                    configs.all().resolve(key, client),
-                    md5,
-                    isAbsent());
+            ResolvedConfig wanted = configs.all().resolve(key, client);
+            String stored = configs.delivery().storedMd5(caller, wanted, md5);
+            return ListeningClient.of(client, 0, new ListenerSession("", 0, isResumed), wanted, stored, isAbsent());
         }
     }
 
@@ -224,7 +231,7 @@ final class ConfigPolls {
      * @throws RegistryException RESOURCE_EXHAUSTED if the polls of its caller or of all callers need too much memory
      */
     Poll add(Exchange exchange, ConfigClient client, Map<ConfigKey, Listened> listened) {
-        Poll poll = new Poll(client, listened, shared.listening(exchange.caller()));
+        Poll poll = new Poll(exchange.caller(), client, listened, shared.listening(exchange.caller()));
         long bytes = Budget.bytes(client.labels()) + 2L * exchange.headerLength();
         for (Map.Entry<ConfigKey, Listened> each : listened.entrySet()) {
             bytes += PLACE_BYTES

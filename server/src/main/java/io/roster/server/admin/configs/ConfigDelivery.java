@@ -1,0 +1,188 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.configs;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import io.roster.server.config.ConfigEntry;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ConfigVersion;
+import io.roster.server.config.ResolvedConfig;
+import io.roster.server.config.secret.SecretKeys;
+import io.roster.server.loop.Threads;
+import io.roster.server.outcome.Futures;
+import io.roster.server.outcome.Problem;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.AccessControl;
+import io.roster.server.security.Caller;
+import io.roster.server.security.Grant;
+import io.roster.server.text.Text;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which content and MD5 a client gets, on every protocol: plain text with the secrets grant, else what is
+ * stored. The MD5 of a plain text would let others test guesses, so the rest of the server sees only stored ones.
+ * Callers are authorized to read already. Thread: any; no method blocks.
+ */
+public final class ConfigDelivery {
+
+    /** Replaces an MD5 that may be that of a plain text. It equals none. */
+    static final String UNKNOWN_MD5 = "?";
+
+    private static final int MAX_WAITING = 10_000;
+
+    /** A read that was forgotten is audited again. */
+    private static final int MAX_AUDITED = 20_000;
+
+    private final ConfigOperations configs;
+    private final AccessControl access;
+    private final Executor threads = ConfigOperations.threads("roster-secrets", 1, MAX_WAITING, "reads that wait");
+
+    /** One waiting round covers all later changes. */
+    private final Executor notifier = Threads.pool("roster-secrets-notify", 1, 1, (merged, full) -> {});
+
+    private final Cache<Read, Boolean> audited =
+            CacheBuilder.newBuilder().maximumSize(MAX_AUDITED).build();
+    private volatile DecryptedContents decrypted;
+
+    private record Read(String principal, String host, long revision, boolean hasFailed) {}
+
+    ConfigDelivery(ConfigOperations configs, AccessControl access) {
+        this.configs = configs;
+        this.access = access;
+        this.decrypted = new DecryptedContents(SecretKeys.NONE, configs::read);
+    }
+
+    public SecretKeys keys() {
+        return decrypted.keys();
+    }
+
+    /** Replaces the keys, and forgets what the former ones have decrypted. */
+    public void use(SecretKeys keys) {
+        decrypted = new DecryptedContents(keys, configs::read);
+        notifyListeners();
+    }
+
+    /** Keys or grants have changed, so listeners may be due another content. */
+    public void notifyListeners() {
+        notifier.execute(configs.clients()::onSecretsChanged);
+    }
+
+    /** The caller's present grants that include secrets. */
+    public List<Grant> secretGrants(Caller caller) {
+        return access.isOn()
+                ? access.grants(caller).stream().filter(Grant::hasSecrets).toList()
+                : List.of();
+    }
+
+    /** Whether the caller gets the sealed values of this entry decrypted. The namespace that stores it decides. */
+    public boolean decryptsFor(Caller caller, @Nullable ConfigEntry entry) {
+        for (Grant grant : secretGrants(caller)) {
+            if (entry != null && grant.coversSecrets(entry.key().namespace(), ConfigOperations.name(entry.key()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether a client may have plain text, perhaps from another member or from a grant that it has lost. */
+    public boolean mayHavePlainText(Caller caller) {
+        return !keys().isEmpty() || !secretGrants(caller).isEmpty();
+    }
+
+    /**
+     * The content of a version that exists. Fails with FAILED_PRECONDITION if it should be decrypted and cannot be.
+     *
+     * @param action the request, for the audit log
+     */
+    public CompletableFuture<DeliveredContent> read(Caller caller, ResolvedConfig wanted, String action) {
+        ConfigVersion version = Objects.requireNonNull(wanted.version());
+        ConfigKey stored = Objects.requireNonNull(wanted.entry()).key();
+        if (!decryptsFor(caller, wanted.entry()) || wanted.md5().equals(decrypted.md5(stored, version))) {
+            return configs.content(version).thenApply(bytes -> DeliveredContent.stored(version, bytes));
+        }
+        configs.countRead();
+        return CompletableFuture.supplyAsync(() -> decrypted.read(stored, version), threads)
+                .whenComplete((content, failure) -> {
+                    if (failure != null || content.holdsSecrets()) {
+                        audit(caller, action, stored, version.revision(), failure);
+                    }
+                });
+    }
+
+    private void audit(Caller caller, String action, ConfigKey stored, long revision, @Nullable Throwable failure) {
+        Read read = new Read(caller.authenticatedName(), Text.host(caller.from()), revision, failure != null);
+        if (audited.asMap().putIfAbsent(read, true) == null) {
+            String subject = stored + " revision " + revision + " (" + action + ')';
+            access.auditAccess(caller, "Secrets.Decrypt", subject, failure == null ? "OK" : "cannot be decrypted");
+        }
+    }
+
+    /** Whether {@link #read} has failed because of a sealed value. */
+    public static boolean isUndecryptable(@Nullable Throwable failure) {
+        return failure != null
+                && Futures.cause(failure) instanceof RegistryException rejection
+                && rejection.code() == RegistryException.Code.FAILED_PRECONDITION;
+    }
+
+    /**
+     * Whether a listener with this MD5 must read again. Never while its read would fail: it would repeat it at once.
+     *
+     * @param compareAgain runs on any thread if the result was false only because the content was not decrypted yet
+     */
+    public boolean mustRead(Caller caller, ResolvedConfig wanted, String md5, Runnable compareAgain) {
+        ConfigEntry entry = wanted.entry();
+        ConfigVersion version = wanted.version();
+        DecryptedContents known = decrypted;
+        if (entry == null || !decryptsFor(caller, entry)) {
+            return configs.returning().mustRead(wanted, md5);
+        }
+        if (version != null && known.md5(entry.key(), version) == null) {
+            known.findMd5(entry.key(), version, threads, compareAgain);
+            return false;
+        }
+        return configs.returning().mustRead(wanted, storedMd5(wanted, md5, each -> known.md5(entry.key(), each)));
+    }
+
+    /** The stored MD5 of the version that a client names by the MD5 of what it has received. Safe to show. */
+    public String storedMd5(Caller caller, ResolvedConfig wanted, String md5) {
+        ConfigEntry entry = wanted.entry();
+        if (entry != null && decryptsFor(caller, entry)) {
+            return storedMd5(wanted, md5, each -> decrypted.md5(entry.key(), each));
+        }
+        return mayHavePlainText(caller)
+                ? storedMd5(wanted, md5, each -> each.digest().md5Text())
+                : md5;
+    }
+
+    private static String storedMd5(
+            ResolvedConfig wanted, String md5, Function<ConfigVersion, @Nullable String> delivered) {
+        // The wanted one first: after a reseal, several versions have the same plain text.
+        ConfigVersion version = wanted.version();
+        if (version != null && md5.equals(delivered.apply(version))) {
+            return wanted.md5();
+        }
+        ConfigEntry entry = wanted.entry();
+        for (ConfigVersion earlier : entry == null ? List.<ConfigVersion>of() : entry.history()) {
+            if (!earlier.isRemoval() && md5.equals(delivered.apply(earlier))) {
+                return earlier.digest().md5Text();
+            }
+        }
+        return md5.isEmpty() ? "" : UNKNOWN_MD5;
+    }
+
+    /** A problem while a version in force that a client has asked for cannot be decrypted. */
+    public Stream<Problem> problems() {
+        return Problem.Kind.SECRETS.because(decrypted.problem(configs.all()));
+    }
+
+    DecryptedContents decrypted() {
+        return decrypted;
+    }
+}

@@ -1,0 +1,224 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.configs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
+import com.google.common.primitives.Bytes;
+import io.roster.server.config.ConfigAttributes;
+import io.roster.server.config.ConfigCommand;
+import io.roster.server.config.ConfigEntry;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ConfigRules;
+import io.roster.server.config.ConfigStore;
+import io.roster.server.config.ConfigVersion;
+import io.roster.server.config.ContentDigest;
+import io.roster.server.config.secret.SealedValues;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Futures;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.Caller;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps out of the Raft log what would break clients or disclose a secret: values that cannot be decrypted where they
+ * are stored, plain text that was read and is published again, and its MD5. Callers are authorized already. Thread: any.
+ */
+public final class SecretChecks {
+
+    private static final Logger log = LoggerFactory.getLogger(SecretChecks.class);
+
+    private static final byte[] PREFIX = SealedValues.PREFIX.getBytes(UTF_8);
+    private static final int MAX_WAITING = 1_000;
+    private static final int MAX_WAITING_BYTES = 2 * ConfigRules.MAX_CONTENT_BYTES;
+
+    private final ConfigOperations configs;
+    private final ConfigDelivery delivery;
+    private final Executor thread =
+            ConfigOperations.threads("roster-secrets-check", 1, MAX_WAITING, "contents that wait for a check");
+    private final Semaphore freeBytes = new Semaphore(MAX_WAITING_BYTES);
+
+    SecretChecks(ConfigOperations configs, ConfigDelivery delivery) {
+        this.configs = configs;
+        this.delivery = delivery;
+    }
+
+    /** Whether a content has anything that begins like a sealed value. */
+    public static boolean hasSealedValue(byte[] content) {
+        return Bytes.indexOf(content, PREFIX) >= 0;
+    }
+
+    /** Executes a command, or acknowledges it with its rejection. */
+    void executeIfAccepted(Caller caller, ConfigCommand command, ConfigStore store, Ack<@Nullable Void> ack) {
+        if (!needsCheck(caller, command)) {
+            store.execute(command, ack);
+            return;
+        }
+        var unused = check(caller, command)
+                .thenAccept(checked -> store.execute(checked, ack))
+                .exceptionally(failure -> {
+                    if (Futures.cause(failure) instanceof RegistryException rejection) {
+                        ack.done(Outcome.refused(rejection));
+                    } else {
+                        log.error("the check of sealed values failed", failure);
+                        ack.done(Outcome.refused(RegistryException.serverFailed()));
+                    }
+                    return null;
+                });
+    }
+
+    /** Completes with the command to execute, or fails with INVALID_ARGUMENT. Completes at once if no secret is involved. */
+    private CompletableFuture<ConfigCommand> check(Caller caller, ConfigCommand command) {
+        if (!needsCheck(caller, command)) {
+            return CompletableFuture.completedFuture(command);
+        }
+        int bytes = contents(command).mapToInt(content -> content.length).sum();
+        if (!freeBytes.tryAcquire(bytes)) {
+            return CompletableFuture.failedFuture(
+                    RegistryException.exhausted("bytes that wait for a check", MAX_WAITING_BYTES, "try again later"));
+        }
+        return CompletableFuture.completedFuture(command)
+                .thenApplyAsync(same -> checkNow(caller, same), thread)
+                .whenComplete((checked, failure) -> freeBytes.release(bytes));
+    }
+
+    /** The same check for a command that is not executed. */
+    public CompletableFuture<?> dryRun(Caller caller, ConfigCommand command) {
+        return check(caller, configs.withAttributes(command));
+    }
+
+    private boolean needsCheck(Caller caller, ConfigCommand command) {
+        boolean namesStoredContent = command instanceof ConfigCommand.Rollback
+                || (command instanceof ConfigCommand.Publish publish
+                        && publish.condition().md5() != null);
+        return (namesStoredContent && !delivery.keys().isEmpty())
+                || !delivery.secretGrants(caller).isEmpty()
+                || contents(command).anyMatch(SecretChecks::hasSealedValue);
+    }
+
+    private static Stream<byte[]> contents(ConfigCommand command) {
+        if (command instanceof ConfigCommand.Batch batch) {
+            return batch.commands().stream().flatMap(SecretChecks::contents);
+        } else if (command instanceof ConfigCommand.StartRollout start) {
+            return Stream.of(start.content());
+        }
+        return command instanceof ConfigCommand.Publish publish ? Stream.of(publish.content()) : Stream.empty();
+    }
+
+    private ConfigCommand checkNow(Caller caller, ConfigCommand command) {
+        if (command instanceof ConfigCommand.Batch batch) {
+            batch.commands().forEach(each -> checkNow(caller, each));
+        } else if (command instanceof ConfigCommand.Publish publish) {
+            return checkPublish(caller, publish);
+        } else if (command instanceof ConfigCommand.StartRollout start) {
+            checkDecrypts(
+                    start.key(), configs.all().stableAttributes(start.key()).with(start.attributes()), start.content());
+            checkStaysSealed(caller, start.key(), start.content());
+        } else if (command instanceof ConfigCommand.Rollback rollback) {
+            ConfigEntry entry = configs.all().find(rollback.key());
+            ConfigVersion former = entry == null ? null : entry.version(rollback.toRevision());
+            if (former != null && !former.isRemoval()) {
+                checkDecrypts(rollback.key(), former.attributes(), configs.read(former));
+            }
+        }
+        return command;
+    }
+
+    private ConfigCommand checkPublish(Caller caller, ConfigCommand.Publish publish) {
+        ConfigKey key = publish.key();
+        ConfigEntry entry = configs.all().find(key);
+        ConfigVersion replaced = entry == null
+                ? null
+                : Iterables.find(entry.inForce(), each -> each.gray().equals(publish.gray()), null);
+        ConfigAttributes before = replaced == null ? ConfigAttributes.NONE : replaced.attributes();
+        checkDecrypts(key, before.with(publish.attributes()), publish.content());
+        checkStaysSealed(caller, key, publish.content());
+        String md5 = publish.condition().md5();
+        String stored = replaced == null ? "" : replaced.digest().md5Text();
+        if (md5 == null || md5.equals(stored)) {
+            return publish;
+        }
+        boolean isOfPlainText = replaced != null
+                && delivery.decryptsFor(caller, entry)
+                && md5.equals(delivery.decrypted().read(key, replaced).md5());
+        var condition = new ConfigCommand.Condition(
+                publish.condition().revision(), isOfPlainText ? stored : ConfigDelivery.UNKNOWN_MD5);
+        return new ConfigCommand.Publish(
+                key,
+                publish.gray(),
+                publish.rule(),
+                publish.content(),
+                publish.attributes(),
+                condition,
+                publish.change());
+    }
+
+    private void checkDecrypts(ConfigKey key, ConfigAttributes attributes, byte[] content) {
+        try {
+            if (hasSealedValue(content)) {
+                var unused = delivery.keys().decrypt(key, attributes.type(), new String(content, UTF_8));
+            }
+        } catch (RegistryException failure) {
+            throw RegistryException.invalidText("", failure.text());
+        }
+    }
+
+    /** Compares only with what the caller may decrypt: for anyone else, a rejection would confirm a guess. */
+    private void checkStaysSealed(Caller caller, ConfigKey key, byte[] content) {
+        for (String namespace : configs.all().lineage().withAncestors(key.namespace())) {
+            ConfigEntry entry = configs.all().find(key.in(namespace));
+            if (entry != null
+                    && delivery.decryptsFor(caller, entry)
+                    && entry.inForce().stream().anyMatch(version -> reveals(content, entry.key(), version))) {
+                throw RegistryException.invalidText(
+                        "",
+                        "configuration " + key + " would have plain text in place of a sealed value"
+                                + " (expected: an edit of the stored content, as with roster config edit)");
+            }
+            if (entry != null && entry.current() != null) {
+                return;
+            }
+        }
+    }
+
+    private boolean reveals(byte[] content, ConfigKey stored, ConfigVersion version) {
+        // Publishing the same content again repairs a lost file, so that must not need the file.
+        if (ContentDigest.of(content).equals(version.digest())) {
+            return false;
+        }
+        String before = new String(configs.read(version), UTF_8);
+        if (!SealedValues.occurIn(before)) {
+            return false;
+        }
+        String after = new String(content, UTF_8);
+        Set<String> kept = Set.of();
+        try {
+            String type = version.attributes().type();
+            kept = Set.copyOf(SealedValues.find(after, type, stored.dataId()));
+            String clearBefore = SealedValues.open(before, "text", "", value -> "");
+            String clearAfter = SealedValues.open(after, "text", "", value -> "");
+            // It counts, because a password may equal another word of the content, such as the user name.
+            return Sets.difference(Set.copyOf(SealedValues.find(before, type, stored.dataId())), kept).stream()
+                    .flatMap(value -> SealedValues.spellings(delivery.keys().decryptValue(stored, value)).stream())
+                    .anyMatch(plain -> parts(clearAfter, plain) > parts(clearBefore, plain));
+        } catch (RegistryException | IllegalArgumentException undecryptable) {
+            // The client may have read it from another member. A repair has new sealed values.
+            return kept.isEmpty();
+        }
+    }
+
+    private static int parts(String text, String separator) {
+        return Iterables.size(Splitter.on(separator).split(text));
+    }
+}

@@ -1,0 +1,176 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.secrets;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import io.roster.proto.v1.ResealResponse;
+import io.roster.proto.v1.SealedConfig;
+import io.roster.proto.v1.SecretsStatus;
+import io.roster.server.admin.configs.ConfigOperations;
+import io.roster.server.admin.configs.SecretChecks;
+import io.roster.server.config.ConfigCommand;
+import io.roster.server.config.ConfigEntry;
+import io.roster.server.config.ConfigVersion;
+import io.roster.server.config.GrayVersion;
+import io.roster.server.config.secret.SealedValue;
+import io.roster.server.config.secret.SealedValues;
+import io.roster.server.config.secret.SecretKeys;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.Caller;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds the versions that use each key, and reseals them, for an operator of the whole server. Waits for the disk. */
+record KeyRotation(ConfigOperations configs, SecretKeys keys, Caller caller) {
+
+    static final String RESEAL = "Secrets.Reseal";
+
+    /** Bounds each list of a response, and the writes of one call. */
+    private static final int MAX_LISTED = 200;
+
+    private static final Logger log = LoggerFactory.getLogger(KeyRotation.class);
+
+    KeyRotation {
+        // A member that has no data yet must not report that no key is in use.
+        var unused = configs.readable(caller);
+    }
+
+    SecretsStatus.Builder usage() {
+        SecretsStatus.Builder status = SecretsStatus.newBuilder();
+        Multiset<String> current = HashMultiset.create();
+        Multiset<String> history = HashMultiset.create();
+        Set<String> listed = new LinkedHashSet<>(keys.ids());
+        int maxKeys = listed.size() + MAX_LISTED;
+        for (ConfigEntry entry : configs.all().all()) {
+            for (ConfigVersion version : entry.history()) {
+                String content = sealedContent(version);
+                boolean isInForce = entry.isInForce(version.revision());
+                for (String id : keyIds(entry, version, content)) {
+                    if (listed.contains(id) || (listed.size() < maxKeys && listed.add(id))) {
+                        (isInForce ? current : history).add(id);
+                    }
+                }
+                String problem = isInForce ? whyUnreadable(entry, version, content) : "";
+                if (!problem.isEmpty() && status.getUnreadableCount() < MAX_LISTED) {
+                    status.addUnreadable(message(entry, version).setProblem(problem));
+                }
+            }
+        }
+        listed.forEach(id -> status.addKeysBuilder()
+                .setKeyId(id)
+                .setCurrentVersions(current.count(id))
+                .setHistoryVersions(history.count(id)));
+        return status;
+    }
+
+    ResealResponse reseal(Collection<ConfigEntry> entries, boolean isDryRun) {
+        ResealResponse.Builder response = ResealResponse.newBuilder().setKeyId(keys.firstId());
+        for (ConfigEntry entry : entries) {
+            for (ConfigVersion version : entry.inForce()) {
+                String content = sealedContent(version);
+                if (keyIds(entry, version, content).stream().allMatch(keys.firstId()::equals)) {
+                    continue;
+                }
+                if (response.getResealedCount() == MAX_LISTED) {
+                    return response.setMore(true).build();
+                }
+                String problem = whySkipped(entry, version, content);
+                if (problem.isEmpty() && !isDryRun) {
+                    problem = publish(entry, version, content);
+                }
+                if (problem.isEmpty()) {
+                    response.addResealed(message(entry, version));
+                } else if (response.getSkippedCount() < MAX_LISTED) {
+                    response.addSkipped(message(entry, version).setProblem(problem));
+                }
+            }
+        }
+        return response.build();
+    }
+
+    /** Empty if the version has no sealed value. */
+    private String sealedContent(ConfigVersion version) {
+        byte[] content = version.isRemoval() ? new byte[0] : configs.read(version);
+        return SecretChecks.hasSealedValue(content) ? new String(content, UTF_8) : "";
+    }
+
+    private static List<String> values(ConfigEntry entry, ConfigVersion version, String content) {
+        return SealedValues.find(
+                content, version.attributes().type(), entry.key().dataId());
+    }
+
+    private static Set<String> keyIds(ConfigEntry entry, ConfigVersion version, String content) {
+        Set<String> ids = new TreeSet<>();
+        for (String sealed : values(entry, version, content)) {
+            try {
+                ids.add(SealedValue.parse(sealed).keyId());
+            } catch (RegistryException damaged) {
+                log.debug("{} revision {}: {}", entry.key(), version.revision(), damaged.text());
+            }
+        }
+        return ids;
+    }
+
+    private String whyUnreadable(ConfigEntry entry, ConfigVersion version, String content) {
+        try {
+            var unused = keys.decrypt(entry.key(), version.attributes().type(), content);
+            return "";
+        } catch (RegistryException failure) {
+            return failure.text();
+        }
+    }
+
+    private String whySkipped(ConfigEntry entry, ConfigVersion version, String content) {
+        if (entry.isRollingOut()) {
+            return "a rollout is running; reseal again when it has ended";
+        } else if (entry.ownership() != null && version.gray().isEmpty()) {
+            return "it is managed from files; reseal the values there and apply them";
+        }
+        return whyUnreadable(entry, version, content);
+    }
+
+    /** Returns why it was rejected, or an empty string. Throws if no write can succeed now. */
+    private String publish(ConfigEntry entry, ConfigVersion version, String content) {
+        String resealed = content;
+        for (String sealed : values(entry, version, content)) {
+            resealed = resealed.replace(
+                    sealed, keys.reseal(SealedValue.parse(sealed)).text());
+        }
+        GrayVersion gray = entry.gray(version.gray());
+        ConfigCommand command = new ConfigCommand.Publish(
+                entry.key(),
+                version.gray(),
+                gray == null ? null : gray.rule(),
+                resealed.getBytes(UTF_8),
+                version.attributes().asPatch(),
+                new ConfigCommand.Condition(version.revision(), null),
+                configs.change(caller, "resealed with the key " + keys.firstId()));
+        CompletableFuture<Outcome<@Nullable Void>> done = new CompletableFuture<>();
+        configs.execute(caller, entry.key(), RESEAL, command, done::complete);
+        RegistryException rejection = done.join().refusal();
+        if (rejection != null && rejection.code() == RegistryException.Code.UNAVAILABLE) {
+            throw rejection;
+        }
+        return rejection == null ? "" : rejection.text();
+    }
+
+    private static SealedConfig.Builder message(ConfigEntry entry, ConfigVersion version) {
+        SealedConfig.Builder message = SealedConfig.newBuilder().setGray(version.gray());
+        message.getKeyBuilder()
+                .setNamespace(entry.key().namespace())
+                .setGroup(entry.key().group())
+                .setDataId(entry.key().dataId());
+        return message;
+    }
+}

@@ -1,0 +1,80 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.roster.config;
+
+import io.roster.proto.v1.ConfigEvent;
+import io.roster.proto.v1.ConfigFailure;
+import io.roster.server.admin.configs.ConfigDelivery;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.Delivery;
+import io.roster.server.config.ResolvedConfig;
+import io.roster.server.outcome.Futures;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.Caller;
+import io.roster.server.security.Grant;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** What one watch needs to know about sealed values. Written by the watch's loop; any thread may read. */
+final class WatchedSecrets {
+
+    private final ConfigDelivery delivery;
+    private final Caller caller;
+
+    /** The configurations that could not be decrypted. Bounded by those that the watch selects. */
+    private final Set<ConfigKey> failed = ConcurrentHashMap.newKeySet(1);
+
+    /** The caller's grants for secrets at the start; null unless it has asked for decryption. */
+    private volatile @Nullable List<Grant> grants;
+
+    WatchedSecrets(ConfigDelivery delivery, Caller caller) {
+        this.delivery = delivery;
+        this.caller = caller;
+    }
+
+    void enable() {
+        grants = delivery.secretGrants(caller);
+    }
+
+    boolean decrypts(ResolvedConfig wanted) {
+        return grants != null && delivery.decryptsFor(caller, wanted.entry());
+    }
+
+    /** Whether the caller's revision says too little: its grant may have changed, or a decryption may have failed. */
+    boolean needsEverything() {
+        return grants != null && delivery.mayHavePlainText(caller);
+    }
+
+    /** Throws UNAVAILABLE if the caller is due other contents than it was sent. */
+    void checkGrants() {
+        if (grants != null && !delivery.secretGrants(caller).equals(grants)) {
+            throw RegistryException.unavailable("the grant for secrets has changed; watch again");
+        }
+    }
+
+    /** A reason may quote a secret, even one of another configuration that a placeholder names. */
+    Delivery withoutSecrets(Delivery report) {
+        return report.error().isEmpty() || delivery.secretGrants(caller).isEmpty()
+                ? report
+                : Delivery.reported(report.revision(), "the reason may quote a secret; see the application's log");
+    }
+
+    /** Returns the event for the caller. */
+    ConfigEvent.Builder onFailure(ConfigKey key, Throwable failure) {
+        failed.add(key);
+        return ConfigEvent.newBuilder()
+                .setFailure(ConfigFailure.newBuilder()
+                        .setKey(ConfigEncoder.key(key))
+                        .setReason(String.valueOf(Futures.cause(failure).getMessage())));
+    }
+
+    void onSent(ConfigKey key) {
+        failed.remove(key);
+    }
+
+    Set<ConfigKey> failed() {
+        return failed;
+    }
+}
