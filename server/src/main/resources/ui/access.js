@@ -116,7 +116,8 @@ function Principals() {
 export function Access() {
   return html`<div class="head"><h1>${t('Access')}</h1></div>
     ${access.user
-      ? html`<${Password} />${mayEverywhere('operate') && html`<${Principals} />`}`
+      ? html`${access.user.includes('#') ? html`<p class="soft">${t('Your identity provider manages your password.')}</p>` : html`<${Password} />`}
+        ${mayEverywhere('operate') && html`<${Principals} />`}`
       : html`<section class="card"><p>${t('The server requires no authentication: everybody who can reach it may do everything.')}</p>
         <p>${t('To turn it on, start it with --users FILE. The page Security of the manual shows such a file.')}</p></section>`}`;
 }

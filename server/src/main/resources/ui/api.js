@@ -88,6 +88,9 @@ export async function session() {
 const form = { 'Content-Type': 'application/x-www-form-urlencoded' };
 export const logIn = (user, password) => send('/ui/login', form, new URLSearchParams({ user, password }).toString());
 export const logOut = () => send('/ui/logout', form, '');
+export const signOnProviders = () => send('/ui/sso/providers', {});
+export const startSignOn = (provider, redirectUri) => send('/ui/sso/start', form, new URLSearchParams({ provider, redirectUri }).toString());
+export const finishSignOn = (callback) => send('/ui/sso/finish', form, callback.toString());
 
 let source = null;
 

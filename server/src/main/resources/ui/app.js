@@ -6,6 +6,7 @@ import { html, render, useEffect, useState } from './preact.js';
 import { forgetCalls, listen, logIn, logOut, onEvent, session, stopListening } from './api.js';
 import { access, Commands, Failure, Form, mayEverywhere, Progress } from './parts.js';
 import { language, languages, setLanguage, t } from './text.js';
+import { continueSignOn, SignOn } from './sign-on.js';
 import { Overview } from './overview.js';
 import { Services } from './services.js';
 import { Service } from './service.js';
@@ -65,6 +66,7 @@ function Login({ onLogin }) {
     onLogin();
   };
   return html`<main class="login" tabindex="-1"><section class="card"><h1>Roster</h1>
+    <${SignOn} />
     <${Form} submit=${submit} button=${t('Log in')}>
       <label>${t('User')}<input name="user" autocomplete="username" required autofocus /></label>
       <label>${t('Password')}<input name="password" type="password" autocomplete="current-password" required /></label>
@@ -157,4 +159,4 @@ function App() {
     </main>`;
 }
 
-render(html`<${App} />`, document.getElementById('app'));
+continueSignOn().then(() => render(html`<${App} />`, document.getElementById('app')));

@@ -188,6 +188,7 @@ export const chinese = {
   'Listeners get its last content again.': '监听它的应用将重新收到它最后的内容。',
   'Load it': '加载',
   'Log in': '登录',
+  'Log in with {0}': '通过 {0} 登录',
   'Log out': '退出',
   'Many instances were lost at once. Self-preservation keeps some of them listed.':
     '大量实例同时失联，自我保护在列表中保留了其中一部分。',
@@ -385,6 +386,7 @@ export const chinese = {
   'Why do consumers get {0}, or not?': '消费者为什么能（或不能）看到 {0}？',
   'With curl:': '使用 curl：',
   'With revision': '对比版本',
+  'Your identity provider manages your password.': '您的密码由身份提供方管理。',
   'Your password': '您的密码',
   'Zone': '可用区',
   'Zone or IP address of the consumer': '消费者的可用区或 IP 地址',
@@ -728,6 +730,10 @@ export const phrases = [
   [/^this server$/, '本服务器'],
   // Errors and audit entries.
   [/^the server cannot be reached/, '无法连接服务器'],
+  [/the identity provider (\S+) is unavailable: /, '身份提供方 $1 不可用：'],
+  [/the identity provider (\S+) rejected the login: /, '身份提供方 $1 拒绝了登录：'],
+  [/this login has expired, was used already or began in another browser; log in again/, '此次登录已过期、已被使用或始于其他浏览器，请重新登录'],
+  [/^no rule matches /, '没有规则匹配 '],
   [/unknown user or wrong password/, '用户不存在或密码错误'],
   [/^anybody$/, '任何人'],
   [/^OK$/, '成功'],

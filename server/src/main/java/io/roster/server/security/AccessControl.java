@@ -28,6 +28,7 @@ public final class AccessControl implements AutoCloseable {
     private final @Nullable UsersFile file;
     private final @Nullable LoginTokens tokens;
     private final @Nullable LoginService logins;
+    private final @Nullable SingleSignOn signOn;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     /** What the users file contains. Guarded by this object's lock. */
@@ -45,6 +46,7 @@ public final class AccessControl implements AutoCloseable {
         this.file = file;
         this.tokens = tokens;
         this.logins = tokens == null ? null : new LoginService(() -> directory, tokens, audit, nowMs);
+        this.signOn = tokens == null ? null : new SingleSignOn(tokens, audit, nowMs);
     }
 
     /** Access control without authentication: every caller may do everything. */
@@ -71,6 +73,7 @@ public final class AccessControl implements AutoCloseable {
             access.read();
             access.audit.changedByServer("ReloadUsers", "the users file", List.of());
         });
+        watch.onEachCheck(() -> access.signOn().issuers().refreshKeys());
         access.editor = new AccountEditor(
                 new UsersEditor(users, watch.thread(), Objects.requireNonNull(access.logins), access::read),
                 watch.thread(),
@@ -86,6 +89,7 @@ public final class AccessControl implements AutoCloseable {
             ofFile = next;
         }
         update();
+        signOn().use(next.issuers());
     }
 
     /** The users file or the durable accounts have changed. */
@@ -158,14 +162,27 @@ public final class AccessControl implements AutoCloseable {
         return logins;
     }
 
+    /** The logins through OpenID Connect providers; FAILED_PRECONDITION if authentication is off. */
+    public SingleSignOn signOn() {
+        if (signOn == null) {
+            throw SingleSignOn.notConfigured();
+        }
+        return signOn;
+    }
+
     /**
-     * Finds the principal of a login token or an API token.
+     * Finds the principal of a login token, an API token or an issuer's JWT.
      *
-     * @throws RegistryException UNAUTHENTICATED if the token is unknown or has expired
+     * @throws RegistryException UNAUTHENTICATED if the token is unknown or has expired; see also
+     *     {@link Issuers#authenticate}
      */
     public Principal authenticateToken(String token) {
         if (tokens == null) {
             return Principal.UNRESTRICTED;
+        }
+        Principal foreign = signOn().issuers().authenticate(token);
+        if (foreign != null) {
+            return Objects.requireNonNullElse(directory.current(foreign), foreign);
         }
         if (token.length() > LoginTokens.MAX_LENGTH) {
             throw LoginTokens.invalid();
@@ -328,6 +345,9 @@ public final class AccessControl implements AutoCloseable {
      * @throws RegistryException NOT_FOUND if there is none with this name
      */
     public boolean may(Caller caller, String name, Role role, ServiceName service) {
+        if (name.contains("#")) {
+            throw RegistryException.invalid("user", name, "a local name; the grants of others depend on their login");
+        }
         Principal known = directory.find(name);
         if (known == null && current(caller).mayEverywhere(Role.OPERATE)) {
             throw RegistryException.notFound("there is no user " + name);

@@ -283,7 +283,7 @@ final class LoginTokens {
                     ? ""
                     : Strings.nullToEmpty(
                             SignedJWT.parse(token).getJWTClaimsSet().getSubject());
-        } catch (ParseException | IllegalArgumentException | IllegalStateException malformed) {
+        } catch (ParseException | RuntimeException malformed) {
             return "";
         }
     }
@@ -312,7 +312,7 @@ final class LoginTokens {
                 throw invalid();
             }
             return claims(signed.getJWTClaimsSet(), ApiToken.sha256Of(token), false);
-        } catch (ParseException | JOSEException | IllegalArgumentException | IllegalStateException malformed) {
+        } catch (ParseException | JOSEException | RuntimeException malformed) {
             throw invalid();
         }
     }

@@ -24,6 +24,7 @@ final class UserDirectory {
     private final Map<X500Principal, Principal> subjects = new HashMap<>();
 
     private final Map<String, IdentityProvider> providers = new HashMap<>();
+    private final List<TrustedIssuer> issuers = new ArrayList<>();
 
     /** The grants of the providers' rules by id, including those of their shared roles. */
     private final Map<String, List<Grant>> ruleGrants = new HashMap<>();
@@ -42,6 +43,7 @@ final class UserDirectory {
         all.hashes.addAll(hashes);
         all.tokens.putAll(tokens);
         all.subjects.putAll(subjects);
+        all.issuers.addAll(issuers);
         providers.values().forEach(all::addProvider);
         providers.values().forEach(provider -> provider.rules().forEach(rule -> all.addRoles(rule, durable)));
         for (Account account : durable.all()) {
@@ -101,6 +103,15 @@ final class UserDirectory {
     boolean addProvider(IdentityProvider provider) {
         provider.rules().forEach(rule -> grantsOf(rule).addAll(rule.grants()));
         return providers.putIfAbsent(provider.name(), provider) == null;
+    }
+
+    /** Adds an issuer; false if another one accepts the same tokens. */
+    boolean addIssuer(TrustedIssuer issuer) {
+        return issuers.stream().noneMatch(issuer::hasSameTokens) && issuers.add(issuer);
+    }
+
+    List<TrustedIssuer> issuers() {
+        return issuers;
     }
 
     private void addRoles(IdentityProvider.Rule rule, Accounts durable) {

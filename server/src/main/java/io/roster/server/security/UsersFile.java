@@ -47,7 +47,8 @@ record UsersFile(Path path) {
             @Nullable LdapEntry ldap,
             @Nullable List<@Nullable UserEntry> users,
             @Nullable List<@Nullable TokenEntry> tokens,
-            @Nullable List<@Nullable CertificateEntry> certificates) {}
+            @Nullable List<@Nullable CertificateEntry> certificates,
+            @Nullable List<@Nullable IssuerEntry> issuers) {}
 
     private record UserEntry(
             @Nullable String name,
@@ -103,6 +104,7 @@ record UsersFile(Path path) {
                 throw unusable("has the subject of " + principal.name() + " twice", "each subject once");
             }
         });
+        forEach("issuers", content.issuers(), issuer -> issuer.addTo(new ProviderReader(this, directory)));
         return directory;
     }
 

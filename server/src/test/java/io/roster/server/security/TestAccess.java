@@ -34,6 +34,11 @@ public final class TestAccess implements AutoCloseable {
         watch.check();
     }
 
+    /** Does what the server does every 2 s. */
+    void checkFiles() {
+        watch.check();
+    }
+
     @Override
     public void close() {
         control.close();

@@ -65,6 +65,7 @@ public final class Console implements Feature {
         router.add("GET", HOME + "session", api, Permission.READ_ANY, this::session);
         router.add("POST", HOME + "login", api, Permission.NONE, this::logIn);
         router.add("POST", HOME + "logout", api, Permission.NONE, this::logOut);
+        new SignOnRoutes(context.access()).addTo(router);
     }
 
     /** The location is relative, because a proxy may have removed a sub-path. */

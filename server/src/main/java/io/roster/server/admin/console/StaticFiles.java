@@ -34,6 +34,7 @@ final class StaticFiles {
             own("icon.svg", "image/svg+xml"),
             own("app.js", SCRIPT),
             own("api.js", SCRIPT),
+            own("sign-on.js", SCRIPT),
             own("parts.js", SCRIPT),
             own("text.js", SCRIPT),
             own("chinese.js", SCRIPT),

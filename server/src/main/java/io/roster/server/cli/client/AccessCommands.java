@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -158,9 +159,23 @@ final class AccessCommands {
             description = "Saves the server address, --ca and the login token for later commands. The password is not"
                     + " saved.")
     static final class Login extends ServerCommand {
+        @Option(
+                names = "--sso",
+                arity = "0..1",
+                paramLabel = "PROVIDER",
+                description = "Log in with single sign-on, in a browser. Name the provider if there are several.")
+        private @Nullable String provider;
+
         @Override
         void run(Connection server, PrintWriter out) throws IOException {
             invocation.warnOfIgnored("for login", "--json", "--output");
+            if (provider != null) {
+                if (connection.logsIn()) {
+                    throw invocation.wrong("--sso does not work with --user or ROSTER_USER");
+                }
+                invocation.warnOfIgnored("with --sso", "--token-file");
+                new DeviceLogin(server, provider).run(out);
+            }
             var unused = server.registry()
                     .listServices(ListServicesRequest.newBuilder()
                             .setNamespace("*")

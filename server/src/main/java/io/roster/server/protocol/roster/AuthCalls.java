@@ -5,11 +5,16 @@ package io.roster.server.protocol.roster;
 import io.grpc.ServerServiceDefinition;
 import io.roster.proto.v1.AuthGrpc;
 import io.roster.proto.v1.LoginResponse;
+import io.roster.proto.v1.PollDeviceLoginResponse;
+import io.roster.proto.v1.StartDeviceLoginResponse;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.security.LoginService;
+import io.roster.server.security.SingleSignOn;
+import io.roster.server.security.oidc.LoginFlows;
 import io.roster.server.text.Text;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The Auth service: logs users in. Passwords are checked on a thread of their own, never on an event loop. Thread: any.
@@ -26,10 +31,7 @@ final class AuthCalls {
                 return CompletableFuture.completedFuture(LoginResponse.getDefaultInstance());
             }
             return logins.login(request.getUser(), request.getPassword(), Text.host(caller.from()))
-                    .thenApply(login -> LoginResponse.newBuilder()
-                            .setAccessToken(login.token())
-                            .setExpiresInMs(login.lifetimeMs())
-                            .build());
+                    .thenApply(AuthCalls::loggedIn);
         });
         methods.empty(
                 AuthGrpc.getChangePasswordMethod(),
@@ -40,6 +42,44 @@ final class AuthCalls {
                                 request.getOldPassword(),
                                 request.getNewPassword(),
                                 Text.host(caller.from())));
+        methods.later(
+                AuthGrpc.getStartDeviceLoginMethod(),
+                (request, caller) -> shared.access()
+                        .signOn()
+                        .startDevice(request.getProvider(), Text.host(caller.from()))
+                        .thenApply(AuthCalls::started));
+        methods.later(
+                AuthGrpc.getPollDeviceLoginMethod(),
+                (request, caller) -> shared.access()
+                        .signOn()
+                        .pollDevice(request.getProvider(), request.getDeviceCode(), Text.host(caller.from()))
+                        .thenApply(AuthCalls::polled));
         return methods.service().build();
+    }
+
+    private static LoginResponse loggedIn(LoginService.Login login) {
+        return LoginResponse.newBuilder()
+                .setAccessToken(login.token())
+                .setExpiresInMs(login.lifetimeMs())
+                .build();
+    }
+
+    private static StartDeviceLoginResponse started(LoginFlows.DeviceLogin login) {
+        return StartDeviceLoginResponse.newBuilder()
+                .setVerificationUri(login.url())
+                .setUserCode(login.userCode())
+                .setDeviceCode(login.deviceCode())
+                .setIntervalMs(TimeUnit.SECONDS.toMillis(login.intervalS()))
+                .setExpiresInMs(TimeUnit.SECONDS.toMillis(login.lifetimeS()))
+                .build();
+    }
+
+    private static PollDeviceLoginResponse polled(SingleSignOn.Poll poll) {
+        var response = PollDeviceLoginResponse.newBuilder().setSlowDown(poll.isTooFrequent());
+        LoginService.Login login = poll.login();
+        if (login != null) {
+            response.setLogin(loggedIn(login)).setUser(login.principal().name());
+        }
+        return response.build();
     }
 }

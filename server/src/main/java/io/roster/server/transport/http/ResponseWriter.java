@@ -53,7 +53,12 @@ final class ResponseWriter {
         if (headers == null) {
             headers = new DefaultHttpHeaders();
         }
-        headers.set(name, value);
+        if (HttpHeaderNames.SET_COOKIE.contentEqualsIgnoreCase(name)) {
+            // Each cookie needs a header of its own.
+            headers.add(name, value);
+        } else {
+            headers.set(name, value);
+        }
     }
 
     /** Sends a response without a body. */

@@ -21,11 +21,16 @@ public final class SessionCookie {
 
     /** The token in a request, or null. */
     public static @Nullable String read(Exchange exchange) {
+        return read(exchange, NAME);
+    }
+
+    /** The value of any cookie in a request, or null. */
+    public static @Nullable String read(Exchange exchange, String name) {
         String sent = exchange.header("Cookie");
         return sent == null
                 ? null
                 : ServerCookieDecoder.STRICT.decodeAll(sent).stream()
-                        .filter(cookie -> cookie.name().equals(NAME))
+                        .filter(cookie -> cookie.name().equals(name))
                         .map(Cookie::value)
                         .findFirst()
                         .orElse(null);
@@ -33,27 +38,30 @@ public final class SessionCookie {
 
     /** Lets the browser keep a token for a time. */
     public static void set(Exchange exchange, String token, long lifetimeMs) {
-        exchange.setHeader("Set-Cookie", cookie(exchange, token, lifetimeMs / 1_000));
+        set(exchange, NAME, token, lifetimeMs);
+    }
+
+    /** Sets another cookie with the same protection. A lifetime of 0 deletes it. */
+    public static void set(Exchange exchange, String name, String value, long lifetimeMs) {
+        exchange.setHeader(
+                "Set-Cookie",
+                name + '=' + value + attributes(exchange) + "; Max-Age=" + lifetimeMs / 1_000 + "; SameSite=Strict");
     }
 
     /** Lets the browser forget the token. */
     public static void delete(Exchange exchange) {
-        exchange.setHeader("Set-Cookie", cookie(exchange, "", 0));
+        set(exchange, "", 0);
     }
 
     /**
      * The attributes that every cookie has, each after a semicolon. A proxy names its sub-path and protocol in headers.
      * They need no trust, since they only restrict the sender's own cookie.
      */
-    public static String attributes(Exchange exchange) {
+    private static String attributes(Exchange exchange) {
         String prefix = exchange.header("X-Forwarded-Prefix");
         String protocols = exchange.header("X-Forwarded-Proto");
         boolean isSecure = exchange.isSecure() || (protocols != null && protocols.startsWith("https"));
         return "; Path=" + (prefix != null && SUB_PATH.matcher(prefix).matches() ? prefix : "/") + "; HttpOnly"
                 + (isSecure ? "; Secure" : "");
-    }
-
-    private static String cookie(Exchange exchange, String token, long seconds) {
-        return NAME + '=' + token + attributes(exchange) + "; Max-Age=" + seconds + "; SameSite=Strict";
     }
 }

@@ -1,0 +1,110 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.security.oidc;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.crypto.factories.DefaultJWSVerifierFactory;
+import com.nimbusds.jose.jwk.AsymmetricJWK;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jwt.JWT;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.JWTParser;
+import com.nimbusds.jwt.SignedJWT;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.Text;
+import java.text.ParseException;
+import java.time.Instant;
+import java.util.Date;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A JWT that names an issuer. Its claims count only after {@link #verify}. Used by one thread; does not block. */
+public record IssuedToken(JWT jwt, JWTClaimsSet claims) {
+
+    private static final long CLOCK_SKEW_MS = 30_000;
+
+    /** Parses a token; null if it is no JWT with an issuer. */
+    public static @Nullable IssuedToken parse(String token) {
+        try {
+            JWT jwt = JWTParser.parse(token);
+            JWTClaimsSet claims = jwt.getJWTClaimsSet();
+            return claims == null || claims.getIssuer() == null ? null : new IssuedToken(jwt, claims);
+        } catch (ParseException | RuntimeException malformed) {
+            return null;
+        }
+    }
+
+    /**
+     * Checks algorithm, issuer, audience, times and signature.
+     *
+     * @return the key that has signed the token
+     * @throws RegistryException UNAUTHENTICATED, or UNAVAILABLE while its key is looked up
+     */
+    public JWK verify(String issuer, String audience, IssuerKeys keys) {
+        SignedJWT signed = signed();
+        if (!issuer.equals(claims.getIssuer())) {
+            throw invalid("iss", claims.getIssuer(), issuer);
+        }
+        if (!claims.getAudience().contains(audience)) {
+            throw invalid("aud", claims.getAudience(), audience);
+        }
+        checkTimes(System.currentTimeMillis());
+        JWSHeader header = signed.getHeader();
+        List<JWK> candidates = keys.find(header);
+        for (JWK key : candidates) {
+            if (isSignedWith(signed, key)) {
+                return key;
+            }
+        }
+        throw candidates.isEmpty() ? keys.onUnknown(header) : invalid("signature", "wrong", "one of " + issuer);
+    }
+
+    /** The token, if its algorithm is asymmetric. With HMAC, a public key would be enough to sign. */
+    SignedJWT signed() {
+        if (jwt instanceof SignedJWT signed) {
+            JWSAlgorithm algorithm = signed.getHeader().getAlgorithm();
+            if (JWSAlgorithm.Family.RSA.contains(algorithm) || JWSAlgorithm.Family.EC.contains(algorithm)) {
+                return signed;
+            }
+        }
+        throw invalid("alg", jwt.getHeader().getAlgorithm(), "RSA or ECDSA, such as RS256 or ES256");
+    }
+
+    /** When the token is no longer accepted, in milliseconds since 1970. */
+    public long endMs() {
+        Date expiry = claims.getExpirationTime();
+        if (expiry == null) {
+            throw invalid("exp", "missing", "a time of expiry");
+        }
+        return expiry.toInstant().toEpochMilli() + CLOCK_SKEW_MS;
+    }
+
+    private void checkTimes(long wallMs) {
+        if (endMs() <= wallMs) {
+            throw invalid("exp", claims.getExpirationTime().toInstant(), "a token that has not expired");
+        }
+        Date start = claims.getNotBeforeTime();
+        if (start != null && start.toInstant().isAfter(Instant.ofEpochMilli(wallMs + CLOCK_SKEW_MS))) {
+            throw invalid("nbf", start.toInstant(), "a time in the past");
+        }
+    }
+
+    private static boolean isSignedWith(SignedJWT signed, JWK key) {
+        try {
+            return key instanceof AsymmetricJWK pair
+                    && signed.verify(
+                            new DefaultJWSVerifierFactory().createJWSVerifier(signed.getHeader(), pair.toPublicKey()));
+        } catch (JOSEException otherCurve) {
+            return false;
+        }
+    }
+
+    /** UNAUTHENTICATED because of one part of a token. */
+    public static RegistryException invalid(String part, @Nullable Object value, String expected) {
+        return RegistryException.of(
+                RegistryException.Code.UNAUTHENTICATED,
+                "the token's " + part + ": " + Text.shown(String.valueOf(value)) + " (expected: " + expected + ')');
+    }
+}
