@@ -72,11 +72,15 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
     /** A server that cannot copy the registrations of the other members within this time starts without them. */
     private static final long JOIN_TIMEOUT_MS = 60_000;
 
+    /** The others reject a new server until their files have it. Kubernetes needs up to 90 s to update a mounted file. */
+    private static final long FILE_JOIN_TIMEOUT_MS = 300_000;
+
     private static final long BALANCE_MS = 1_000;
 
     private final ServerBase base;
     private final ServerConfig config;
     private final ClusterConfig own;
+    private final boolean hasMembersFile;
     private final ClusterPort port;
     private final MemberCalls calls = new MemberCalls(this::transport);
     private final MemberWatcher watcher;
@@ -97,6 +101,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
         ServerTls tls = tlsFiles == null ? null : ServerTls.open(tlsFiles, Setting.CLUSTER_CA.key(), base.files());
 
         this.own = config.cluster().of(members.self());
+        this.hasMembersFile = !source.isFixed() && !source.isDelayed();
         this.logMembers = new LogMembers(members, calls);
         this.watcher = new MemberWatcher(source, members, this::update);
         this.port = new ClusterPort(
@@ -220,10 +225,16 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
             sharedLog.find(durable).join();
         }
         data.awaitRestored();
+        // A server that was removed and returns has an old Raft log, and no leader until the others accept it.
+        boolean mayHaveOldLog = hasMembersFile && durable != null && durable.hasLog() && durable.mayLag();
+        long timeoutMs = hasMembersFile ? FILE_JOIN_TIMEOUT_MS : JOIN_TIMEOUT_MS;
         try {
-            Threads.await(membership.copied(), JOIN_TIMEOUT_MS, "copying");
+            Threads.await(membership.copied(), timeoutMs, "copying");
         } catch (IOException incomplete) {
-            log.warn("the lists are incomplete: other members have not sent all within {} ms", JOIN_TIMEOUT_MS);
+            log.warn("the lists are incomplete: other members have not sent all within {} ms", timeoutMs);
+        }
+        if (mayHaveOldLog && !sharedLog.awaitCommitted(JOIN_TIMEOUT_MS)) {
+            log.warn("the durable data may be old: this server is still behind the Raft leader");
         }
         if (config.cluster().isAcknowledgedByAll() && !sharedLog.awaitAcknowledgedChanges()) {
             log.warn("this server may return older configurations for a moment: other members do not answer");

@@ -83,11 +83,19 @@ public final class SharedLog implements AutoCloseable {
             }
             Threads.sleep(KNOWN_CHECK_MS, JOINING);
         }
+        return awaitCommitted(KNOWN_TIMEOUT_MS);
+    }
+
+    /**
+     * Waits until this server has applied what the leader has committed by now. Does not wait for an election.
+     *
+     * @return false if the time has passed
+     */
+    public boolean awaitCommitted(long timeoutMs) throws IOException {
         return Threads.await(
                 logMembers
                         .committed()
-                        .thenCompose(
-                                index -> progress.whenApplied(Math.max(index, progress.committed()), KNOWN_TIMEOUT_MS)),
+                        .thenCompose(index -> progress.whenApplied(Math.max(index, progress.committed()), timeoutMs)),
                 JOINING);
     }
 
