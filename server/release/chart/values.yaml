@@ -1,8 +1,10 @@
 # SPDX-FileCopyrightText: The Roster authors
 # SPDX-License-Identifier: Apache-2.0
 
-# 1, or 3 to 9.
+# 1 to 9. Three servers survive the loss of one, five of two. Change it with helm upgrade, not with kubectl scale.
 replicas: 3
+# Accepts a change of replicas that can lose the quorum or stall the update.
+forceScaling: false
 image:
   repository: roster
   # By default the version of the chart.
@@ -16,9 +18,46 @@ insecure: false
 usersSecret: roster-users
 # Has the files tls.crt, tls.key and ca.crt.
 tlsSecret: roster-tls
+# Optional. Has the file secret.keys, which decrypts sealed values in configurations.
+secretKeysSecret: ""
+# Optional. Has the files that sign-on providers in users.json refer to. Mounted at /etc/roster/sign-on.
+signOnSecret: ""
 
-# Further settings by their keys, such as dns-port: 8053. Write large numbers in quotes.
+# Further server settings by their keys. dns-port: 8053 also creates the Service RELEASE-dns.
 settings: {}
+# As in a container or pod, such as env: [{name: JAVA_OPTS, value: -Xmx512m}].
+env: []
+envFrom: []
+extraVolumes: []
+extraVolumeMounts: []
+
+# For all objects and pods, except the volume claims.
+commonLabels: {}
+podLabels: {}
+podAnnotations: {}
+
+# The Service for clients.
+service:
+  # ClusterIP, NodePort or LoadBalancer.
+  type: ClusterIP
+  annotations: {}
+# For the console and the HTTP APIs.
+ingress:
+  enabled: false
+  className: ""
+  # Required.
+  host: ""
+  # Optional. Has the certificate of the host.
+  tlsSecret: ""
+  annotations: {}
+# Needs the Prometheus Operator.
+serviceMonitor:
+  enabled: false
+  # Has the key token: a token with the role read in all namespaces. Required unless insecure is set.
+  tokenSecret: ""
+  # By default that of Prometheus.
+  interval: ""
+  labels: {}
 
 storage:
   size: 2Gi
@@ -29,6 +68,7 @@ resources:
     memory: 1Gi
   limits:
     memory: 1Gi
+# The chart adds runAsNonRoot: true if runAsUser is above 0.
 podSecurityContext:
   runAsUser: 10001
   runAsGroup: 10001

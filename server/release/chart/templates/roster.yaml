@@ -6,41 +6,45 @@
 {{- if or (lt $replicas 1) (gt $replicas 9) }}
 {{- fail (printf "replicas: %d (expected: 1 to 9)" $replicas) }}
 {{- end }}
-{{- $members := list }}
-{{- range until $replicas }}
-{{- $members = append $members (printf "%s-%d.%s-members:7848" $name . $name) }}
+{{- if not .Values.forceScaling }}
+{{- include "roster.checkScaling" . }}
 {{- end }}
+{{- range list "secretKeysSecret" "signOnSecret" }}
+{{- if and $.Values.insecure (get $.Values .) }}
+{{- fail (printf "%s: %s (expected: none with insecure=true, because it needs users)" . (get $.Values .)) }}
+{{- end }}
+{{- end }}
+{{- $secrets := dict }}
+{{- if not .Values.insecure }}
+{{- $secrets = dict
+  "users" (required "usersSecret: empty (expected: the name of a Secret, or insecure=true)" .Values.usersSecret)
+  "tls" (required "tlsSecret: empty (expected: the name of a Secret, or insecure=true)" .Values.tlsSecret)
+  "secret-keys" .Values.secretKeysSecret
+  "sign-on" .Values.signOnSecret }}
+{{- end }}
+{{- $ports := include "roster.ports" . | fromJson }}
+{{- $security := .Values.podSecurityContext | default dict | deepCopy }}
+{{- if and (int $security.runAsUser) (not (hasKey $security "runAsNonRoot")) }}
+{{- $_ := set $security "runAsNonRoot" true }}
+{{- end }}
+# Running servers reread this file. With a list in their arguments they would reject new pods, and a StatefulSet
+# restarts old pods only when the new ones are ready.
 apiVersion: v1
-kind: Service
-metadata:
-  name: {{ $name }}
-spec:
-  selector:
-    app: {{ $name }}
-  ports:
-    - name: http
-      port: 8848
-    - name: grpc
-      port: 9848
----
-# Gives each server a name that the others can find before it is ready.
-apiVersion: v1
-kind: Service
+kind: ConfigMap
 metadata:
   name: {{ $name }}-members
-spec:
-  clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    app: {{ $name }}
-  ports:
-    - name: cluster
-      port: 7848
+  labels: {{ include "roster.labels" (list .) }}
+data:
+  members: |
+    {{- range until $replicas }}
+    {{ $name }}-{{ . }}.{{ $name }}-members:{{ $ports.cluster }}
+    {{- end }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: {{ $name }}
+  labels: {{ include "roster.labels" (list .) }}
 spec:
   maxUnavailable: 1
   selector:
@@ -51,6 +55,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}
+  labels: {{ include "roster.labels" (list .) }}
 spec:
   serviceName: {{ $name }}-members
   replicas: {{ $replicas }}
@@ -61,14 +66,15 @@ spec:
       app: {{ $name }}
   template:
     metadata:
-      labels:
-        app: {{ $name }}
+      labels: {{ include "roster.labels" (list . .Values.podLabels) }}
+      {{- with .Values.podAnnotations }}
+      annotations: {{ toJson . }}
+      {{- end }}
     spec:
-      # Kubernetes would set ROSTER_PORT to a URL, which the server would read as a setting.
       enableServiceLinks: false
       terminationGracePeriodSeconds: 30
       automountServiceAccountToken: false
-      securityContext: {{ toJson .Values.podSecurityContext }}
+      securityContext: {{ toJson $security }}
       imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
@@ -83,7 +89,7 @@ spec:
                     app: {{ $name }}
       containers:
         - name: roster
-          image: {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
+          image: {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion | include "roster.text" }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           securityContext:
             readOnlyRootFilesystem: true
@@ -99,56 +105,81 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
+            {{- range .Values.env }}
+            - {{ toJson . }}
+            {{- end }}
+          {{- with .Values.envFrom }}
+          envFrom: {{ toJson . }}
+          {{- end }}
           args:
-            - --bind=0.0.0.0
-            - --data-dir=/data
-            - --cluster-members={{ join "," $members }}
-            # Clients in other namespaces do not find the short names.
-            - --cluster-advertise=$(POD).{{ $name }}-members.$(NAMESPACE).svc
-            {{- if .Values.insecure }}
-            - --insecure
-            {{- else }}
-            - --users=/etc/roster/users/users.json
-            - --tls-cert=/etc/roster/tls/tls.crt
-            - --tls-key=/etc/roster/tls/tls.key
-            - --cluster-ca=/etc/roster/tls/ca.crt
+            {{- /* A setting replaces the chart's option, since the server rejects a repeated one. */}}
+            {{- range include "roster.options" . | fromYamlArray }}
+            {{- if kindIs "invalid" (index ($.Values.settings | default dict) (regexFind "[a-z][a-z-]*" .)) }}
+            - {{ . }}
+            {{- end }}
             {{- end }}
             {{- range $key, $value := .Values.settings }}
-            - {{ printf "--%s=%v" $key $value | quote }}
+            {{- if not (kindIs "invalid" $value) }}
+            - {{ printf "--%s=%s" $key (include "roster.text" $value) | quote }}
+            {{- end }}
             {{- end }}
           ports:
-            - containerPort: 8848
-            - containerPort: 9848
-            - containerPort: 7848
+            - name: http
+              containerPort: {{ $ports.http }}
+            - name: grpc
+              containerPort: {{ $ports.grpc }}
+            - name: cluster
+              containerPort: {{ $ports.cluster }}
+            {{- with $ports.dns }}
+            # Also TCP. A client-side patch cannot tell two entries with the same number apart.
+            - name: dns
+              containerPort: {{ . }}
+              protocol: UDP
+            {{- end }}
           readinessProbe:
             httpGet:
               path: /health/ready
-              port: 8848
+              port: {{ $ports.http }}
               scheme: {{ $scheme }}
             periodSeconds: 2
           livenessProbe:
             httpGet:
               path: /health/live
-              port: 8848
+              port: {{ $ports.http }}
               scheme: {{ $scheme }}
             initialDelaySeconds: 90
           resources: {{ toJson .Values.resources }}
           volumeMounts:
             - name: data
               mountPath: /data
-            {{- if not .Values.insecure }}
-            - name: users
-              mountPath: /etc/roster/users
-            - name: tls
-              mountPath: /etc/roster/tls
+            - name: members
+              mountPath: /etc/roster/members
+            {{- range $volume, $secret := $secrets }}
+            {{- if $secret }}
+            - name: {{ $volume }}
+              mountPath: /etc/roster/{{ $volume }}
+            {{- end }}
+            {{- end }}
+            {{- range .Values.extraVolumeMounts }}
+            - {{ toJson . }}
+            {{- end }}
       volumes:
-        - name: users
+        - name: members
+          configMap:
+            name: {{ $name }}-members
+        {{- range $volume, $secret := $secrets }}
+        {{- if $secret }}
+        - name: {{ $volume }}
           secret:
-            secretName: {{ .Values.usersSecret }}
-        - name: tls
-          secret:
-            secretName: {{ .Values.tlsSecret }}
-      {{- end }}
+            secretName: {{ quote $secret }}
+            {{- if $security.fsGroup }}
+            defaultMode: 288 # 0440
+            {{- end }}
+        {{- end }}
+        {{- end }}
+        {{- range .Values.extraVolumes }}
+        - {{ toJson . }}
+        {{- end }}
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -160,3 +191,23 @@ spec:
         resources:
           requests:
             storage: {{ .Values.storage.size }}
+
+{{- define "roster.options" }}
+{{- $name := .Release.Name }}
+- --bind=0.0.0.0
+- --data-dir=/data
+- --cluster-members=file:/etc/roster/members/members
+# Clients in other namespaces do not find the short names.
+- --cluster-advertise=$(POD).{{ $name }}-members.$(NAMESPACE).svc
+{{- if .Values.insecure }}
+- --insecure
+{{- else }}
+- --users=/etc/roster/users/users.json
+- --tls-cert=/etc/roster/tls/tls.crt
+- --tls-key=/etc/roster/tls/tls.key
+- --cluster-ca=/etc/roster/tls/ca.crt
+{{- end }}
+{{- if .Values.secretKeysSecret }}
+- --secret-keys=/etc/roster/secret-keys/secret.keys
+{{- end }}
+{{- end }}

@@ -53,17 +53,20 @@ class DeploymentsIT {
         JsonNode secured = pod("");
         assertThat(secured.at("/containers/0/image").asText()).isEqualTo("roster:" + Packages.VERSION);
         assertThat(secured.at("/containers/0/args").toString())
-                .contains("registry-2.registry-members:7848\"", "--users=", "--cluster-ca=")
+                .contains("--cluster-members=file:", "--users=", "--cluster-ca=")
                 .doesNotContain("--insecure");
-        assertThat(secured.get("volumes").findValuesAsText("secretName")).containsExactly("roster-users", "roster-tls");
+        assertThat(secured.get("volumes").findValuesAsText("secretName"))
+                .containsExactlyInAnyOrder("roster-users", "roster-tls");
 
         JsonNode trial = pod(" --set insecure=true,replicas=5,settings.dns-port=8053");
         assertThat(trial.at("/containers/0/args").toString())
-                .contains("registry-4.", "--insecure", "--dns-port=8053")
+                .contains("--insecure", "--dns-port=8053")
                 .doesNotContain("--users");
         assertThat(trial.at("/containers/0/readinessProbe/httpGet/scheme").asText())
                 .isEqualTo("HTTP");
-        assertThat(trial.has("volumes")).isFalse();
+        assertThat(trial.findValuesAsText("secretName")).isEmpty();
+        assertThat(helm("template registry" + CHART + " --set replicas=5").succeeded())
+                .contains("registry-4.registry-members:7848");
 
         assertThat(helm("template registry" + CHART + " --set replicas=10").output())
                 .contains("expected: 1 to 9");

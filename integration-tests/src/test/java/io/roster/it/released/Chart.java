@@ -83,15 +83,24 @@ final class Chart {
         String output = new String(helm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(helm.waitFor()).as(output).isZero();
         Set<String> fields = new TreeSet<>();
-        for (JsonNode manifest : yaml(output)) {
+        for (JsonNode manifest : yaml(withMemberList(output))) {
             String object = manifest.path("kind").asText()
                     + '/'
                     + manifest.at("/metadata/name").asText();
             new Answer("", manifest)
                     .values()
-                    .forEach((name, all) -> all.forEach(value -> fields.add(object + '.' + name + '=' + value)));
+                    .forEach((name, all) ->
+                            all.forEach(value -> fields.add(object + '.' + name + '=' + value.replaceAll("\\s", "_"))));
         }
         return fields;
+    }
+
+    /** What counts is which members a server gets, whether from its arguments or from the mounted ConfigMap. */
+    private static String withMemberList(String manifests) {
+        String members = yaml(manifests).stream()
+                .flatMap(manifest -> manifest.at("/data/members").asText().lines())
+                .collect(Collectors.joining(","));
+        return manifests.replace("file:/etc/roster/members/members", members);
     }
 
     private static List<JsonNode> yaml(String text) {

@@ -1,0 +1,200 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.it.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.roster.it.Timeouts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The Helm chart as a real API server and its controllers judge it. */
+@Tag("long")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ChartIT {
+
+    private static final String ALL_OPTIONS = """
+        settings: {dns-port: 8053, port: 8080, max-registry-bytes: 500000000, dns-hidden-namespaces: [a, b], nacos: false}
+        secretKeysSecret: keys
+        signOnSecret: providers
+        env: [{name: JAVA_OPTS, value: -Xmx512m}]
+        envFrom: [{configMapRef: {name: variables}}]
+        extraVolumes: [{name: ca, configMap: {name: company-ca}}]
+        extraVolumeMounts: [{name: ca, mountPath: /etc/company}]
+        commonLabels: {team: platform}
+        podLabels: {app: other, tier: registry}
+        podAnnotations: {note: "a: b # c"}
+        service: {type: LoadBalancer, annotations: {internal: "true"}}
+        ingress: {enabled: true, className: nginx, host: roster.example.com, tlsSecret: web, annotations: {a: b}}
+        serviceMonitor: {enabled: true, tokenSecret: metrics, interval: 15s, labels: {release: prometheus}}
+        """;
+
+    /** The Prometheus Operator's kind, without its schema. */
+    private static final String SERVICE_MONITOR = """
+        {metadata: {name: 'servicemonitors.monitoring.coreos.com'},
+         spec: {group: 'monitoring.coreos.com', scope: 'Namespaced',
+           names: {plural: 'servicemonitors', kind: 'ServiceMonitor'},
+           versions: [{name: 'v1', served: true, storage: true,
+             schema: {openAPIV3Schema: {type: 'object', 'x-kubernetes-preserve-unknown-fields': true}}}]}}
+        """;
+
+    private ControlPlane plane;
+
+    @BeforeAll
+    void start(@TempDir Path folder) throws Exception {
+        for (ChartVersion chart : ChartVersion.values()) {
+            chart.copyTo(folder);
+        }
+        plane = new ControlPlane(folder);
+        plane.api().call("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", SERVICE_MONITOR);
+    }
+
+    @AfterAll
+    void stop() {
+        if (plane != null) {
+            plane.close();
+        }
+    }
+
+    @Test
+    void serversKeepTheirDataThroughAnUpgradeAndFromThreeToFiveToThreeReplicas(@TempDir Path folder) throws Exception {
+        try (ScalingScenario scenario = new ScalingScenario(plane, folder)) {
+            scenario.run();
+        }
+    }
+
+    @Test
+    void aRestrictedNamespaceAdmitsThePodsOnlyWithTheCurrentChart() throws Exception {
+        Release release = Release.in(plane, "restricted");
+        release.apply(ChartVersion.RELEASED, "--set insecure=true").succeeded();
+        await().atMost(Timeouts.EVENT)
+                .untilAsserted(
+                        () -> assertThat(release.events()).anyMatch(event -> event.contains("runAsNonRoot != true")));
+
+        assertThat(release.apply(ChartVersion.CURRENT, "").succeeded())
+                .contains("WARNING: insecure=true")
+                .doesNotContain("PodSecurity");
+        release.awaitPods(3);
+    }
+
+    /** Helm 3 patches on the client's side. */
+    @Test
+    void rootAndTwoReplicasKeepWorkingWithWarnings() throws Exception {
+        Release release = Release.in(plane, "baseline");
+        String options = "--server-side=false --set podSecurityContext.runAsUser=0,unused=1 --set-string replicas=2";
+        release.apply(ChartVersion.RELEASED, options).succeeded();
+        JsonNode before = release.get("statefulsets/roster");
+
+        assertThat(release.apply(ChartVersion.CURRENT, "--reset-values " + options)
+                        .succeeded())
+                .contains("WARNING: replicas=2", "WARNING: runAsUser=0");
+
+        JsonNode after = release.get("statefulsets/roster");
+        assertThat(List.of("replicas", "selector", "volumeClaimTemplates", "template/spec/securityContext"))
+                .allSatisfy(
+                        field -> assertThat(after.requiredAt("/spec/" + field)).isEqualTo(before.at("/spec/" + field)));
+    }
+
+    @Test
+    void aChangeOfReplicasThatTheServersCannotFollowIsRejected() throws Exception {
+        Release release = Release.in(plane, "baseline");
+        release.apply(ChartVersion.RELEASED, "").succeeded();
+
+        assertThat(release.apply(ChartVersion.CURRENT, "--set replicas=5").failed())
+                .contains("upgrade first, then scale");
+        assertThat(release.apply(ChartVersion.CURRENT, "--set replicas=1").failed())
+                .contains("replicas: 1 (expected: at least 2");
+        assertThat(release.get("statefulsets/roster").at("/metadata/generation").asInt())
+                .isOne();
+
+        release.apply(ChartVersion.CURRENT, "--set replicas=1,forceScaling=true")
+                .succeeded();
+        release.awaitPods(1);
+    }
+
+    @Test
+    void allOptionsTogetherAreAdmittedAndTakeEffect() throws Exception {
+        Release release = Release.in(plane, "restricted");
+        Files.writeString(plane.file("all.yaml"), ALL_OPTIONS);
+
+        assertThat(release.apply(ChartVersion.CURRENT, "-f all.yaml").succeeded())
+                .contains("https://roster.example.com/")
+                .doesNotContain("WARNING: ", "Warning: ");
+
+        JsonNode pod = release.awaitPods(3);
+        assertHas(pod.at("/metadata/labels"), "{app: 'roster', tier: 'registry', team: 'platform'}");
+        assertHas(pod.at("/metadata/annotations"), "{note: 'a: b # c'}");
+        assertThat(pod.findValuesAsText("secretName")).contains("keys", "providers");
+        JsonNode container = pod.at("/spec/containers/0");
+        assertThat(container.path("args"))
+                .map(JsonNode::asText)
+                .contains("--max-registry-bytes=500000000", "--dns-hidden-namespaces=a,b", "--nacos=false");
+        assertThat(container.findValuesAsText("mountPath"))
+                .contains("/etc/roster/secret-keys", "/etc/roster/sign-on", "/etc/company");
+        assertHas(container.at("/env/2"), "{name: 'JAVA_OPTS', value: '-Xmx512m'}");
+        assertHas(container, "{envFrom: [{configMapRef: {name: 'variables'}}]}");
+        assertHas(container.at("/readinessProbe/httpGet"), "{port: 8080}");
+        assertThat(release.get("configmaps/roster-members").at("/data/members").asText())
+                .startsWith("roster-0.roster-members:7080\n");
+
+        JsonNode service = release.get("services/roster");
+        assertHas(service.path("spec"), "{type: 'LoadBalancer'}");
+        assertHas(service.at("/metadata/annotations"), "{internal: 'true'}");
+        assertThat(service.findValuesAsText("targetPort")).containsExactly("8080", "9080");
+        JsonNode dns = release.get("services/roster-dns").path("spec");
+        assertHas(dns, "{type: 'ClusterIP'}");
+        assertHas(dns.at("/ports/0"), "{port: 8053, protocol: 'UDP'}");
+        assertHas(dns.at("/ports/1"), "{port: 8053, protocol: 'TCP'}");
+
+        JsonNode ingress = release.get("ingresses/roster").path("spec");
+        assertHas(ingress, "{ingressClassName: 'nginx', tls: [{hosts: ['roster.example.com'], secretName: 'web'}]}");
+        assertHas(ingress.findPath("service"), "{name: 'roster', port: {name: 'http'}}");
+        JsonNode monitor = release.get("servicemonitors/roster").path("spec");
+        assertHas(
+                service.at("/metadata/labels"),
+                monitor.at("/selector/matchLabels").toString());
+        assertHas(monitor.at("/endpoints/0"), "{port: 'http', scheme: 'https', interval: '15s'}");
+        assertHas(monitor.findPath("credentials"), "{name: 'metrics', key: 'token'}");
+
+        for (String kind : List.of(
+                "services", "configmaps", "statefulsets", "poddisruptionbudgets", "ingresses", "servicemonitors")) {
+            for (JsonNode object : release.list(kind)) {
+                assertHas(object.at("/metadata/labels"), "{team: 'platform', 'app.kubernetes.io/version': '2.0.0'}");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        replicas=0                          | replicas: 0 (expected: 1 to 9)
+        replicas=three                      | /replicas
+        service.type=Public                 | /service/type
+        ingress.enable=true                 | properties 'enable' not allowed
+        settings.dns-port=70000             | /settings/dns-port
+        ingress.enabled=true                | ingress.host: empty
+        serviceMonitor.enabled=true         | serviceMonitor.tokenSecret: empty
+        insecure=true,secretKeysSecret=keys | secretKeysSecret: keys (expected: none with insecure=true
+        """)
+    void anInvalidValueIsNamed(String values, String message) throws Exception {
+        assertThat(plane.helm("template roster " + ChartVersion.CURRENT + " --set " + values)
+                        .failed())
+                .contains(message);
+    }
+
+    private static void assertHas(JsonNode object, String fields) throws IOException {
+        assertThat(object.properties())
+                .containsAll(JsonApi.JSON.readTree(fields).properties());
+    }
+}
