@@ -71,7 +71,7 @@ class SecretLeaksTest extends SecretSites {
             assertThat(zip.readAllBytes()).asString(UTF_8).isEqualTo(stored);
         }
         assertDiskHasOnlyCiphertext();
-        assertThat(Files.readAllLines(folder.resolve("data/audit/access.jsonl")))
+        assertThat(Files.readAllLines(folder.resolve("data/audit/access-000001.jsonl")))
                 .filteredOn(line -> line.contains("Secrets.Decrypt"))
                 .singleElement()
                 .asString()
