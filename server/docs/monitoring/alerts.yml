@@ -32,6 +32,11 @@ groups:
         for: 1m
         annotations:
           summary: "{{ $labels.instance }} cannot write all audit events; roster status shows the reason"
+      - alert: RosterSecretsUnreadable
+        expr: roster_problem{kind="secrets"} == 1
+        for: 1m
+        annotations:
+          summary: "{{ $labels.instance }} cannot decrypt a configuration; roster status shows the reason"
       - alert: RosterLogNotApplied
         expr: roster_problem{kind="log-not-applied"} == 1
         for: 1m

@@ -7,9 +7,10 @@ import { call, useCall } from './api.js';
 import { access, Action, Dialog, Failure, Form, mayEverywhere, Table } from './parts.js';
 import { clock, fromServer, t } from './text.js';
 
-const grantText = ({ role, namespace, servicePrefix, configPrefix }) => t('{0} in {1}', t(role.replace('ROLE_', '').toLowerCase()), namespace)
+const grantText = ({ role, namespace, servicePrefix, configPrefix, secrets }) => t('{0} in {1}', t(role.replace('ROLE_', '').toLowerCase()), namespace)
   + (servicePrefix ? ` (${servicePrefix}*)` : '')
-  + (configPrefix ? ` (${t('Configurations')}: ${configPrefix.replace(/\*?$/, '*')})` : '');
+  + (configPrefix ? ` (${t('Configurations')}: ${configPrefix.replace(/\*?$/, '*')})` : '')
+  + (secrets ? ' + secrets' : '');
 
 /** The role that always exists and is not in the list. */
 const ADMIN = { name: 'ROLE_ADMIN', grants: [{ role: 'ROLE_OPERATE', namespace: '*' }] };

@@ -54,7 +54,8 @@ final class AccessCommands {
                 + ':'
                 + grant.getNamespace()
                 + (grant.getServicePrefix().isEmpty() ? "" : ':' + grant.getServicePrefix())
-                + (grant.getConfigPrefix().isEmpty() ? "" : " (configurations " + grant.getConfigPrefix() + ')');
+                + (grant.getConfigPrefix().isEmpty() ? "" : " (configurations " + grant.getConfigPrefix() + ')')
+                + (grant.getSecrets() ? " with secrets" : "");
     }
 
     @Command(description = "Lists the users, tokens and certificates.")
