@@ -69,7 +69,7 @@ final class SettingsPage {
     private static List<String> fixedLimits() {
         String grpc = "transport.grpc.GrpcEndpoint";
         String keepAlive = "transport.grpc.KeepAlive";
-        String logins = "security.LoginService";
+        String logins = "security.PasswordChecks";
         return List.of(
                 row("length of an instance's IP address or host name", number(Limits.IP_LENGTH) + " characters"),
                 row("weight of an instance", "0 to " + constant("core.model.Limits", "MAX_WEIGHT")),
