@@ -53,7 +53,8 @@ class SingleSignOnIT {
                 {"users": [{"name": "admin", "password": "%s", "grants": [{"role": "operate", "namespace": "*"}]}],
                  "issuers": [%s,
                    {"name": "partners", "issuer": "%s", "clientId": "public", "redirectUris": ["%s"],
-                    "rules": [{"claim": "email", "value": "guest@example.com",
+                    "rules": [{"claim": "sub", "value": "developer", "roles": ["missing"]},
+                              {"claim": "email", "value": "guest@example.com",
                                "grants": [{"role": "read", "namespace": "test"}]}]}]}
                 """.formatted(Secured.passwordHash(), provider.usersFileEntry(), provider.issuer(), console(0)));
         for (int i = 0; i < 2; i++) {
@@ -97,6 +98,7 @@ class SingleSignOnIT {
     @Test
     void onlyAProviderWithAMatchingRuleAcceptsAUser() {
         assertRejected(browser.logIn(console(0), "guest"), "the claim groups is [guests]");
+        assertRejected(browser.logIn(console(0), "partners", "developer"), "no grants");
         assertThat(browser.logIn(console(0), "partners", "guest").user()).isEqualTo("partners#guest");
     }
 

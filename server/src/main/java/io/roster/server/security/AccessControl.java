@@ -46,7 +46,7 @@ public final class AccessControl implements AutoCloseable {
         this.file = file;
         this.tokens = tokens;
         this.logins = tokens == null ? null : new LoginService(() -> directory, tokens, audit, nowMs);
-        this.signOn = tokens == null ? null : new SingleSignOn(tokens, audit, nowMs);
+        this.signOn = tokens == null ? null : new SingleSignOn(() -> directory, tokens, audit, nowMs);
     }
 
     /** Access control without authentication: every caller may do everything. */

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,7 @@ public final class SingleSignOn {
     private static final int REFILL_MS = 250;
     private static final int MAX_SOURCES = 10_000;
 
+    private final Supplier<UserDirectory> directory;
     private final LoginTokens tokens;
     private final AuditLog audit;
     private final LoginLimiter limiter;
@@ -64,8 +66,9 @@ public final class SingleSignOn {
      */
     public record Poll(LoginService.@Nullable Login login, boolean isTooFrequent) {}
 
-    SingleSignOn(LoginTokens tokens, AuditLog audit, LongSupplier nowMs) {
+    SingleSignOn(Supplier<UserDirectory> directory, LoginTokens tokens, AuditLog audit, LongSupplier nowMs) {
         this.nowMs = nowMs;
+        this.directory = directory;
         this.tokens = tokens;
         this.audit = audit;
         this.limiter = new LoginLimiter(BURST, REFILL_MS, MAX_SOURCES, nowMs);
@@ -210,7 +213,13 @@ public final class SingleSignOn {
     }
 
     private LoginService.Login logIn(TrustedIssuer issuer, Claims claims, String host) {
-        Principal principal = issuer.principal(claims);
+        Principal matched = issuer.principal(claims);
+        Principal principal = directory.get().current(matched);
+        if (principal == null || principal.grants().isEmpty()) {
+            throw RegistryException.of(
+                    RegistryException.Code.PERMISSION_DENIED,
+                    "the rules give " + matched.name() + " no grants (expected: roles that exist and have grants)");
+        }
         String token = tokens.issue(principal);
         audit.accessed(principal.name(), host, "login", "server as " + claims.displayName(), "OK");
         return new LoginService.Login(token, tokens.lifetimeMs(), principal);

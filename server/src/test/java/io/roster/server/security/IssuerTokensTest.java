@@ -2,11 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security;
 
+import static io.roster.server.fixture.Eventually.eventually;
 import static io.roster.server.outcome.RegistryException.Code.PERMISSION_DENIED;
 import static io.roster.server.outcome.RegistryException.Code.UNAUTHENTICATED;
 import static io.roster.server.outcome.RegistryException.Code.UNAVAILABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
@@ -84,6 +86,14 @@ class IssuerTokensTest {
         assertRejected(token(claims().subject(null)), UNAUTHENTICATED, "subject: ");
         assertRejected(token(claims().subject(ORDERS + "\nadmin")), UNAUTHENTICATED, "subject: ");
         assertRejected(token(claims().subject("admin")), PERMISSION_DENIED, "the claim sub is [admin]");
+    }
+
+    @Test
+    void aCachedTokenExpires() throws Exception {
+        String token = token(claims().claim("exp", Instant.now().getEpochSecond() - 29));
+
+        eventually(() -> catchThrowable(() -> access.authenticateToken(token)) != null);
+        assertRejected(token, UNAUTHENTICATED, "has not expired");
     }
 
     @Test

@@ -94,7 +94,7 @@ abstract class ServerCommand {
         String detail = cause == null || cause.getMessage() == null ? "" : " (" + cause.getMessage() + ')';
         String code = status.getCode().name().toLowerCase(Locale.ROOT).replace('_', ' ');
         if (status.getCode() == Status.Code.UNAUTHENTICATED) {
-            return code + text + "; try: roster login --user NAME";
+            return code + text + "; try: roster login --user NAME, or --sso";
         }
         boolean isCut = text.contains("Network closed") || text.contains("http2 exception");
         if (cause == null && !isCut) {
