@@ -82,6 +82,8 @@ function rotate() {
       devInteractions: { enabled: false },
       clientCredentials: { enabled: true },
       resourceIndicators: {
+        // The Nacos client names no resource.
+        defaultResource: (_, { clientId }) => (clientId === 'orders' ? 'urn:roster' : undefined),
         getResourceServerInfo: () => ({ scope: '', audience: 'roster-api', accessTokenFormat: 'jwt', jwt: { sign: { alg: 'ES256' } } }),
       },
       deviceFlow: {

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.roster.client.ConfigName;
 import io.roster.client.RosterClient;
+import io.roster.server.security.ApiToken;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -88,6 +89,32 @@ class StarterIT {
                 answers.clear();
                 callUntil(() -> answers.add(Packages.get(shopPort, "/orders")) && answers.size() == 20);
                 assertThat(answers).containsOnly("" + newPort);
+            }
+        }
+    }
+
+    @Test
+    void aTokenFileAuthenticatesImportsAndTheRegistration(@TempDir Path directory) throws Exception {
+        int port = RosterProcess.freePorts();
+        ApiToken token = ApiToken.random();
+        Path file = Files.writeString(directory.resolve("token"), token.secret());
+        Path users = Files.writeString(directory.resolve("users.json"), """
+                {"tokens": [{"name": "shop", "sha256": "%s", "grants": [{"role": "write", "namespace": "public"}]}]}
+                """.formatted(token.sha256()));
+        try (RosterProcess server = RosterProcess.start("--startup-grace=0", "--users=" + users);
+                RosterClient publisher = server.client().tokenFile(file).build()) {
+            publisher.configs().publish("app.yaml", "greeting: hello");
+            try (ExternalProgram shop = application(
+                    3,
+                    server.port(),
+                    "shop",
+                    port,
+                    "--roster.timeout=1m",
+                    "--roster.token-file=" + file,
+                    "--spring.config.import=roster:app.yaml")) {
+                awaitStart(shop);
+                awaitAnswer(port, "/greeting", "hello");
+                awaitAnswer(port, "/services", "shop=1");
             }
         }
     }

@@ -76,6 +76,11 @@ class ChartIT {
     }
 
     @Test
+    void aServiceAccountNeedsNoPassword(@TempDir Path folder) throws Exception {
+        new ServiceAccountScenario(plane.api(), folder).run();
+    }
+
+    @Test
     void aRestrictedNamespaceAdmitsThePodsOnlyWithTheCurrentChart() throws Exception {
         Release release = Release.in(plane, "restricted");
         release.apply(ChartVersion.RELEASED, "--set insecure=true").succeeded();
