@@ -14,7 +14,7 @@ if not defined JAVA_HOME goto check
 set "_java=%JAVA_HOME:"=%\bin\java.exe"
 
 :check
-if exist "%_java%" goto run
+if defined _java if exist "%_java%" goto run
 >&2 echo roster: there is no Java (expected: Java 17 or newer; install it, or set JAVA_HOME to it)
 exit /b 1
 

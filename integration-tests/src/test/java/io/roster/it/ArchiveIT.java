@@ -54,8 +54,12 @@ class ArchiveIT {
         assertThat(archives).isEmptyDirectory();
 
         Files.setLastModifiedTime(archives, FileTime.from(Instant.now().minus(Duration.ofMinutes(7))));
+        // At low priority, the training would wait for all other tests.
+        Packages.run(folder, "echo 'exec \"$@\"' >nice; chmod +x nice").succeeded();
         // The pipeline ends only when no process has its pipe open.
-        assertThat(Packages.run(folder, "bash -c 'for i in 1 2 3; do " + version + " & done 2>&1 42>&1 | cat'")
+        assertThat(Packages.run(
+                                folder,
+                                "PATH=$PWD:$PATH bash -c 'for i in 1 2 3; do " + version + " & done 2>&1 42>&1 | cat'")
                         .succeeded())
                 .hasLineCount(3);
         assertThat(archives.resolve("roster-server.jsa")).doesNotExist();
