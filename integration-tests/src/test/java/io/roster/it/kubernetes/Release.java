@@ -70,8 +70,8 @@ record Release(ControlPlane plane, String namespace) {
         return get("events").findValuesAsText("message");
     }
 
-    void call(String method, String resource, String body) throws IOException, InterruptedException {
-        plane.api().call(method, path(resource), body);
+    JsonNode call(String method, String resource, String body) throws IOException, InterruptedException {
+        return plane.api().call(method, path(resource), body);
     }
 
     private String path(String resource) {

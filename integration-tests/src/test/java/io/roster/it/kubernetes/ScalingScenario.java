@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.hash.Hashing;
 import io.roster.client.RosterClient;
 import io.roster.it.Timeouts;
+import io.roster.server.config.secret.SecretKeys;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -34,6 +36,7 @@ final class ScalingScenario implements AutoCloseable {
     private final ControlPlane plane;
     private final Release release;
     private final Node node;
+    private final String secretKey = SecretKeys.newKey();
     private final List<RosterClient> clients = new ArrayList<>();
 
     /** The sizes of all lists that a consumer has received. */
@@ -55,6 +58,7 @@ final class ScalingScenario implements AutoCloseable {
             List<String> firstPods = release.uids("pods");
 
             growToFive();
+            useMountedFiles();
             shrinkToThree();
             // This time the new pods find their old volumes, with a Raft log that has gone on without them.
             growToFive();
@@ -86,10 +90,7 @@ final class ScalingScenario implements AutoCloseable {
             tls.put(file, Files.readString(plane.file(file)));
         }
         release.createSecret("roster-tls", tls);
-        release.createSecret("roster-users", Map.of("users.json", """
-            {"tokens": [{"name": "operator", "sha256": "%s", "grants": [{"role": "operate", "namespace": "*"}]}]}
-            """.formatted(
-                        Hashing.sha256().hashString(plane.api().token(), StandardCharsets.UTF_8))));
+        release.createSecret("roster-users", Map.of("users.json", users().toString()));
 
         release.apply(ChartVersion.RELEASED, "").succeeded();
         node.rollOut();
@@ -97,11 +98,22 @@ final class ScalingScenario implements AutoCloseable {
         awaitVoters(3);
     }
 
+    private ObjectNode users() throws IOException {
+        return (ObjectNode) JsonApi.JSON.readTree(
+                "{tokens: [{name: 'operator', sha256: '%s', grants: [{role: 'operate', namespace: '*'}]}]}"
+                        .formatted(Hashing.sha256().hashString(plane.api().token(), StandardCharsets.UTF_8)));
+    }
+
     private void upgrade() throws IOException, InterruptedException {
         List<String> claims = release.uids("persistentvolumeclaims");
+        release.createSecret("keys", Map.of("secret.keys", secretKey));
+        release.createSecret(
+                "providers",
+                Map.of("jwks.json", plane.api().get("/openid/v1/jwks").toString()));
         release.enforce("restricted");
         release.apply(ChartVersion.CURRENT, """
             --set env[0].name=IP,env[0].valueFrom.fieldRef.fieldPath=status.podIP,settings.cluster-advertise=$(IP)
+            --set secretKeysSecret=keys,signOnSecret=providers
             """).succeeded();
         node.rollOut();
         assertThat(release.uids("persistentvolumeclaims")).hasSize(3).isEqualTo(claims);
@@ -133,6 +145,26 @@ final class ScalingScenario implements AutoCloseable {
         return log.stream().anyMatch(line -> line.contains("is not another member"))
                 && (!pod.hadData() || log.stream().anyMatch(line -> line.contains("the durable data may be old")))
                 && pod.passes("livenessProbe");
+    }
+
+    private void useMountedFiles() throws IOException, InterruptedException {
+        JsonNode sealed = node.pod(4).call("Secrets/Seal", "{config: 'DEFAULT_GROUP/orders.txt', value: 'password'}");
+        assertThat(sealed.path("keyId").asText()).isEqualTo(SecretKeys.idOf(secretKey));
+
+        JsonNode users = users().set("issuers", JsonApi.JSON.readTree("""
+            [{name: 'k8s', issuer: '%s', audience: 'roster', keysFile: '../sign-on/jwks.json',
+              rules: [{claim: 'sub', value: 'system:serviceaccount:*', grants: [{role: 'read', namespace: '*'}]}]}]
+            """.formatted(
+                        plane.api().url())));
+        release.call("PATCH", "secrets/roster-users", "{stringData: {'users.json': '%s'}}".formatted(users));
+        node.updateVolumes();
+        String token = release.call("POST", "serviceaccounts/default/token", "{spec: {audiences: ['roster']}}")
+                .at("/status/token")
+                .asText();
+        JsonApi reader = new JsonApi(plane.api().http(), "https://" + Node.address(4) + ":8848", token);
+        eventually(() -> assertThat(reader.isOk("/metrics"))
+                .as("the mounted keys verify a token")
+                .isTrue());
     }
 
     /** The pods that go have the Raft leader and a client. */
