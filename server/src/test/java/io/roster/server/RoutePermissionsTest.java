@@ -188,6 +188,9 @@ class RoutePermissionsTest {
     void withoutCredentialsOnlyHealthAndLoginAreOpen() {
         Map<String, Status.Code> found = walk(server.channel());
         assertThat(found).hasSizeGreaterThan(25);
+        // These logins are open, but this server has no provider.
+        assertThat(found.remove("roster.v1.Auth/StartDeviceLogin")).isEqualTo(Status.Code.FAILED_PRECONDITION);
+        assertThat(found.remove("roster.v1.Auth/PollDeviceLogin")).isEqualTo(Status.Code.FAILED_PRECONDITION);
         found.keySet().removeAll(OPEN);
         assertThat(found).allSatisfy((method, code) -> assertThat(code).isEqualTo(Status.Code.UNAUTHENTICATED));
     }
