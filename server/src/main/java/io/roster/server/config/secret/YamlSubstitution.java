@@ -28,9 +28,11 @@ final class YamlSubstitution {
                     int from = scalar.getStartMark().orElseThrow().getIndex();
                     int to = scalar.getEndMark().orElseThrow().getIndex();
                     int start = content.offsetByCodePoints(copiedChars, from - copiedCodePoints);
-                    result.append(content, copiedChars, start).append(quoted(scalar, decrypt));
+                    result.append(content, copiedChars, start);
                     copiedChars = content.offsetByCodePoints(start, to - from);
                     copiedCodePoints = to;
+                    String value = valueOf(scalar, content.substring(start, copiedChars));
+                    result.append(quoted(scalar, SealedValues.replace(value, decrypt)));
                 }
             }
         } catch (YamlEngineException mistake) {
@@ -40,9 +42,20 @@ final class YamlSubstitution {
         return result.append(content, copiedChars, content.length()).toString();
     }
 
+    /** This parser adds a line break to a block that ends the file without one. Spring's parser does not. */
+    private static String valueOf(ScalarEvent scalar, String source) {
+        String value = scalar.getValue();
+        boolean isUnterminated = isBlock(scalar)
+                && !source.substring(source.lastIndexOf('\n') + 1).isBlank();
+        return isUnterminated && value.endsWith("\n") ? value.substring(0, value.length() - 1) : value;
+    }
+
+    private static boolean isBlock(ScalarEvent scalar) {
+        return scalar.getScalarStyle() == ScalarStyle.LITERAL || scalar.getScalarStyle() == ScalarStyle.FOLDED;
+    }
+
     /** An event includes the anchor and the tag, and the last line break of a block. */
-    private static String quoted(ScalarEvent scalar, UnaryOperator<String> decrypt) {
-        ScalarStyle style = scalar.getScalarStyle();
+    private static String quoted(ScalarEvent scalar, String value) {
         return scalar.getAnchor().map(anchor -> "&" + anchor.getValue() + " ").orElse("")
                 + scalar.getTag()
                         // With the tag "!", SnakeYAML guesses the type even of a quoted scalar.
@@ -50,8 +63,8 @@ final class YamlSubstitution {
                         .map(tag -> "!<" + tag + "> ")
                         .orElse("")
                 + '"'
-                + Escaping.QUOTED.apply(SealedValues.replace(scalar.getValue(), decrypt))
+                + Escaping.QUOTED.apply(value)
                 + '"'
-                + (style == ScalarStyle.LITERAL || style == ScalarStyle.FOLDED ? "\n" : "");
+                + (isBlock(scalar) ? "\n" : "");
     }
 }

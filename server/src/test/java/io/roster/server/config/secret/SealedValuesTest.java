@@ -83,7 +83,7 @@ class SealedValuesTest {
               §
             ...
             ---
-            last: |
+            last: |-
               §""",
             "json", """
             {"a": "§", "😀\\"": ["//h/*§§x", 1, {"b": "\\\\§\\\\"}],
@@ -147,6 +147,7 @@ class SealedValuesTest {
                 arguments("a.properties", "a[]=§,c", "a,b", "a[]=a\\u002cb,c"),
                 arguments("a.json", "/* \"¶ */ [\"§\"] // ¶", "\"", "/* \"¶ */ [\"\\\"\"] // ¶"),
                 arguments("key.pem", "§\n", "a\\\nä", "a\\\nä\n"),
+                arguments("a.yaml", "a: |\n  §", "b", "a: \"b\"\n"),
                 arguments("a.env", "A=§", "$1\\", "A=$1\\"));
     }
 
