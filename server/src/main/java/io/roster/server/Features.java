@@ -153,6 +153,7 @@ final class Features {
                 commands,
                 context.clients(),
                 configs,
+                context.operator().configs().delivery()::keys,
                 data.namespaces(),
                 data.commands().journal(),
                 context.access(),

@@ -121,11 +121,25 @@ final class ConfigMirror extends Item {
                     ? null
                     : view.changes().get(gray);
             String what = gray.isEmpty() ? "its content" : "gray version " + gray;
+            SealedCopyChecker secrets = new SealedCopyChecker(own, key, gray);
+            Merge.Writer<Version> toHere = value -> {
+                if (value != null) {
+                    // A deletion that the source has not got must not make room for its plain text.
+                    boolean isDeleted = here == null && change != null;
+                    secrets.checkCopyHere(
+                            value, isDeleted ? secrets.history().findFirst().orElse(null) : served(ours, gray));
+                }
+                writeHere(configs, entry, gray, value);
+            };
             differences.addAll(new Merge<>(this, ValueKind.VERSION, id(gray), what, here, there, change)
                     .winningConflictIf(isOursNewer(here, there))
                     .guarding(Subjects.of(key), gray)
                     .judgedBy(difference -> judge(evidence(configs, gray, ours, theirs, change != null), difference))
-                    .run(value -> writeHere(configs, entry, gray, value), value -> {
+                    .run(toHere, value -> {
+                        if (value != null) {
+                            secrets.checkCopyThere(value, served(theirs, gray));
+                        }
+                        secrets.checkLoggable(there);
                         configs.write(key, gray, value, there);
                         if (value == null && gray.isEmpty()) {
                             keepGrays(configs, Maps.filterKeys(theirs, ours::containsKey));
@@ -144,6 +158,11 @@ final class ConfigMirror extends Item {
             mirror.drop(key, this);
         }
         return differences;
+    }
+
+    /** What the clients of a gray version get on one side. */
+    static @Nullable Version served(Map<String, Version> side, String gray) {
+        return side.getOrDefault(gray, side.get(""));
     }
 
     /** A deletion through the Nacos API keeps the gray versions, but its copy takes them along in a Roster source. */
@@ -218,6 +237,8 @@ final class ConfigMirror extends Item {
             List<Version> earlier = configs.history(key, MAX_HISTORY_LENGTH).stream()
                     .dropWhile(each -> each.content().equals(there.content()))
                     .filter(each -> !each.content().isBlank())
+                    // Versions from before a value was sealed have its plain text.
+                    .takeWhile(each -> new SealedCopyChecker(own, key, gray).sealsAllOf(each, there))
                     .toList();
             for (Version version : Lists.reverse(earlier)) {
                 commands.add(publication(

@@ -16,6 +16,7 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
+import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.command.NamespaceCommand;
@@ -45,6 +46,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +62,7 @@ public record OwnSide(
         CommandExecutor executor,
         ClientManager clients,
         ConfigStore configs,
+        Supplier<SecretKeys> secretKeys,
         Namespaces namespaces,
         ChangeJournal journal,
         AccessControl access,
@@ -159,7 +162,7 @@ public record OwnSide(
         return all;
     }
 
-    private ConfigSource.Version version(ConfigVersion version, @Nullable GrayRule rule) {
+    ConfigSource.Version version(ConfigVersion version, @Nullable GrayRule rule) {
         try {
             return new ConfigSource.Version(
                     new String(configs.configs().contents().read(version.digest()), StandardCharsets.UTF_8),

@@ -310,6 +310,8 @@ final class Survey {
             ours.forEach((gray, here) -> {
                 if (here.rule() != null && !configs.knows(gray, here.rule())) {
                     add(Kind.KIND_DIFFERENCE, subject, "the source cannot have gray version " + gray);
+                } else if (!keys.contains(key)) {
+                    check(subject, () -> new SealedCopyChecker(own, key, gray).checkCopyThere(here, null));
                 }
             });
             if (keys.contains(key) && check(subject, () -> ConfigMirror.check(own, key))) {
@@ -331,6 +333,10 @@ final class Survey {
                 String version = subject + (gray.isEmpty() ? "" : ", gray version " + gray);
                 counts.setGrayVersions(counts.getGrayVersions() + (gray.isEmpty() ? 0 : 1));
                 check(version, () -> ConfigMirror.publication(key, gray, there, ConfigCommand.Condition.NONE));
+                check(
+                        version,
+                        () -> new SealedCopyChecker(own, key, gray)
+                                .checkCopyHere(there, ConfigMirror.served(ours, gray)));
                 compare(
                         version,
                         "content or attributes",

@@ -127,6 +127,17 @@ record Target(WriteTarget name) {
         }
     }
 
+    /** Rejects an undo that would break or reveal a sealed value. */
+    void checkSecrets(OwnSide own, @Nullable SourceValue restored, @Nullable SourceValue present) {
+        if (isConfig() && present != null) {
+            SealedCopyChecker secrets = new SealedCopyChecker(own, config(), name.getPart());
+            if (restored != null) {
+                secrets.checkCopyThere(SourceValues.version(restored), SourceValues.version(present));
+            }
+            secrets.checkLoggable(SourceValues.version(present));
+        }
+    }
+
     boolean canBeDeleted() {
         return isConfig() || name.getKind() == Kind.KIND_INSTANCE;
     }

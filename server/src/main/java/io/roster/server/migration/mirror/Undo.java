@@ -164,6 +164,7 @@ final class Undo {
                     Outcome.OUTCOME_FAILED,
                     "the migration would send its drain or override again; use undrain or override --remove");
         }
+        target.checkSecrets(own, oldest.hasReplaced() ? oldest.getReplaced() : null, present);
         String conflict = request.getForce() ? "" : conflict(source, target, present, history);
         if (!conflict.isEmpty()) {
             return result(Outcome.OUTCOME_CONFLICT, conflict);
