@@ -209,6 +209,43 @@ class StarterIT {
         }
     }
 
+    @Test
+    void secretsReachBeansButNeitherTheLogNorTheCache(@TempDir Path folder) throws Exception {
+        int port = RosterProcess.freePorts();
+        String secret = " =hunter2\\ \"#: 密😀\nä";
+        Path cache = folder.resolve("cache");
+        try (SecretServer server = new SecretServer(folder)) {
+            server.put("app.yaml", "greeting: " + server.seal(secret));
+            server.put("app.properties", "name=" + server.seal(secret));
+            server.put("plain.properties", "saved=true");
+            try (ExternalProgram orders = application(
+                    3,
+                    server.port,
+                    "orders",
+                    port,
+                    "--spring.config.import=roster:app.yaml,roster:app.properties,roster:plain.properties",
+                    "--roster.token=" + server.token("orders"),
+                    "--roster.cache.directory=" + cache,
+                    "--roster.timeout=1m")) {
+                awaitStart(orders);
+                assertThat(Packages.get(port, "/greeting")).isEqualTo(secret + ' ' + secret);
+
+                server.put("plain.properties", "spring.main.banner-mode=${name}");
+                awaitAnswer(port, "/actuator/health", "spring.main.banner-mode");
+                server.put("app.yaml", "greeting: !unknown " + server.seal(secret));
+                await().atMost(Timeouts.EVENT)
+                        .until(() -> orders.output().toString().contains("app.yaml cannot be used"));
+                String health = Packages.get(port, "/actuator/health");
+                orders.stop();
+                assertThat(orders.awaitEnd(Timeouts.PROCESS)).isTrue();
+
+                assertThat(health + orders.output() + SecretServer.allFiles(cache))
+                        .contains("saved=true")
+                        .doesNotContain("hunter2");
+            }
+        }
+    }
+
     private static long savedFiles(Path folder) throws IOException {
         try (Stream<Path> files = Files.walk(folder)) {
             return files.filter(file ->

@@ -143,7 +143,7 @@ final class Walkthrough implements AutoCloseable {
             // The exit code of a pipe does not show that curl has failed.
             assertThat(value).as(command).isNotEmpty().doesNotContain("curl:");
             variables.put(name, value);
-        } else if (command.matches("(openssl|mkdir|rm) .*|echo '[^']*' > \\S+")) {
+        } else if (command.matches("(openssl|mkdir|rm|\\(umask) .*|echo '[^']*' > \\S+")) {
             shell(command);
         } else if (command.startsWith("curl ") || command.startsWith("roster config diff ")) {
             needServer();

@@ -12,6 +12,7 @@ import io.roster.it.RosterProcess;
 import io.roster.it.ServerProgram;
 import io.roster.it.Timeouts;
 import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.security.ApiToken;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -34,7 +35,8 @@ import picocli.CommandLine;
 final class CommandSession implements AutoCloseable {
 
     /** These need standard input, an editor, a home directory or a signal. */
-    private static final Set<String> NEED_A_PROCESS = Set.of("user set", "config edit", "login", "watch");
+    private static final Set<String> NEED_A_PROCESS =
+            Set.of("user set", "secret seal", "config edit", "login", "watch");
 
     /** JSON omits a field that is 0, and timing decides whether these are. ReleasedMessagesTest checks their names. */
     private static final String SOMETIMES_ZERO =
@@ -76,8 +78,10 @@ final class CommandSession implements AutoCloseable {
         Path users = Files.writeString(folder.resolve("users.json"), """
             {"tokens": [{"name": "admin", "sha256": "%s", "grants": [{"role": "operate", "namespace": "*"}]}]}
             """.formatted(token.sha256()));
+        Path keys = Files.writeString(folder.resolve("keys"), SecretKeys.newKey());
         Path data = folder.resolve("data");
-        closers.add(RosterProcess.startOn(port, "--users=" + users, "--data-dir=" + data, "--startup-grace=0")::close);
+        closers.add(RosterProcess.startOn(
+                port, "--users=" + users, "--secret-keys=" + keys, "--data-dir=" + data, "--startup-grace=0")::close);
         variables.putAll(Map.of("$DIR", folder.toString(), "$DATA", data.toString(), "$PORT", Integer.toString(port)));
         startSource();
         startApplication(token);

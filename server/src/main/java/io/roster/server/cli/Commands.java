@@ -123,6 +123,10 @@ final class Commands {
     }
 
     private void runOther(String word, List<String> rest) {
+        if (!rest.isEmpty() && CredentialCommands.NEW_KEY.equals(word + ' ' + rest.get(0))) {
+            runOther(CredentialCommands.NEW_KEY, rest.subList(1, rest.size()));
+            return;
+        }
         Map<String, String> below = ClientCommands.below(word);
         if (!below.isEmpty()) {
             if (!rest.isEmpty() && !rest.get(0).startsWith("-")) {

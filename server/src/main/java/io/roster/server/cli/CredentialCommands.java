@@ -3,6 +3,7 @@
 package io.roster.server.cli;
 
 import io.roster.server.cli.client.Terminal;
+import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.security.ApiToken;
 import io.roster.server.security.Passwords;
 import io.roster.server.settings.ConfigException;
@@ -10,8 +11,10 @@ import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** The commands that generate password hashes and tokens for the users file. */
+/** The commands that generate password hashes, tokens and keys for the server's files. */
 final class CredentialCommands {
+
+    static final String NEW_KEY = "secret new-key";
 
     private static final String HASH_PASSWORD = "hash-password";
     private static final String NEW_TOKEN = "new-token";
@@ -23,7 +26,8 @@ final class CredentialCommands {
                 CommandLineConfig.command(
                         HASH_PASSWORD, "Reads a password (one line) and prints its hash for the users file."),
                 CommandLineConfig.command(
-                        NEW_TOKEN, "Prints a new API token and its SHA-256 digest for the users file."));
+                        NEW_TOKEN, "Prints a new API token and its SHA-256 digest for the users file."),
+                CommandLineConfig.command(NEW_KEY, "Prints a new key for the file of --secret-keys."));
     }
 
     /**
@@ -38,6 +42,8 @@ final class CredentialCommands {
             } catch (IOException | IllegalArgumentException unusable) {
                 throw new ConfigException(String.valueOf(unusable.getMessage()));
             }
+        } else if (name.equals(NEW_KEY)) {
+            System.out.println(SecretKeys.newKey());
         } else {
             ApiToken token = ApiToken.random();
             System.out.println("token:  " + token.secret());

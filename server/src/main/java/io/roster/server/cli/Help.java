@@ -28,6 +28,7 @@ final class Help {
         Configuration management
           config get|put|edit|list|listeners|history|diff|rollback|delete|undelete|import|export|apply
           rollout start|status|list|pause|resume|exclude|promote|abort     canary rollouts
+          secret seal|reseal|status|new-key    encrypt passwords in configurations; rotate keys
         Administration
           status, members, clients        server status; cluster members; connected clients
           namespace list|create|delete,  user list|set|delete,  token list|create|delete,  audit
@@ -38,7 +39,6 @@ final class Help {
           server, backup, restore, recover     start a server; back up, restore or repair its data
           hash-password, new-token        create entries for the users file
           completion, version, help       completion for bash, zsh or fish; the version; this help
-
         Aliases: services (service list), move (migrate), rehearse stop (drain --dry-run).
         Options: --server ADDRESS, --tls, --ca FILE, --user NAME, --token-file FILE, -o json (or --json),
         -n NAMESPACE, -g GROUP. As variables: ROSTER_SERVER, ROSTER_JSON, ROSTER_NAMESPACE and so on.

@@ -83,6 +83,9 @@ public final class ClientCommands {
         ALL.put("rollout finish", RolloutCommands.Promote.class);
         ALL.put("rollout abort", RolloutCommands.Abort.class);
         ALL.put("rollout stop", RolloutCommands.Abort.class);
+        ALL.put("secret seal", SealCommand.class);
+        ALL.put("secret reseal", ResealCommand.class);
+        ALL.put("secret status", SecretStatusCommand.class);
         ALL.put("status", StatusCommand.class);
         ALL.put("download-backup", DownloadBackupCommand.class);
         ALL.put("members", MembersCommand.class);
@@ -175,6 +178,10 @@ public final class ClientCommands {
                                 .description()[0]);
             }
         });
+        if (word.equals("secret")) {
+            // It needs no server, so it is not in the table.
+            below.put("new-key", "Prints a new key for the file of --secret-keys.");
+        }
         return below;
     }
 

@@ -41,13 +41,15 @@ abstract class ConfigCommand extends ServerCommand {
 
     /** @param revision 0 for what this caller would get */
     final Configuration get(Connection server, long revision) {
-        return server.configs()
-                .get(GetConfigRequest.newBuilder()
-                        .setKey(key())
-                        .setRevision(revision)
-                        // Without a name, it could be taken for a canary client on the same host.
-                        .putLabels("app", "roster-cli")
-                        .build());
+        return server.configs().get(request(revision).build());
+    }
+
+    final GetConfigRequest.Builder request(long revision) {
+        return GetConfigRequest.newBuilder()
+                .setKey(key())
+                .setRevision(revision)
+                // Without a name, it could be taken for a canary client on the same host.
+                .putLabels("app", "roster-cli");
     }
 
     /** The versions for all clients, the newest first. */

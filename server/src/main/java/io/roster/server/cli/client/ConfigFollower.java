@@ -5,8 +5,8 @@ package io.roster.server.cli.client;
 import io.grpc.StatusRuntimeException;
 import io.roster.proto.v1.AcknowledgeConfigRequest;
 import io.roster.proto.v1.ConfigEvent;
-import io.roster.proto.v1.ConfigKey;
 import io.roster.proto.v1.Configuration;
+import io.roster.proto.v1.GetConfigRequest;
 import java.io.IOException;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
@@ -29,11 +29,10 @@ final class ConfigFollower {
 
     private static final long RETRY_MS = 1_000;
 
-    private final ConfigKey key;
+    private final GetConfigRequest request;
     private final boolean reports;
     private final Target target;
     private final Consumer<String> warnings;
-    private final String process = UUID.randomUUID().toString();
     private volatile @Nullable ConfigWatch watch;
 
     /** Whether the last attempt to watch has received an event. */
@@ -56,8 +55,9 @@ final class ConfigFollower {
     }
 
     /** @param reports whether the target knows if a version was applied */
-    ConfigFollower(ConfigKey key, boolean reports, Target target, Consumer<String> warnings) {
-        this.key = key;
+    ConfigFollower(GetConfigRequest request, boolean reports, Target target, Consumer<String> warnings) {
+        this.request =
+                request.toBuilder().setProcess(UUID.randomUUID().toString()).build();
         this.reports = reports;
         this.target = target;
         this.warnings = warnings;
@@ -106,16 +106,16 @@ final class ConfigFollower {
     }
 
     private void followOn(Connection server, BooleanSupplier isDone) throws IOException, InterruptedException {
-        ConfigWatch current = new ConfigWatch(server, key, process);
+        ConfigWatch current = new ConfigWatch(server, request);
         current.start(afterRevision, delivered == null ? 0 : delivered.getRevision(), reports);
         watch = current;
         boolean owesReport = false;
         while (!isDone.getAsBoolean()) {
             ConfigEvent event = current.poll(RETRY_MS);
-            if (event != null && event.getUnconfirmed() && !event.hasConfig()) {
+            if (event != null && event.getUnconfirmed() && !ConfigWatch.hasVersion(event)) {
                 wasAnswered = true;
             } else if (event != null) {
-                if (!wasAnswered && delivered == null && !event.hasConfig()) {
+                if (!wasAnswered && delivered == null && !ConfigWatch.hasVersion(event)) {
                     // A watch accepts names that no configuration can have. A read rejects them.
                     deliver(current.read());
                 }
@@ -145,7 +145,10 @@ final class ConfigFollower {
     }
 
     private void onEvent(ConfigWatch current, ConfigEvent event) throws IOException {
-        if (event.hasConfig()) {
+        if (event.hasFailure()) {
+            warnings.accept(
+                    event.getFailure().getReason() + (delivered == null ? "; waiting" : "; keeping the last content"));
+        } else if (event.hasConfig()) {
             Configuration config = event.getConfig();
             deliver(config.hasContent() ? config : config.getRemoved() ? null : current.read());
         }
@@ -164,7 +167,7 @@ final class ConfigFollower {
             deliver(stable);
         }
         if (config == null) {
-            warnings.accept("configuration " + key.getDataId() + " does not exist; "
+            warnings.accept("configuration " + request.getKey().getDataId() + " does not exist; "
                     + (delivered == null ? "waiting for it" : "keeping its last content"));
             return;
         }

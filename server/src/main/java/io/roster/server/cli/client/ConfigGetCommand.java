@@ -3,9 +3,15 @@
 package io.roster.server.cli.client;
 
 import io.roster.proto.v1.Configuration;
+import io.roster.proto.v1.GetConfigRequest;
+import io.roster.server.config.secret.SealedValues;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -23,6 +29,9 @@ final class ConfigGetCommand extends ConfigCommand {
     @Option(names = "--follow", description = "Keep running, and print or write each new content.")
     private boolean isFollowing;
 
+    @Option(names = "--decrypt", description = "Decrypt sealed values. Needs the secrets grant.")
+    private boolean decrypts;
+
     @Option(names = "--to", paramLabel = "FILE", description = "Replace this file atomically instead of printing.")
     private @Nullable Path file;
 
@@ -37,11 +46,19 @@ final class ConfigGetCommand extends ConfigCommand {
     void run(Connection server, PrintWriter out) throws IOException {
         checkOptions();
         if (isFollowing) {
-            new ConfigFollower(key(), command != null, config -> deliver(config, out), invocation::warn)
+            new ConfigFollower(
+                            GetConfigRequest.newBuilder()
+                                    .setKey(key())
+                                    .setDecrypt(decrypts)
+                                    .build(),
+                            command != null,
+                            config -> deliver(config, out),
+                            invocation::warn)
                     .follow(server, connection, out::checkError);
             return;
         }
-        String error = deliver(get(server, revision), out);
+        String error = deliver(
+                server.configs().get(request(revision).setDecrypt(decrypts).build()), out);
         if (!error.isEmpty()) {
             throw new CommandException(error);
         }
@@ -61,6 +78,7 @@ final class ConfigGetCommand extends ConfigCommand {
 
     /** Returns how the command has failed, or an empty string. */
     private String deliver(Configuration config, PrintWriter out) throws IOException {
+        checkSealedValues(config);
         if (file == null) {
             printWhole(config, out);
             return "";
@@ -68,14 +86,44 @@ final class ConfigGetCommand extends ConfigCommand {
         if (!config.getEncryptedDataKey().isEmpty()) {
             invocation.warn("the configuration is encrypted, so " + file + " gets its ciphertext");
         }
+        if (config.getHoldsSecrets()) {
+            hideFromOthers(file);
+        }
         AtomicFile.replace(file, config.getContentBytes().toByteArray());
         int exitCode = command == null ? 0 : runShell(command);
         String ran = command == null ? "" : "the command exited with " + exitCode;
+        Configuration.Builder summary = config.toBuilder().clearContent();
         print(
-                config.toBuilder().clearContent(),
+                config.getHoldsSecrets() ? summary.clearMd5().clearLength() : summary,
                 file + " has revision " + config.getRevision() + (ran.isEmpty() ? "" : "; " + ran) + '.',
                 out);
         return exitCode == 0 ? "" : ran;
+    }
+
+    private void checkSealedValues(Configuration config) {
+        String name = key().getDataId();
+        if (config.getHoldsSecrets()
+                || SealedValues.find(config.getContent(), config.getType(), name)
+                        .isEmpty()) {
+            return;
+        }
+        if (decrypts) {
+            throw new CommandException(name + ": its sealed values were not decrypted"
+                    + " (expected: the secrets grant, and a server with --secret-keys)");
+        } else if (file != null) {
+            invocation.warn("without --decrypt, " + file + " gets the ciphertext of sealed values");
+        }
+    }
+
+    /** A mode such as 0640 was chosen for the application, and stays. */
+    private void hideFromOthers(Path target) throws IOException {
+        PosixFileAttributeView view = Files.getFileAttributeView(target, PosixFileAttributeView.class);
+        if (view != null
+                && Files.isRegularFile(target)
+                && view.readAttributes().permissions().contains(PosixFilePermission.OTHERS_READ)) {
+            view.setPermissions(PosixFilePermissions.fromString("rw-------"));
+            invocation.warn(target + " gets secrets, so only its owner can read it now");
+        }
     }
 
     private void printWhole(Configuration config, PrintWriter out) {

@@ -27,15 +27,15 @@ final class ConfigWatch implements StreamObserver<ConfigEvent> {
 
     private final ConfigGrpc.ConfigBlockingStub calls;
     private final ConfigKey key;
-    private final String process;
+    private final GetConfigRequest request;
     private final long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     private @Nullable ConfigEvent unread;
     private @Nullable Status end;
 
-    ConfigWatch(Connection server, ConfigKey key, String process) {
+    ConfigWatch(Connection server, GetConfigRequest request) {
         this.calls = ConfigGrpc.newBlockingStub(server.streams().getChannel());
-        this.key = key;
-        this.process = process;
+        this.key = request.getKey();
+        this.request = request;
     }
 
     /** @param reports whether the server may wait for a {@link #report} on each version */
@@ -49,7 +49,8 @@ final class ConfigWatch implements StreamObserver<ConfigEvent> {
                                         .setDataId(key.getDataId()))
                                 .setAfterRevision(afterRevision)
                                 .setResyncRevision(deliveredRevision)
-                                .setProcess(process)
+                                .setProcess(request.getProcess())
+                                .setDecrypt(request.getDecrypt())
                                 .setWatchId(reports ? id : 0)
                                 .build(),
                         this);
@@ -73,9 +74,14 @@ final class ConfigWatch implements StreamObserver<ConfigEvent> {
         return event;
     }
 
+    /** Whether an event is about a version, which the server may have failed to decrypt. */
+    static boolean hasVersion(ConfigEvent event) {
+        return event.hasConfig() || event.hasFailure();
+    }
+
     /** One event with the effect of two. */
     static ConfigEvent merged(ConfigEvent earlier, ConfigEvent later) {
-        return later.hasConfig() || !earlier.hasConfig()
+        return hasVersion(later) || !hasVersion(earlier)
                 ? later
                 : earlier.toBuilder().setRevision(later.getRevision()).build();
     }
@@ -85,10 +91,7 @@ final class ConfigWatch implements StreamObserver<ConfigEvent> {
     Configuration read() {
         try {
             return calls.withDeadlineAfter(Connection.TIMEOUT_S, TimeUnit.SECONDS)
-                    .get(GetConfigRequest.newBuilder()
-                            .setKey(key)
-                            .setProcess(process)
-                            .build());
+                    .get(request);
         } catch (StatusRuntimeException failure) {
             if (failure.getStatus().getCode() == Status.Code.NOT_FOUND) {
                 return null;

@@ -20,6 +20,7 @@ import io.roster.proto.v1.LoginRequest;
 import io.roster.proto.v1.MoveGrpc;
 import io.roster.proto.v1.OperatorGrpc;
 import io.roster.proto.v1.RegistryGrpc;
+import io.roster.proto.v1.SecretsGrpc;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.UnknownHostException;
@@ -139,6 +140,10 @@ final class Connection implements AutoCloseable {
 
     ConfigGrpc.ConfigBlockingStub configs() {
         return ConfigGrpc.newBlockingStub(channel()).withDeadlineAfter(TIMEOUT_S, TimeUnit.SECONDS);
+    }
+
+    SecretsGrpc.SecretsBlockingStub secrets() {
+        return SecretsGrpc.newBlockingStub(channel()).withDeadlineAfter(TIMEOUT_S, TimeUnit.SECONDS);
     }
 
     /** The registry without a time limit, for streams. */

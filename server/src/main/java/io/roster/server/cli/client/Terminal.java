@@ -20,6 +20,12 @@ public final class Terminal {
         return System.console() != null;
     }
 
+    /** Whether a person types the input. */
+    static boolean isInteractive() {
+        Console console = System.console();
+        return console != null && isTerminal(console);
+    }
+
     /** Whether a person answers a question with anything but yes. A script is not asked. */
     static boolean declines(String question) {
         Console console = System.console();

@@ -10,6 +10,7 @@ import io.roster.server.RosterServer;
 import io.roster.server.cli.CommandProcess;
 import io.roster.server.cli.CommandProcess.Result;
 import io.roster.server.cli.client.OptionWalk.Run;
+import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.security.ApiToken;
 import io.roster.server.security.UsersText;
 import io.roster.server.settings.Setting;
@@ -76,10 +77,11 @@ class OptionsTest {
         ApiToken token = ApiToken.random();
         Path users = new UsersText()
                 .user("root", "operate *")
-                .token(token, "admin", "operate *")
+                .token(token, "admin", "operate * +secrets")
                 .in(folder.resolve("users.json"));
         server = server("here")
                 .set(Setting.USERS, users)
+                .set(Setting.SECRET_KEYS, Files.writeString(folder.resolve("keys"), SecretKeys.newKey()))
                 .set(Setting.SELF_PRESERVATION_WINDOW, HOUR_MS)
                 .start();
         source = server("source").start();
@@ -131,6 +133,13 @@ class OptionsTest {
             String name = nameIn(form);
             if (name.equals("held")) {
                 eventually("evictions are suspended", () -> works("held").out().contains("lost"));
+            }
+            if (name.equals("config get")) {
+                // With --follow, only the output can show the effect of --decrypt.
+                Files.writeString(
+                        folder.resolve("sealed.yaml"),
+                        "a: " + works("secret seal a.yaml").out());
+                works("config put a.yaml sealed.yaml");
             }
             boolean isStream = name.equals("watch");
             // The server rejects --stop while it sends no clients, so that form gets the status of the one before.
