@@ -26,9 +26,20 @@ final class Api {
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final String url;
+    private final String token;
 
     Api(int port) {
-        this.url = "http://127.0.0.1:" + port;
+        this("http://127.0.0.1:" + port, Servers.TOKEN);
+    }
+
+    private Api(String url, String token) {
+        this.url = url;
+        this.token = token;
+    }
+
+    /** The same API for another user. */
+    Api as(String otherToken) {
+        return new Api(url, otherToken);
     }
 
     String url() {
@@ -45,7 +56,7 @@ final class Api {
         try {
             HttpResponse<String> response = send(request("/roster.v1." + method)
                     .header("Content-Type", "application/json")
-                    .header("Authorization", "Bearer " + Servers.TOKEN)
+                    .header("Authorization", "Bearer " + token)
                     .POST(HttpRequest.BodyPublishers.ofString(
                             JSON.readTree(request).toString())));
             assertThat(response.statusCode())
@@ -60,6 +71,17 @@ final class Api {
     /** Makes a call and returns the elements of a repeated field of the response. */
     List<JsonNode> list(String method, String request, String field) {
         return call(method, request).path(field).valueStream().toList();
+    }
+
+    /** The value of a metric without labels. */
+    double metric(String name) throws IOException {
+        return send(request("/metrics").header("Authorization", "Bearer " + token))
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(name + ' '))
+                .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+                .findFirst()
+                .orElseThrow();
     }
 
     boolean isReady() {

@@ -28,6 +28,9 @@ class ReferenceDeploymentIT {
     class Rollouts extends RolloutScenarios {}
 
     @Nested
+    class Secrets extends SecretScenarios {}
+
+    @Nested
     class ServerFailures extends ServerScenarios {}
 
     @Test

@@ -4,14 +4,19 @@ package io.roster.it.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.graph.Traverser;
 import io.roster.it.RosterProcess;
 import io.roster.it.Secured;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +36,7 @@ final class Servers {
 
     static final String TOKEN_KEY = "A".repeat(44);
 
+    private static final String SECRET_KEY = "c2VhbHMgaW4gdGhlIHJlZmVyZW5jZSBzaXRlIG9ubHk=";
     private static final int SIZE = 3;
 
     private static final String USERS = """
@@ -38,7 +44,7 @@ final class Servers {
               "users": [
                 {"name": "admin", "password": "%1$s", "grants": [{"role": "operate", "namespace": "*"}]},
                 {"name": "prod", "password": "%1$s", "grants": [{"role": "write", "namespace": "prod"}]},
-                {"name": "test", "password": "%1$s", "grants": [{"role": "write", "namespace": "test"}]}
+                {"name": "test", "password": "%1$s", "grants": [{"role": "write", "namespace": "test", "secrets": true}]}
               ],
               "tokens": [{"name": "fixture", "sha256": "%2$s", "grants": [{"role": "operate", "namespace": "*"}]}]
             }
@@ -47,7 +53,9 @@ final class Servers {
     private final Path folder;
     private final List<String> options;
     private final Path users;
+    private final String localUsers;
     private final Path key;
+    private final Path secretKeys;
     private final List<Integer> ports = freePorts();
     private final List<Integer> clusterPorts = freePorts();
     private final List<Api> apis = ports.stream().map(Api::new).toList();
@@ -59,9 +67,9 @@ final class Servers {
         this.options = options;
         String passwordHash = Secured.command(PASSWORD + '\n', "hash-password").strip();
         byte[] tokenHash = MessageDigest.getInstance("SHA-256").digest(TOKEN.getBytes(StandardCharsets.UTF_8));
-        users = Files.writeString(
-                folder.resolve("users.json"),
-                USERS.formatted(passwordHash, HexFormat.of().formatHex(tokenHash)));
+        localUsers = USERS.formatted(passwordHash, HexFormat.of().formatHex(tokenHash));
+        users = Files.writeString(folder.resolve("users.json"), localUsers);
+        secretKeys = Files.writeString(folder.resolve("secret.keys"), SECRET_KEY);
         key = Files.writeString(folder.resolve("token.key"), TOKEN_KEY);
     }
 
@@ -81,6 +89,37 @@ final class Servers {
 
     RosterProcess process(int server) {
         return Objects.requireNonNull(processes.get(server), "this server is down");
+    }
+
+    /** Replaces the issuers in the users file, and waits until all running servers have read it. */
+    void setIssuers(String... entries) throws IOException {
+        List<Long> before = running().stream().map(this::usersFileReloads).toList();
+        String text = "{\"issuers\": [" + String.join(",", entries) + "]," + localUsers.substring(1);
+        Files.move(Files.writeString(folder.resolve("users.new"), text), users, StandardCopyOption.ATOMIC_MOVE);
+        for (int i = 0; i < before.size(); i++) {
+            int server = running().get(i);
+            long reloads = before.get(i);
+            Wait.until("the new users file on server " + server, () -> usersFileReloads(server) > reloads);
+        }
+    }
+
+    /** The data files and logs of all servers that contain this ASCII text. */
+    List<String> filesWith(String text) throws IOException {
+        List<String> found = new ArrayList<>();
+        for (int server : running()) {
+            if (String.join("\n", process(server).output()).contains(text)) {
+                found.add("the output of server " + server);
+            }
+            // Unlike Files.walk, this tolerates that a running server deletes files.
+            Traverser<File> tree = com.google.common.io.Files.fileTraverser();
+            for (File file : tree.breadthFirst(
+                    List.of(dataDirectory(server).toFile(), log(server).toFile()))) {
+                if (file.isFile() && contains(file.toPath(), text)) {
+                    found.add(folder.relativize(file.toPath()).toString());
+                }
+            }
+        }
+        return found;
     }
 
     /** Sends SIGKILL and waits for the end of the process. */
@@ -165,6 +204,7 @@ final class Servers {
                 "--data-dir=" + dataDirectory(server),
                 "--users=" + users,
                 "--token-key=" + key,
+                "--secret-keys=" + secretKeys,
                 "--startup-grace=2000");
         processes.put(
                 server,
@@ -177,12 +217,26 @@ final class Servers {
         return folder.resolve("server-" + server);
     }
 
+    private Path log(int server) {
+        return folder.resolve("server-" + server + ".log");
+    }
+
+    private long usersFileReloads(int server) {
+        return api(server)
+                .list("Operator/ListAuditEvents", "{text: 'ReloadUsers'}", "events")
+                .size();
+    }
+
+    private static boolean contains(Path file, String text) throws IOException {
+        try {
+            return Files.readString(file, StandardCharsets.ISO_8859_1).contains(text);
+        } catch (NoSuchFileException deleted) {
+            return false;
+        }
+    }
+
     private void onEnd(int server) throws IOException {
-        Files.write(
-                folder.resolve("server-" + server + ".log"),
-                process(server).output(),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.APPEND);
+        Files.write(log(server), process(server).output(), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         processes.remove(server);
     }
 }
