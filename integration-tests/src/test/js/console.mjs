@@ -128,7 +128,7 @@ const scenarios = {
 
   /** One member of the cluster has crashed. */
   async silent() {
-    for (const path of ['', 'clients', 'held', 'deployments']) {
+    for (const path of ['', 'clients', 'held', 'deployments', 'audit']) {
       await open(path);
       await page.reload();
       await see('no answer from 127.0.0.');
@@ -588,6 +588,14 @@ const scenarios = {
     await logIn('operator', 'better');
     await open('audit');
     await see('DeleteToken');
+    await see('logout');
+    await shot('audit-events');
+    await page.getByLabel('Search', { exact: true }).fill('changepassword');
+    await page.keyboard.press('Enter');
+    await page.getByText('DeleteToken').waitFor({ state: 'detached' });
+    await see('ChangePassword');
+    await page.getByLabel('Kind').selectOption('KIND_ACCESS');
+    await see('No event matches.');
   },
 
   /** The page stays open while the server restarts. */

@@ -1,11 +1,11 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Pages about who may do what, and who has done what.
+// Pages about who may do what.
 import { html, useState } from './preact.js';
 import { call, useCall } from './api.js';
 import { access, Action, Dialog, Failure, Form, mayEverywhere, Table } from './parts.js';
-import { clock, fromServer, t } from './text.js';
+import { t } from './text.js';
 
 const grantText = ({ role, namespace, servicePrefix, configPrefix, secrets }) => t('{0} in {1}', t(role.replace('ROLE_', '').toLowerCase()), namespace)
   + (servicePrefix ? ` (${servicePrefix}*)` : '')
@@ -121,19 +121,4 @@ export function Access() {
         ${mayEverywhere('operate') && html`<${Principals} />`}`
       : html`<section class="card"><p>${t('The server requires no authentication: everybody who can reach it may do everything.')}</p>
         <p>${t('To turn it on, start it with --users FILE. The page Security of the manual shows such a file.')}</p></section>`}`;
-}
-
-export function Audit() {
-  const { data, error } = useCall('Operator/ListAuditEvents', {}, 'tick');
-  const rows = (data?.events ?? []).map((each, index) => ({ ...each, key: `${each.atMs} ${index}` }));
-  return html`<div class="head"><h1>${t('Audit')}</h1></div>
-    <p class="soft">${t('Recent changes by operators and rejected calls on this server, at most 500 of each.')} ${t('Those before its last start are in its log.')}</p>
-    <section class="card"><${Failure} error=${error} />${data && html`<${Table} caption=${t('Audit')} rows=${rows} empty=${t('Nothing has happened since the start of the server.')} columns=${[
-      [t('Time'), (row) => clock(row.atMs)],
-      [t('Who'), (row) => fromServer(row.caller)],
-      [t('From'), (row) => html`<span class="mono">${row.address}</span>`],
-      [t('Action'), (row) => fromServer(row.action)],
-      [t('Target'), (row) => fromServer(row.target)],
-      [t('Outcome'), (row) => html`<span class=${row.refused ? 'bad' : ''}>${fromServer(row.outcome)}</span>`],
-    ]} />`}</section>`;
 }

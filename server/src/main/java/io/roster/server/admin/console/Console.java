@@ -153,6 +153,7 @@ public final class Console implements Feature {
         String token = SessionCookie.read(exchange);
         LoginService logins = context.access().logins();
         if (token != null && logins != null) {
+            context.access().auditLogout(token, exchange.from());
             logins.end(token);
         }
         SessionCookie.delete(exchange);

@@ -45,6 +45,7 @@ final class StaticFiles {
             own("configs.js", SCRIPT),
             own("server.js", SCRIPT),
             own("access.js", SCRIPT),
+            own("audit.js", SCRIPT),
             own("move.js", SCRIPT),
             own("deployments.js", SCRIPT),
             own("diagnosis.js", SCRIPT),

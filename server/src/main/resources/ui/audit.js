@@ -1,0 +1,71 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// The page that searches the audit logs of all servers.
+import { html } from './preact.js';
+import { incomplete, useCall } from './api.js';
+import { Failure, Pages, Table, useFilter } from './parts.js';
+import { clock, fromServer, t } from './text.js';
+
+/**
+ * @typedef {{id: string, atMs: string, caller: string, action: string, outcome: string, target?: string,
+ *   address?: string, detail?: string, server?: string, refused?: boolean}} AuditEvent
+ * @typedef {[string, (event: AuditEvent) => unknown]} Column
+ */
+
+const PAGE = 50;
+
+/**
+ * @param {string} time a local time, or empty
+ * @returns {number} milliseconds since 1970; 0 for no bound
+ */
+const epochMs = (time) => Math.max(1, new Date(time).getTime()) || 0;
+
+/** @returns {Column[]} */
+const columns = () => [
+  [t('Time'), (event) => html`${clock(event.atMs)}<div class="soft">${event.server}</div>`],
+  [t('Who'), (event) => fromServer(event.caller ?? '')],
+  [t('From'), (event) => html`<span class="mono">${event.address}</span>`],
+  [t('Action'), (event) => fromServer(event.action)],
+  [t('Target'), (event) => html`${fromServer(event.target ?? '')}<div class="soft mono">${event.detail}</div>`],
+  [t('Outcome'), (event) => html`<span class=${event.refused ? 'bad' : ''}>${fromServer(event.outcome)}</span>`],
+];
+
+/** @returns {unknown} the page */
+export function Audit() {
+  const filter = useFilter();
+  // A search may read all files of all servers, so it does not repeat by itself.
+  const { data, error, reload } = useCall('Operator/ListAuditEvents', {
+    allServers: true,
+    text: filter.get('search'),
+    caller: filter.get('caller'),
+    kind: filter.get('kind') || undefined,
+    sinceMs: epochMs(filter.get('since')),
+    untilMs: epochMs(filter.get('until')),
+    pageSize: PAGE,
+    pageToken: filter.after,
+  }, 'never');
+  /** @type {AuditEvent[]} */
+  const events = data?.events ?? [];
+  const field = (/** @type {string} */ name, /** @type {string} */ type) =>
+    html`<input type=${type} maxlength="256" defaultValue=${filter.get(name)} onChange=${filter.set(name)} />`;
+  return html`<div class="head"><h1>${t('Audit')}</h1></div>
+    <section class="card">
+      <div class="row">
+        <label class="wide">${t('Search')}${field('search', 'search')}</label>
+        <label>${t('Who')}${field('caller', 'text')}</label>
+        <label>${t('Kind')}<select value=${filter.get('kind')} onChange=${filter.set('kind')}>
+          <option value="">${t('all')}</option>
+          <option value="KIND_CHANGE">${t('Changes')}</option>
+          <option value="KIND_ACCESS">${t('Logins and data access')}</option>
+          <option value="KIND_DENIED">${t('Denied calls')}</option></select></label>
+        <label>${t('Start time')}${field('since', 'datetime-local')}</label>
+        <label>${t('End time')}${field('until', 'datetime-local')}</label>
+        <button type="button" onClick=${reload}>${t('Refresh')}</button>
+      </div>
+      <${Failure} error=${error ?? incomplete(data)} />
+      ${data && !error && html`<${Table} caption=${t('Audit')} columns=${columns()} empty=${t('No event matches.')}
+        rows=${events.map((event) => ({ ...event, key: event.id }))} />`}
+      <${Pages} ...${filter.pages(data?.nextPageToken)} />
+    </section>`;
+}
