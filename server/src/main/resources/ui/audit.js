@@ -52,7 +52,7 @@ export function Audit() {
   return html`<div class="head"><h1>${t('Audit')}</h1></div>
     <section class="card">
       <div class="row">
-        <label class="wide">${t('Search')}${field('search', 'search')}</label>
+        <label>${t('Search')}${field('search', 'search')}</label>
         <label>${t('Who')}${field('caller', 'text')}</label>
         <label>${t('Kind')}<select value=${filter.get('kind')} onChange=${filter.set('kind')}>
           <option value="">${t('all')}</option>
