@@ -43,7 +43,7 @@ final class Walkthrough implements AutoCloseable {
     private static final Pattern LOCAL_COMMAND =
             Pattern.compile("roster (hash-password|new-token|backup .*|restore .*)");
     private static final Pattern CLIENT_COMMAND = Pattern.compile("(echo .* \\| )?roster .*");
-    private static final Pattern ASSIGNMENT = Pattern.compile("([A-Z_]+)=.*");
+    private static final Pattern ASSIGNMENT = Pattern.compile("(?:export )?([A-Z_]+)=.*");
     private static final Pattern PROGRAM = Pattern.compile("java -cp \\S+ (\\w+\\.java)");
     /** What a program prints: the address of its instance of orders, contents that it publishes, a service that it calls, a text. */
     private static final Pattern SHOWN =
@@ -300,6 +300,7 @@ final class Walkthrough implements AutoCloseable {
         environment.put("JAVA_HOME", jdk);
         environment.put("JAVA_OPTS", QUICK_START);
         environment.put("ROSTER_SERVER", "127.0.0.1:" + (port + 1_000));
+        environment.put("XDG_CONFIG_HOME", folder.toString());
         environment.put("CURL_HOME", folder.toString());
         return builder.start();
     }
