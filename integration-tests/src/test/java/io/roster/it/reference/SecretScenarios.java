@@ -1,6 +1,5 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-
 package io.roster.it.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
