@@ -143,7 +143,9 @@ final class Features {
         if (keys != null) {
             keys.supply(context.operator().configs().delivery(), base.files(), base.access());
         }
-        return new SecretCalls(context.admin(), context.operator().configs());
+        SecretCalls calls = new SecretCalls(context.admin(), context.operator().configs());
+        context.operator().configs().secretChecks().checkMembersWith(calls::checkMembers);
+        return calls;
     }
 
     Feature migration(
@@ -153,7 +155,7 @@ final class Features {
                 commands,
                 context.clients(),
                 configs,
-                context.operator().configs().delivery()::keys,
+                context.operator().configs().secretChecks(),
                 data.namespaces(),
                 data.commands().journal(),
                 context.access(),

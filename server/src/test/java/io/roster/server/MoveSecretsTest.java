@@ -103,6 +103,49 @@ class MoveSecretsTest extends Sites {
         assertThat(there.content("shared")).isEqualTo("password=typed");
     }
 
+    @Test
+    void settingsOfTheSameNameAreNotTakenForEachOther() throws IOException {
+        Site there = withKeys("there", key);
+        Site here = withKeys("here", key);
+        String both = "[a]\n%s\n[b]\npassword=work\n";
+        String first = both.formatted(sealed(key, "hunter2"));
+        List.of("shortened", "swapped", "rotated").forEach(name -> there.publish(name, first));
+        here.check(CheckSourceRequest.newBuilder()
+                .setSource(Api.ROSTER.at(there.port()))
+                .setPassword(token.secret()));
+        here.start(StartMoveRequest.newBuilder());
+
+        String next = sealed(key, "changed");
+        String rotated = both.formatted(next) + "# a new password\npool=2";
+        here.publish("shortened", "[b]\n" + next);
+        there.publish("swapped", "[a]\npassword=work\n[b]\n" + next);
+        here.publish("rotated", rotated);
+
+        there.awaitContent("rotated", rotated);
+        awaitDifference(here, "ciphertext", "shortened");
+        awaitDifference(here, "sealed here", "swapped");
+        assertThat(List.of(there.content("shortened"), here.content("swapped"))).containsOnly(first);
+    }
+
+    @Test
+    void aParentInTheSourceIsADifferenceUntilItIsSetHere() throws IOException {
+        Site there = site("there");
+        Site here = site("here");
+        there.inherit("feature", "public");
+        here.inherit("local", "public");
+        String missing = "its parent public is not copied, so it does not inherit from it ";
+
+        assertThat(here.check(CheckSourceRequest.newBuilder().setSource(Api.ROSTER.at(there.port())))
+                        .toString())
+                .contains(missing + "here", missing + "in the source");
+        here.move().startMove(StartMoveRequest.getDefaultInstance());
+        eventually(
+                () -> assertThat(here.status().getDifferencesList().toString()).contains("feature: " + missing));
+
+        here.inherit("feature", "public");
+        here.awaitEqual();
+    }
+
     /** The token has the secrets grant, which a migration must not use. */
     private Site withKeys(String name, String keys) throws IOException {
         Path users = Files.writeString(folder.resolve(name + ".json"), """

@@ -51,6 +51,7 @@ class SecretLeaksTest extends SecretSites {
                         .build());
         awaitCurrentListeners(3);
         assertThat(listeners()).anyMatch(each -> each.getState() == ConfigListener.State.STATE_REJECTED);
+        assertThat(listeners().toString()).contains("the reason is withheld");
 
         get(operator, "/nacos/v1/cs/metrics/current" + QUERY + "&ip=127.0.0.7");
         assertThat(client.awaitPush("ClientConfigMetricRequest")).doesNotContain(NAME);
@@ -118,6 +119,16 @@ class SecretLeaksTest extends SecretSites {
         assertThat(publish(client, stored + "\\npool=2", md5(PLAIN))).contains("\"success\":true");
         assertThat(publish(client, stored + "\\npool=3", md5(PLAIN))).contains("Cas publish fail");
         assertThat(read(application, NAME)).isEqualTo(PLAIN + "\npool=2");
+        assertDiskHasOnlyCiphertext();
+    }
+
+    @Test
+    void aDeletionDoesNotMakeRoomForThePlainText() throws Exception {
+        site.delete(NAME);
+        NacosPeer client = nacos(application);
+
+        assertThat(publish(client, PLAIN, "")).contains("plain text");
+        assertThat(publish(client, "pool=2", "")).contains("\"success\":true");
         assertDiskHasOnlyCiphertext();
     }
 

@@ -10,6 +10,8 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.Iterables;
 import io.roster.proto.v1.ApplyConfigsRequest;
 import io.roster.proto.v1.ConfigFile;
+import io.roster.proto.v1.EndRolloutRequest;
+import io.roster.proto.v1.GetRolloutRequest;
 import io.roster.proto.v1.GetSecretsStatusRequest;
 import io.roster.proto.v1.GrayRule;
 import io.roster.proto.v1.MemberKeys;
@@ -21,6 +23,7 @@ import io.roster.proto.v1.SealRequest;
 import io.roster.proto.v1.SecretKeyUse;
 import io.roster.proto.v1.SecretsGrpc;
 import io.roster.proto.v1.SecretsStatus;
+import io.roster.proto.v1.StartRolloutRequest;
 import io.roster.server.config.secret.SealedValue;
 import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.fixture.Ports;
@@ -91,6 +94,48 @@ class SecretRotationTest extends SecretSites {
     }
 
     @Test
+    void aRolloutIsPromotedOnlyWithItsKey() throws Exception {
+        site.publish(NAME, "pool=1");
+        site.configs()
+                .startRollout(StartRolloutRequest.newBuilder()
+                        .setPublish(Site.publication(NAME, stored))
+                        .setSteps("100%:1s")
+                        .build());
+        restartWith(nextKey);
+
+        assertThatThrownBy(() -> site.configs()
+                        .endRollout(EndRolloutRequest.newBuilder()
+                                .setKey(Site.config(NAME))
+                                .setFinish(true)
+                                .build()))
+                .hasMessageContaining("is missing");
+
+        // A client without the grant passes the step with the ciphertext.
+        NacosPeer client = nacos(operator);
+        listen(client, "pool=1");
+        Site.eventually(() -> assertThat(query(client)).contains(stored));
+        listen(client, stored);
+        GetRolloutRequest rollout =
+                GetRolloutRequest.newBuilder().setKey(Site.config(NAME)).build();
+        Site.eventually(
+                () -> assertThat(site.configs().getRollout(rollout).toString()).contains("is missing"));
+        assertThat(site.contents(NAME)).last().isEqualTo("pool=1");
+
+        replace("keys", firstKey);
+        Site.eventually(() -> assertThat(site.contents(NAME)).last().isEqualTo(stored));
+    }
+
+    @Test
+    void aDeletedConfigurationCanBeCreatedAgainWithoutItsKey() throws Exception {
+        site.delete(NAME);
+        restartWith(nextKey);
+
+        configs(application).publish(Site.publication(NAME, "pool=1").build());
+
+        assertThat(read(application, NAME)).isEqualTo("pool=1");
+    }
+
+    @Test
     void badKeyFilesAndValuesAreRejected() throws Exception {
         replace("short", "# old\n" + firstKey.substring(4));
         replace("data/keys", firstKey);
@@ -117,16 +162,21 @@ class SecretRotationTest extends SecretSites {
 
     @Test
     @Tag("long")
-    void sealingNeedsTheKeyOnEveryMember() throws Exception {
+    void sealingNeedsTheKeyOnEveryMemberAndPublishingOnThoseThatRespond() throws Exception {
         replace("other", nextKey);
         replace("token.key", SecretKeys.newKey());
-        List<Integer> ports = List.of(Ports.free(), Ports.free());
+        List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
+        CompletableFuture<Site> third = CompletableFuture.supplyAsync(
+                () -> member(ports.get(2), ports, ofMember("keys")), Threads.oneEach("start"));
         CompletableFuture<Site> starting = CompletableFuture.supplyAsync(
                 () -> member(ports.get(1), ports, ofMember("other")), Threads.oneEach("start"));
         site = opened(member(ports.get(0), ports, ofMember("keys"))).as(operator);
         Site other = opened(starting.join());
+        opened(third.join());
         Site.eventually(
                 () -> assertThatThrownBy(() -> sealed(PASSWORD)).hasMessageContaining(ports.get(1) + " lacks the key"));
+        Site.eventually(() -> assertThatThrownBy(() -> site.publish(NAME, stored))
+                .hasMessageContaining(ports.get(1) + " lacks the key"));
 
         replace("other", nextKey + "\n" + firstKey);
         Site.eventually(() -> site.publish(NAME, sealed(PASSWORD)));
@@ -137,10 +187,11 @@ class SecretRotationTest extends SecretSites {
                 .isEqualTo(PLAIN));
         assertThat(status().getMembersList())
                 .extracting(MemberKeys::getKeyIdsCount)
-                .containsExactly(1, 2);
+                .containsExactlyInAnyOrder(1, 1, 2);
 
         other.close();
         assertThatThrownBy(() -> sealed(PASSWORD)).hasMessageContaining("no answer from");
+        Site.eventually(() -> site.publish(NAME, stored));
     }
 
     private Map<Setting, Object> ofMember(String keys) {

@@ -42,9 +42,16 @@ public final class Question<Q, R> {
     }
 
     public CompletableFuture<Answers<R>> askOthers(Q request) {
-        return others.call(method.getFullMethodName(), bytes(request))
-                .thenApply(answers ->
-                        answers.map((member, response) -> method.parseResponse(new ByteArrayInputStream(response))));
+        return others.call(method.getFullMethodName(), bytes(request)).thenApply(this::parse);
+    }
+
+    public CompletableFuture<Answers<R>> askOthersWithin(Q request, long timeoutMs) {
+        return others.call(method.getFullMethodName(), bytes(request), timeoutMs)
+                .thenApply(this::parse);
+    }
+
+    private Answers<R> parse(Answers<byte[]> answers) {
+        return answers.map((member, response) -> method.parseResponse(new ByteArrayInputStream(response)));
     }
 
     private static byte[] bytes(Object message) {

@@ -16,6 +16,7 @@ import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ContentDigest;
+import io.roster.server.config.secret.SealedValue;
 import io.roster.server.config.secret.SealedValues;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
@@ -23,9 +24,12 @@ import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +52,8 @@ public final class SecretChecks {
     private final Executor thread =
             ConfigOperations.threads("roster-secrets-check", 1, MAX_WAITING, "contents that wait for a check");
     private final Semaphore freeBytes = new Semaphore(MAX_WAITING_BYTES);
+    private volatile Function<Set<String>, CompletableFuture<?>> members =
+            keyIds -> CompletableFuture.completedFuture(true);
 
     SecretChecks(ConfigOperations configs, ConfigDelivery delivery) {
         this.configs = configs;
@@ -57,6 +63,25 @@ public final class SecretChecks {
     /** Whether a content has anything that begins like a sealed value. */
     public static boolean hasSealedValue(byte[] content) {
         return Bytes.indexOf(content, PREFIX) >= 0;
+    }
+
+    /** Sets the check that the other members can use some keys, given their IDs. */
+    public void checkMembersWith(Function<Set<String>, CompletableFuture<?>> check) {
+        members = check;
+    }
+
+    /** Rejects the promotion of a version that cannot be decrypted any more. Not for an event loop. */
+    public void checkReadable(ConfigKey key, ConfigVersion version) {
+        checkReadable(key, version.attributes(), configs.read(version));
+    }
+
+    /** Rejects a content that this server or a responding member cannot decrypt. Not for an event loop. */
+    public void checkReadable(ConfigKey key, ConfigAttributes attributes, byte[] content) {
+        try {
+            checkMembers(checkDecrypts(key, attributes, content)).join();
+        } catch (CompletionException failure) {
+            throw Futures.cause(failure) instanceof RegistryException rejection ? rejection : failure;
+        }
     }
 
     /** Executes a command, or acknowledges it with its rejection. */
@@ -78,7 +103,7 @@ public final class SecretChecks {
                 });
     }
 
-    /** Completes with the command to execute, or fails with INVALID_ARGUMENT. Completes at once if no secret is involved. */
+    /** Completes with the command to execute, or fails with the rejection. Completes at once if no secret is involved. */
     private CompletableFuture<ConfigCommand> check(Caller caller, ConfigCommand command) {
         if (!needsCheck(caller, command)) {
             return CompletableFuture.completedFuture(command);
@@ -88,8 +113,10 @@ public final class SecretChecks {
             return CompletableFuture.failedFuture(
                     RegistryException.exhausted("bytes that wait for a check", MAX_WAITING_BYTES, "try again later"));
         }
+        Set<String> keyIds = new TreeSet<>();
         return CompletableFuture.completedFuture(command)
-                .thenApplyAsync(same -> checkNow(caller, same), thread)
+                .thenApplyAsync(same -> checkNow(caller, same, keyIds), thread)
+                .thenCompose(checked -> checkMembers(keyIds).thenApply(passed -> checked))
                 .whenComplete((checked, failure) -> freeBytes.release(bytes));
     }
 
@@ -116,33 +143,40 @@ public final class SecretChecks {
         return command instanceof ConfigCommand.Publish publish ? Stream.of(publish.content()) : Stream.empty();
     }
 
-    private ConfigCommand checkNow(Caller caller, ConfigCommand command) {
+    private CompletableFuture<?> checkMembers(Set<String> keyIds) {
+        return keyIds.isEmpty() ? CompletableFuture.completedFuture(true) : members.apply(keyIds);
+    }
+
+    /** @param keyIds collects the keys that the contents need */
+    private ConfigCommand checkNow(Caller caller, ConfigCommand command, Set<String> keyIds) {
         if (command instanceof ConfigCommand.Batch batch) {
-            batch.commands().forEach(each -> checkNow(caller, each));
+            batch.commands().forEach(each -> checkNow(caller, each, keyIds));
         } else if (command instanceof ConfigCommand.Publish publish) {
-            return checkPublish(caller, publish);
+            return checkPublish(caller, publish, keyIds);
         } else if (command instanceof ConfigCommand.StartRollout start) {
-            checkDecrypts(
-                    start.key(), configs.all().stableAttributes(start.key()).with(start.attributes()), start.content());
+            keyIds.addAll(checkDecrypts(
+                    start.key(),
+                    configs.all().stableAttributes(start.key()).with(start.attributes()),
+                    start.content()));
             checkStaysSealed(caller, start.key(), start.content());
         } else if (command instanceof ConfigCommand.Rollback rollback) {
             ConfigEntry entry = configs.all().find(rollback.key());
             ConfigVersion former = entry == null ? null : entry.version(rollback.toRevision());
             if (former != null && !former.isRemoval()) {
-                checkDecrypts(rollback.key(), former.attributes(), configs.read(former));
+                keyIds.addAll(checkDecrypts(rollback.key(), former.attributes(), configs.read(former)));
             }
         }
         return command;
     }
 
-    private ConfigCommand checkPublish(Caller caller, ConfigCommand.Publish publish) {
+    private ConfigCommand checkPublish(Caller caller, ConfigCommand.Publish publish, Set<String> keyIds) {
         ConfigKey key = publish.key();
         ConfigEntry entry = configs.all().find(key);
         ConfigVersion replaced = entry == null
                 ? null
                 : Iterables.find(entry.inForce(), each -> each.gray().equals(publish.gray()), null);
         ConfigAttributes before = replaced == null ? ConfigAttributes.NONE : replaced.attributes();
-        checkDecrypts(key, before.with(publish.attributes()), publish.content());
+        keyIds.addAll(checkDecrypts(key, before.with(publish.attributes()), publish.content()));
         checkStaysSealed(caller, key, publish.content());
         String md5 = publish.condition().md5();
         String stored = replaced == null ? "" : replaced.digest().md5Text();
@@ -164,11 +198,17 @@ public final class SecretChecks {
                 publish.change());
     }
 
-    private void checkDecrypts(ConfigKey key, ConfigAttributes attributes, byte[] content) {
+    /** Returns the IDs of the keys that the content needs. */
+    private Set<String> checkDecrypts(ConfigKey key, ConfigAttributes attributes, byte[] content) {
+        Set<String> keyIds = new TreeSet<>();
         try {
             if (hasSealedValue(content)) {
-                var unused = delivery.keys().decrypt(key, attributes.type(), new String(content, UTF_8));
+                String text = new String(content, UTF_8);
+                var unused = delivery.keys().decrypt(key, attributes.type(), text);
+                SealedValues.find(text, attributes.type(), key.dataId())
+                        .forEach(value -> keyIds.add(SealedValue.parse(value).keyId()));
             }
+            return keyIds;
         } catch (RegistryException failure) {
             throw RegistryException.invalidText("", failure.text());
         }
@@ -180,7 +220,8 @@ public final class SecretChecks {
             ConfigEntry entry = configs.all().find(key.in(namespace));
             if (entry != null
                     && delivery.decryptsFor(caller, entry)
-                    && entry.inForce().stream().anyMatch(version -> reveals(content, entry.key(), version))) {
+                    && Stream.concat(entry.inForce().stream(), deleted(entry))
+                            .anyMatch(version -> reveals(content, entry.key(), version))) {
                 throw RegistryException.invalidText(
                         "",
                         "configuration " + key + " would have plain text in place of a sealed value"
@@ -189,6 +230,25 @@ public final class SecretChecks {
             if (entry != null && entry.current() != null) {
                 return;
             }
+        }
+    }
+
+    /** The last content of a deleted configuration, which clients may still have. A retired key must not block the name. */
+    private Stream<ConfigVersion> deleted(ConfigEntry entry) {
+        return entry.current() != null
+                ? Stream.empty()
+                : entry.history().stream()
+                        .filter(each -> each.gray().isEmpty() && !each.isRemoval())
+                        .limit(1)
+                        .filter(each -> hasReadableSecrets(entry.key(), each));
+    }
+
+    private boolean hasReadableSecrets(ConfigKey key, ConfigVersion version) {
+        try {
+            return !checkDecrypts(key, version.attributes(), configs.read(version))
+                    .isEmpty();
+        } catch (RegistryException unreadable) {
+            return false;
         }
     }
 

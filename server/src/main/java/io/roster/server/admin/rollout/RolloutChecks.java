@@ -151,6 +151,10 @@ final class RolloutChecks implements AutoCloseable {
                 log.info("the rollout of {} is migrated", key);
             }
         } else if (verdict.changes(rollout)) {
+            Outcome outcome = verdict.outcome();
+            if (outcome != null && outcome.kind() == Outcome.Kind.PROMOTED) {
+                configs.secretChecks().checkReadable(key, rollout.version());
+            }
             configs.execute(new ConfigCommand.UpdateRollout(key, rollout, verdict.progress(), verdict.outcome()))
                     .join();
             logChange(key, rollout, verdict);

@@ -129,6 +129,9 @@ public final class Rollouts implements AutoCloseable {
     public RolloutStatus promote(Caller caller, ConfigKey key) {
         ConfigChange by = configs.change(caller, "finished by an operator");
         return change(key, entry -> {
+            configs.secretChecks()
+                    .checkReadable(
+                            key, Objects.requireNonNull(entry.lastRollout()).version());
             GrayVersion released = ReleasedRollouts.running(entry);
             return released == null
                     ? end(entry, Outcome.Kind.PROMOTED, by)

@@ -31,6 +31,7 @@ import io.roster.server.security.Role;
 import io.roster.server.transport.grpc.ProtectedService;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -39,6 +40,12 @@ public final class SecretCalls implements Feature {
 
     private static final String SEAL = "Secrets.Seal";
     private static final String RESEAL_VALUE = "Secrets.ResealValue";
+
+    /** The version of stored data of the first release that decrypts. */
+    private static final int FIRST_VERSION = 3;
+
+    /** A frozen member must not make a publish exceed the 3 s that Nacos clients wait. */
+    private static final long PUBLISH_TIMEOUT_MS = 1_000;
 
     private final AdminContext context;
     private final ConfigOperations configs;
@@ -67,6 +74,21 @@ public final class SecretCalls implements Feature {
             return CompletableFuture.supplyAsync(() -> status(caller), configs.searches());
         });
         return List.of(new ProtectedService(methods.service().build(), Permission.READ_ANY));
+    }
+
+    /** Fails if another member responds that it is older or lacks one of these keys. A silent member passes. */
+    public CompletableFuture<?> checkMembers(Set<String> keyIds) {
+        return keysOfMembers
+                .askOthersWithin(GetSecretsStatusRequest.getDefaultInstance(), PUBLISH_TIMEOUT_MS)
+                .thenAcceptBoth(context.members().others().versions(PUBLISH_TIMEOUT_MS), (keys, versions) -> {
+                    versions.byServer().forEach((member, version) -> {
+                        if (version < FIRST_VERSION) {
+                            throw RegistryException.precondition("member " + member
+                                    + " is too old for sealed values (expected: all members are upgraded)");
+                        }
+                    });
+                    keys.byServer().forEach((member, status) -> checkHas(member, status.getMembers(0), keyIds));
+                });
     }
 
     private CompletableFuture<SealResponse> seal(SealRequest request, Caller caller) {
@@ -147,13 +169,17 @@ public final class SecretCalls implements Feature {
             throw RegistryException.precondition(members.problem()
                     + " (expected: all members are running and upgraded, and have the key " + id + ')');
         }
-        for (MemberKeys member : members.values()) {
-            if (!member.getKeyIdsList().contains(id)) {
-                throw RegistryException.precondition("member " + member.getMember() + " lacks the key " + id
-                        + " (expected: in its file of --secret-keys)");
+        members.values().forEach(member -> checkHas(member.getMember(), member, Set.of(id)));
+        return keys;
+    }
+
+    private static void checkHas(String member, MemberKeys keys, Set<String> ids) {
+        for (String id : ids) {
+            if (!keys.getKeyIdsList().contains(id)) {
+                throw RegistryException.precondition(
+                        "member " + member + " lacks the key " + id + " (expected: in its file of --secret-keys)");
             }
         }
-        return keys;
     }
 
     private Answers<MemberKeys> members() {

@@ -96,6 +96,9 @@ abstract class ServerCommand {
         if (status.getCode() == Status.Code.UNAUTHENTICATED) {
             return code + text + "; try: roster login --user NAME, or --sso";
         }
+        if (status.getCode() == Status.Code.UNIMPLEMENTED) {
+            return code + text + "; the server may be too old for this command";
+        }
         boolean isCut = text.contains("Network closed") || text.contains("http2 exception");
         if (cause == null && !isCut) {
             return code + text;

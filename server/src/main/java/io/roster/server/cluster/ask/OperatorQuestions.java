@@ -8,7 +8,10 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.roster.proto.cluster.v1.Answer;
 import io.roster.proto.cluster.v1.ClusterGrpc;
+import io.roster.proto.cluster.v1.DurableLogGrpc;
 import io.roster.proto.cluster.v1.HeldRemovalsRequest;
+import io.roster.proto.cluster.v1.LogCall;
+import io.roster.proto.cluster.v1.LogStatusRequest;
 import io.roster.proto.cluster.v1.OperatorCall;
 import io.roster.proto.cluster.v1.Question;
 import io.roster.proto.cluster.v1.Subscriber;
@@ -50,12 +53,27 @@ public final class OperatorQuestions implements OtherServers {
 
     @Override
     public CompletableFuture<Answers<byte[]>> call(String method, byte[] request) {
+        return call(method, request, TIMEOUT_MS);
+    }
+
+    @Override
+    public CompletableFuture<Answers<byte[]>> call(String method, byte[] request, long timeoutMs) {
         Question question = Question.newBuilder()
                 .setOperatorCall(OperatorCall.newBuilder().setMethod(method).setRequest(ByteString.copyFrom(request)))
                 .build();
-        return calls.askAll(membership.view(), ClusterGrpc.getAskMethod(), question, TIMEOUT_MS)
+        return calls.askAll(membership.view(), ClusterGrpc.getAskMethod(), question, timeoutMs)
                 .thenApply(answers ->
                         answers.map((member, answer) -> answer.getResponse().toByteArray()));
+    }
+
+    @Override
+    public CompletableFuture<Answers<Integer>> versions(long timeoutMs) {
+        LogCall question = LogCall.newBuilder()
+                .setStatus(LogStatusRequest.getDefaultInstance())
+                .build();
+        return calls.askAll(membership.view(), DurableLogGrpc.getCallMethod(), question, timeoutMs)
+                .thenApply(answers ->
+                        answers.map((member, answer) -> answer.getStatus().getVersion()));
     }
 
     @Override

@@ -26,7 +26,17 @@ public interface OtherServers {
         return CompletableFuture.completedFuture(Answers.none());
     }
 
-    /** Answers such calls of the others from now on. */
+    /** The same with a time-out of its own. */
+    default CompletableFuture<Answers<byte[]>> call(String method, byte[] request, long timeoutMs) {
+        return call(method, request);
+    }
+
+    /** The newest version of stored data that each server knows. Released servers respond too. */
+    default CompletableFuture<Answers<Integer>> versions(long timeoutMs) {
+        return CompletableFuture.completedFuture(Answers.none());
+    }
+
+    /** Answers each {@link #call} of the others from now on. */
     default void answer(String method, Function<byte[], CompletableFuture<byte[]>> own) {}
 
     default CompletableFuture<Answers<List<SubscriptionView>>> subscribers(ServiceName service) {

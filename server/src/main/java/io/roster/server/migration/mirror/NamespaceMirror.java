@@ -16,11 +16,13 @@ import io.roster.server.security.Account;
 import io.roster.server.security.AccountEditor;
 import io.roster.server.security.PrincipalView;
 import io.roster.server.security.UserRole;
+import io.roster.server.text.Text;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +68,12 @@ final class NamespaceMirror extends Item {
                 differences.addAll(merge(source, id, theirs.get(id)));
             }
         }
+        for (Namespace here : own.namespaces().all()) {
+            if (mirror.has(here.id())) {
+                missingParent(theirs.get(here.id()), here, "here")
+                        .ifPresent(text -> differences.add(name(here.id()) + ": " + text));
+            }
+        }
         if (own.access().isOn() && mirror.plan().getCheck().getUsers() > 0) {
             attempt(
                     "users cannot be read",
@@ -73,6 +81,15 @@ final class NamespaceMirror extends Item {
                     () -> copyUsers(source.clients().users(), differences));
         }
         return differences;
+    }
+
+    /** Describes a parent that a copy lacks. Parents are not copied, because they widen what users may read. */
+    static Optional<String> missingParent(@Nullable Namespace original, @Nullable Namespace copy, String where) {
+        return Optional.ofNullable(original)
+                .map(Namespace::parent)
+                .filter(parent -> !parent.isEmpty() && (copy == null || !parent.equals(copy.parent())))
+                .map(parent ->
+                        "its parent " + Text.shown(parent) + " is not copied, so it does not inherit from it " + where);
     }
 
     /** Whether the source has the namespace itself, and not only data in it. */

@@ -4,6 +4,7 @@ package io.roster.server.migration.mirror;
 
 import com.google.common.collect.Streams;
 import com.google.common.net.HostAndPort;
+import io.roster.server.admin.configs.SecretChecks;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientManager;
 import io.roster.server.client.ConnectionBasedClient;
@@ -16,7 +17,6 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
-import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.command.NamespaceCommand;
@@ -46,7 +46,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +61,7 @@ public record OwnSide(
         CommandExecutor executor,
         ClientManager clients,
         ConfigStore configs,
-        Supplier<SecretKeys> secretKeys,
+        SecretChecks secretChecks,
         Namespaces namespaces,
         ChangeJournal journal,
         AccessControl access,

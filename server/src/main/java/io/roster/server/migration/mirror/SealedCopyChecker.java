@@ -3,6 +3,7 @@
 package io.roster.server.migration.mirror;
 
 import com.google.common.base.CharMatcher;
+import com.google.common.base.Splitter;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Multisets;
@@ -11,26 +12,30 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.secret.SealedValues;
 import io.roster.server.migration.mirror.ConfigSource.Version;
 import io.roster.server.outcome.RegistryException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rejects the copies of a configuration that would break or reveal a sealed value, with FAILED_PRECONDITION. A migration
+ * Rejects the copies of a configuration that would break or reveal a sealed value. A migration
  * copies contents as they are stored. It cannot tell a password from other text, so it compares which settings are
  * sealed. Thread: any but an event loop.
  */
 record SealedCopyChecker(OwnSide own, ConfigKey key, String gray) {
     private static final CharMatcher WORD =
             CharMatcher.forPredicate(Character::isLetterOrDigit).or(CharMatcher.anyOf("._-"));
+    private static final Splitter WORDS = Splitter.on(WORD.negate()).omitEmptyStrings();
 
     /** @param here what the clients of the value get here so far */
     void checkCopyHere(Version value, @Nullable Version here) {
         if (!sealsAllOf(value, here)) {
             throw rejection("the source's version lacks values that are sealed here");
         }
-        var unused = own.secretKeys().get().decrypt(key, value.attributes().type(), value.content());
+        own.secretChecks()
+                .checkReadable(key, value.attributes(), value.content().getBytes(StandardCharsets.UTF_8));
     }
 
     /** @param there what the clients of the value get in the source so far */
@@ -64,7 +69,29 @@ record SealedCopyChecker(OwnSide own, ConfigKey key, String gray) {
 
     /** Whether one version seals each setting that another one seals. */
     boolean sealsAllOf(@Nullable Version one, @Nullable Version other) {
-        return Multisets.containsOccurrences(sealedSettings(one), sealedSettings(other));
+        Multiset<String> needed = sealedSettings(other);
+        if (one == null || other == null || needed.isEmpty()) {
+            return needed.isEmpty();
+        }
+        Multiset<String> sealed = sealedSettings(one);
+        Multiset<String> words = HashMultiset.create();
+        WORDS.splitToStream(masked(one)).filter(needed::contains).forEach(words::add);
+        // A name that also occurs without a sealed value, as in a list, does not identify a setting.
+        Set<String> ambiguous = Set.copyOf(Multisets.difference(words, sealed).elementSet());
+        return Multisets.containsOccurrences(sealed, needed)
+                && linesWith(ambiguous, one).equals(linesWith(ambiguous, other));
+    }
+
+    private static List<String> linesWith(Set<String> words, Version version) {
+        return masked(version)
+                .lines()
+                .filter(line -> WORDS.splitToStream(line).anyMatch(words::contains))
+                .toList();
+    }
+
+    /** The content without comment lines, and with the same mark for each sealed value. */
+    private static String masked(Version version) {
+        return SealedValues.open(version.content(), "text", "", value -> "\0").replaceAll("(?m)^[ \t]*+#.*", "");
     }
 
     /** The last word before each sealed value. It stays when the value or its key is rotated. */

@@ -119,6 +119,10 @@ final class Survey {
                     NamespaceMirror.digest(ours.get(id)),
                     NamespaceMirror.digest(Maps.filterValues(theirs, NamespaceMirror::isCreated)
                             .get(id)));
+            NamespaceMirror.missingParent(theirs.get(id), ours.get(id), "here")
+                    .ifPresent(text -> add(Kind.KIND_DIFFERENCE, subject, text));
+            NamespaceMirror.missingParent(ours.get(id), theirs.get(id), "in the source")
+                    .ifPresent(text -> add(Kind.KIND_NOTE, subject, text));
             Stream.ofNullable(theirs.get(id))
                     .forEach(there -> check(
                             subject, () -> own.registry().limits().namespace(id, there.name(), there.description())));

@@ -176,7 +176,7 @@ public final class RosterSource implements Source, ClientSource {
                 .call(OperatorGrpc.getListNamespacesMethod(), ListNamespacesRequest.getDefaultInstance())
                 .getNamespacesList()
                 .stream()
-                .map(each -> new Namespace(each.getId(), each.getName(), each.getDescription()))
+                .map(each -> new Namespace(each.getId(), each.getName(), each.getDescription(), each.getParent()))
                 .toList();
     }
 

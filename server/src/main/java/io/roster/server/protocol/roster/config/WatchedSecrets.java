@@ -58,7 +58,7 @@ final class WatchedSecrets {
     Delivery withoutSecrets(Delivery report) {
         return report.error().isEmpty() || delivery.secretGrants(caller).isEmpty()
                 ? report
-                : Delivery.reported(report.revision(), "the reason may quote a secret; see the application's log");
+                : Delivery.reported(report.revision(), "the reason is withheld, because it may quote a secret");
     }
 
     /** Returns the event for the caller. */
