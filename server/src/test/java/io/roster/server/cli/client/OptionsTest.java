@@ -329,7 +329,7 @@ class OptionsTest {
                 + '='
                 + (option.type().isEnum()
                         ? option.type().getEnumConstants()[0]
-                        : VALUES.getOrDefault(name.equals("--since") ? "--at" : name, "7"));
+                        : VALUES.getOrDefault(name.matches("--since|--until") ? "--at" : name, "7"));
     }
 
     /** Runs a command against the server. With exit code 3, it has worked and found something. */
