@@ -37,6 +37,16 @@ groups:
         for: 1m
         annotations:
           summary: "{{ $labels.instance }} cannot decrypt a configuration; roster status shows the reason"
+      - alert: RosterFileRejected
+        expr: roster_problem{kind="file-reload"} == 1
+        for: 1m
+        annotations:
+          summary: "{{ $labels.instance }} has rejected a changed file; roster status names it"
+      - alert: RosterIdentityProviderFailing
+        expr: roster_problem{kind="identity-provider"} == 1
+        for: 5m
+        annotations:
+          summary: "{{ $labels.instance }} cannot use an identity provider; roster status names it"
       - alert: RosterLogNotApplied
         expr: roster_problem{kind="log-not-applied"} == 1
         for: 1m

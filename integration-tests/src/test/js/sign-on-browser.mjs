@@ -55,6 +55,11 @@ const commands = {
     if (await page.getByLabel('Account').count()) await identify(user);
     return outcome();
   },
+  async commandLines() {
+    const lines = page.locator('details pre');
+    await lines.filter({ hasText: 'curl' }).waitFor({ state: 'attached' });
+    return (await lines.allTextContents()).join('; ');
+  },
   async interrupt(...values) {
     await page.route('**/sso/finish', (route) => route.abort(), { times: 1 });
     await commands.login(...values);

@@ -7,7 +7,7 @@ import { call, calls, onEvent, root, useCall } from './api.js';
 import { fromServer, t } from './text.js';
 
 /** The roles of the user: what the pages offer. The server checks every call anyway. */
-export const access = { grants: [], user: '' };
+export const access = { grants: [], user: '', ldap: false };
 
 const roles = ['read', 'write', 'operate'];
 const includes = (grant, role) => roles.indexOf(grant.role) >= roles.indexOf(role);
@@ -199,14 +199,20 @@ export function Commands() {
   useEffect(() => onEvent((event) => event === 'calls' && show((before) => before + 1)), []);
   const isPlain = location.protocol === 'http:';
   const hostPort = `${location.hostname}:${location.port || (isPlain ? 80 : 443)}`;
-  const options = ['--server', `${location.protocol}//${hostPort}${root}`, ...(access.user ? ['--user', access.user] : [])];
+  const [, provider, name = access.user] = /^(.*?)#(.*)/.exec(access.user) ?? [];
+  // Users of single sign-on have no password.
+  const isSignOn = provider !== undefined && !access.ldap;
+  const user = isSignOn ? '' : name;
+  const bearer = isSignOn ? ' -H "Authorization: Bearer $ROSTER_TOKEN"' : '';
+  const options = ['--server', `${location.protocol}//${hostPort}${root}`, ...(user ? ['--user', user] : [])];
   const line = (words) => words.map(quote).join(' ');
   const command = (method, request) => commands[method]?.(request) || ['call', method, JSON.stringify(request)];
   return html`<details class="card"><summary>${t('The same on the command line')}</summary>
+    ${isSignOn && html`<pre>${line(['roster', 'login', '--sso', provider, ...options])}</pre>`}
     ${[...calls].map(([method, request]) => html`<pre key=${method}>${line(['roster', ...command(method, request), ...options])}</pre>`)}
     <p class="soft">${t('With curl:')}</p>
-    ${[...calls].slice(0, 1).map(([method, request]) => html`<pre>${line(['curl', ...(access.user ? ['-u', access.user] : []),
-      '-H', 'Content-Type: application/json', '-d', JSON.stringify(request), `${location.origin}${root}/roster.v1.${method}`])}</pre>`)}
+    ${[...calls].slice(0, 1).map(([method, request]) => html`<pre>${line(['curl', ...(user ? ['-u', user] : []),
+      '-H', 'Content-Type: application/json', '-d', JSON.stringify(request), `${location.origin}${root}/roster.v1.${method}`])}${bearer}</pre>`)}
   </details>`;
 }
 

@@ -3,7 +3,9 @@
 package io.roster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.roster.client.RosterClient;
 import io.roster.server.RosterServer;
 import io.roster.server.settings.Setting;
@@ -47,6 +49,7 @@ class LdapClientsIT {
                 .port(RosterProcess.freePorts())
                 .set(Setting.SHUTDOWN_GRACE, 0)
                 .set(Setting.STARTUP_GRACE, 0)
+                .set(Setting.DURABLE, true)
                 .set(Setting.USERS, slapd.usersFile(directory, ldap -> {}))
                 .set(Setting.DATA_DIR, directory.resolve("data"))
                 .start();
@@ -58,9 +61,14 @@ class LdapClientsIT {
                 .headers()
                 .firstValue("Set-Cookie")
                 .orElseThrow();
-        assertThat(get("/ui/session", "Cookie", cookie.split(";", 2)[0]).body()).contains("corp#Developer");
+        assertThat(get("/ui/session", "Cookie", cookie.split(";", 2)[0]).body())
+                .contains("corp#Developer", "\"ldap\":true");
         assertThat(post("/ui/login", "user=developer").statusCode()).isEqualTo(403);
         assertThat(post("/ui/login", "user=guest&password=secret").body()).contains("no rule matches corp#guest");
+        await().atMost(Timeouts.EVENT)
+                .untilAsserted(() -> assertThat(
+                                asAdmin("POST", "/roster.v1.Operator/ListAuditEvents", "{\"caller\": \"corp#guest\"}"))
+                        .contains("no rule matches"));
     }
 
     @Test
@@ -111,9 +119,52 @@ class LdapClientsIT {
             }
             assertThat(basic("twin:secret", "orders")).isEqualTo(503);
             assertThat(basic("admin:local", "orders")).isEqualTo(200);
+            awaitProblem("identity-provider", 1);
         } finally {
             Files.writeString(password, "search");
         }
+    }
+
+    @Test
+    void aUserOfTheDirectoryCannotBeChangedHere() throws Exception {
+        String query = "?role=shop&newPassword=other&username=corp%23Developer";
+        String error = "belongs to an identity provider";
+        assertThat(asAdmin("DELETE", "/nacos/v1/auth/users" + query, "")).contains(error);
+        assertThat(asAdmin("PUT", "/nacos/v1/auth/users" + query, "")).contains(error);
+        assertThat(asAdmin("DELETE", "/nacos/v1/auth/roles" + query, "")).contains(error);
+        assertThat(asAdmin("POST", "/nacos/v1/auth/roles" + query, "")).contains(error);
+
+        assertThat(asAdmin("GET", "/nacos/v1/auth/roles/search", ""))
+                .contains("ROLE_ADMIN")
+                .doesNotContain("shop");
+        assertThat(asAdmin("DELETE", "/nacos/v1/auth/users?username=other%23Developer", ""))
+                .contains("ok!");
+    }
+
+    @Test
+    void aRejectedUsersFileIsAProblemUntilItIsFixed() throws Exception {
+        slapd.usersFile(directory, ldap -> ldap.remove("name"));
+        awaitProblem("file-reload", 1);
+        slapd.usersFile(directory, ldap -> {});
+        awaitProblem("file-reload", 0);
+    }
+
+    private static void awaitProblem(String kind, int value) {
+        await().atMost(Timeouts.EVENT)
+                .untilAsserted(() -> assertThat(asAdmin("GET", "/metrics", ""))
+                        .contains("roster_problem{kind=\"" + kind + "\"} " + value));
+    }
+
+    private static String asAdmin(String method, String path, String json) throws Exception {
+        String token = new ObjectMapper()
+                .readTree(post("/nacos/v1/auth/login", "username=admin&password=local")
+                        .body())
+                .path("accessToken")
+                .asText();
+        HttpRequest.Builder request = HttpRequest.newBuilder()
+                .headers("Authorization", "Bearer " + token, "Content-Type", "application/json")
+                .method(method, HttpRequest.BodyPublishers.ofString(json));
+        return send(path, request).body();
     }
 
     private static String address() {

@@ -161,6 +161,20 @@ class LdapIT {
     }
 
     @Test
+    void anOutageIsAProblemForFifteenMinutesOrUntilALoginSucceeds() throws IOException {
+        Files.writeString(directory.resolve("ldap-password"), "outdated");
+        assertThat(outcome("developer", "secret")).isEqualTo(OUTAGE);
+        nowMs.addAndGet(900_000);
+        assertThat(access.problems()).isEmpty();
+        assertThat(outcome("developer", "secret")).isEqualTo(OUTAGE);
+        assertThat(access.problems()).singleElement().asString().contains("LDAP directory corp");
+
+        Files.writeString(directory.resolve("ldap-password"), "search");
+        assertThat(outcome("developer", "secret")).isEqualTo(DEVELOPER);
+        assertThat(access.problems()).isEmpty();
+    }
+
+    @Test
     void aServerThatIsDownIsSkippedAndTokensNeedNone() throws IOException {
         String down = "ldaps://127.0.0.1:" + RosterProcess.freePorts();
         restart(ldap -> ldap.withArray("urls").insert(0, down));

@@ -52,6 +52,11 @@ public final class SignOnBrowser implements AutoCloseable {
         return page(ask("callback", console, "none"));
     }
 
+    /** The commands that the open page shows for its calls. */
+    String commandLines() {
+        return ask("commandLines");
+    }
+
     private String ask(String... words) {
         return program.ask(String.join(" ", words), "done ");
     }

@@ -73,6 +73,9 @@ class SingleSignOnIT {
 
         assertThat(page.user()).as(page.error()).isEqualTo("company#operator");
         assertThat(page.url()).isEqualTo(console(0) + "#/configs");
+        assertThat(browser.commandLines())
+                .contains("roster login --sso company --server " + server(0), "Bearer $ROSTER_TOKEN")
+                .doesNotContain("--user", " -u ");
         assertThat(call(1, "Operator/ListPrincipals", "{}", page.token()).statusCode())
                 .isEqualTo(200);
         await().atMost(Timeouts.EVENT)
@@ -98,6 +101,12 @@ class SingleSignOnIT {
     @Test
     void onlyAProviderWithAMatchingRuleAcceptsAUser() {
         assertRejected(browser.logIn(console(0), "guest"), "the claim groups is [guests]");
+        String token = browser.logIn(console(0), "operator").token();
+        await().atMost(Timeouts.EVENT)
+                .untilAsserted(
+                        () -> assertThat(call(0, "Operator/ListAuditEvents", "{\"caller\": \"company#guest\"}", token)
+                                        .body())
+                                .contains("no rule matches"));
         assertRejected(browser.logIn(console(0), "partners", "developer"), "no grants");
         assertThat(browser.logIn(console(0), "partners", "guest").user()).isEqualTo("partners#guest");
     }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server;
 
+import com.google.common.collect.Streams;
 import io.roster.server.admin.api.ServerIdentity;
 import io.roster.server.admin.api.ServerInfo;
 import io.roster.server.admin.api.ServerState;
@@ -128,7 +129,12 @@ final class ServerPorts {
         Stream<Problem> ofSecrets = features == null
                 ? Stream.empty()
                 : features.context().operator().configs().delivery().problems();
-        return Stream.concat(data.problems().stream(), ofSecrets).toList();
+        return Streams.concat(
+                        data.problems().stream(),
+                        ofSecrets,
+                        base.files().problems(),
+                        base.access().problems())
+                .toList();
     }
 
     private String dnsName(ServiceName service) {

@@ -21,6 +21,10 @@ public record Problem(Kind kind, String reason) {
         AUDIT_LOG,
         /** A configuration cannot be decrypted, so clients with the secrets grant cannot read it. */
         SECRETS,
+        /** A changed users file, key file or TLS file was rejected, so its earlier content stays in force. */
+        FILE_RELOAD,
+        /** The LDAP directory is unavailable, or the keys of an issuer cannot be loaded. */
+        IDENTITY_PROVIDER,
         /** The server has stopped applying the Raft log, so its clients may get old durable data. */
         LOG_NOT_APPLIED;
 

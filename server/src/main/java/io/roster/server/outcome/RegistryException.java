@@ -33,13 +33,20 @@ public final class RegistryException extends RuntimeException {
     private final String field;
     private final String problem;
     private final long retryAfterMs;
+    private final String caller;
 
     private RegistryException(Code code, String field, String problem, String message, long retryAfterMs) {
+        this(code, field, problem, message, retryAfterMs, "");
+    }
+
+    private RegistryException(
+            Code code, String field, String problem, String message, long retryAfterMs, String caller) {
         super(Text.shortened(message), null, false, false);
         this.code = code;
         this.field = field;
         this.problem = problem;
         this.retryAfterMs = retryAfterMs;
+        this.caller = caller;
     }
 
     /** A refusal that is not about a single field. */
@@ -56,6 +63,11 @@ public final class RegistryException extends RuntimeException {
     /** A field with a wrong value, with the whole message as another protocol expects it. */
     public static RegistryException invalidText(String field, String message) {
         return new RegistryException(Code.INVALID_ARGUMENT, field, message, message, 0);
+    }
+
+    /** Rejects a caller whose identity is verified, but who may not log in. */
+    public static RegistryException denied(String caller, String message) {
+        return new RegistryException(Code.PERMISSION_DENIED, "", message, message, 0, caller);
     }
 
     /** A limit that is reached. */
@@ -104,12 +116,17 @@ public final class RegistryException extends RuntimeException {
      */
     public RegistryException within(String path) {
         String outerField = field.isEmpty() ? path : path + '.' + field;
-        return new RegistryException(code, outerField, problem, outerField + ": " + problem, retryAfterMs);
+        return new RegistryException(code, outerField, problem, outerField + ": " + problem, retryAfterMs, caller);
     }
 
     /** The same refusal with the time after which trying again may succeed. */
     public RegistryException retryAfter(long ms) {
-        return new RegistryException(code, field, problem, text(), ms);
+        return new RegistryException(code, field, problem, text(), ms, caller);
+    }
+
+    /** The caller that was {@link #denied}, or else the given name. */
+    public String callerOr(String unknown) {
+        return caller.isEmpty() ? unknown : caller;
     }
 
     public Code code() {

@@ -3,6 +3,7 @@
 package io.roster.server.security;
 
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.outcome.Problem;
 import io.roster.server.outcome.RegistryException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -143,6 +145,20 @@ public final class AccessControl implements AutoCloseable {
     /** Whether this server accepts the signature and the form of a login token. Its user is not checked. */
     public boolean acceptsSignatureOf(String token) {
         return tokens == null || tokens.isAccepted(token);
+    }
+
+    /** The identity providers that fail. Only the log has their addresses and errors. */
+    public Stream<Problem> problems() {
+        return logins == null
+                ? Stream.empty()
+                : Stream.concat(logins.outages(), signOn().issuers().outages())
+                        .map(outage -> new Problem(Problem.Kind.IDENTITY_PROVIDER, outage + "; see the server's log"));
+    }
+
+    /** Whether a caller is a user of the LDAP directory. */
+    public boolean isFromLdap(Caller caller) {
+        LdapProvider ldap = directory.ldap();
+        return ldap != null && caller.principal().name().startsWith(ldap.name() + '#');
     }
 
     /** How many calls were refused since the start. */
@@ -312,7 +328,7 @@ public final class AccessControl implements AutoCloseable {
         try {
             return authenticateToken(token);
         } catch (RegistryException refusal) {
-            audit.refused(Principal.ANONYMOUS.name(), from, action, "the server", refusal.text());
+            audit.refused(refusal.callerOr(Principal.ANONYMOUS.name()), from, action, "the server", refusal.text());
             throw refusal;
         }
     }

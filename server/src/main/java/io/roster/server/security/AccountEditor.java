@@ -201,11 +201,21 @@ public final class AccountEditor {
                 : execute(new AccountCommand.RemoveRole(name));
     }
 
+    /** Throws FAILED_PRECONDITION for a user of an issuer or of the LDAP directory. */
+    public void checkLocal(String name) {
+        int end = name.indexOf('#');
+        if (end >= 0 && directory.get().hasProvider(name.substring(0, end))) {
+            throw RegistryException.precondition(Text.shown(name)
+                    + " belongs to an identity provider (expected: a change there, or of its rules in the users file)");
+        }
+    }
+
     private @Nullable Account find(String name) {
         return accounts().find(name);
     }
 
     private Account existing(String name, PrincipalView.Kind kind) {
+        checkLocal(name);
         Account account = find(name);
         if (account != null && account.kind() == kind) {
             return account;

@@ -3,6 +3,7 @@
 package io.roster.server.security;
 
 import io.roster.server.loop.Threads;
+import io.roster.server.outcome.Problem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +28,7 @@ public final class FileWatcher implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(FileWatcher.class);
 
     private final List<Runnable> checks = new CopyOnWriteArrayList<>();
+    private final List<Watched> watched = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(Threads.named("roster-files"));
 
@@ -46,7 +49,18 @@ public final class FileWatcher implements AutoCloseable {
      * @param before the state of the files before they were read for the first time
      */
     public void watch(FileStates before, Reload reload) {
-        checks.add(new Watched(before, reload)::check);
+        Watched files = new Watched(before, reload);
+        watched.add(files);
+        checks.add(files::check);
+    }
+
+    /** The files whose last change was rejected. Only the log has the errors, because they may quote a file. */
+    public Stream<Problem> problems() {
+        return watched.stream()
+                .filter(each -> each.isRejected)
+                .map(each -> new Problem(
+                        Problem.Kind.FILE_RELOAD,
+                        "the earlier content of " + each.last.files() + " stays in force; see the server's log"));
     }
 
     /** Adds a task to each check. It must neither block nor throw. */
@@ -100,7 +114,8 @@ public final class FileWatcher implements AutoCloseable {
     private static final class Watched {
 
         private final Reload reload;
-        private FileStates last;
+        private volatile FileStates last;
+        private volatile boolean isRejected;
 
         Watched(FileStates last, Reload reload) {
             this.reload = reload;
@@ -116,10 +131,13 @@ public final class FileWatcher implements AutoCloseable {
             last = now;
             try {
                 reload.read();
+                isRejected = false;
                 log.info("reloaded {}", now.files());
             } catch (IOException unusable) {
+                isRejected = true;
                 log.error("NOT RELOADED, the earlier content stays in force: {}", unusable.getMessage());
             } catch (RuntimeException | Error failure) {
+                isRejected = true;
                 // Not thrown again: the executor would never check the files again.
                 log.error("NOT RELOADED, the earlier content stays in force: {}", now.files(), failure);
             }

@@ -38,8 +38,8 @@ record IdentityProvider(String name, List<Rule> rules) {
         List<String> matched =
                 rules.stream().filter(matches).map(Rule::id).distinct().toList();
         if (matched.isEmpty()) {
-            throw RegistryException.of(
-                    RegistryException.Code.PERMISSION_DENIED,
+            throw RegistryException.denied(
+                    foreignName,
                     "no rule matches " + foreignName + ": " + found
                             + " (expected: a value that a rule in the users file names)");
         }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The issuers of one version of the users file. Authenticates the JWTs of applications. Thread: any. */
@@ -83,6 +84,12 @@ final class Issuers {
     /** See {@link IssuerKeys#refresh}. */
     void refreshKeys() {
         all.forEach(each -> each.keys().refresh());
+    }
+
+    Stream<String> outages() {
+        return all.stream()
+                .filter(each -> each.keys().isFailing())
+                .map(each -> "the keys of the issuer " + each.settings().name() + " cannot be loaded");
     }
 
     /** The issuers that people can log in with. */

@@ -59,6 +59,15 @@ final class LdapProvider {
         this.timeoutMs = timeoutMs;
     }
 
+    String name() {
+        return provider.name();
+    }
+
+    /** Whether the directory has failed since the last successful login. */
+    boolean isFailing() {
+        return !"".equals(failure.get());
+    }
+
     /** Changes each time the users file is read. */
     String version() {
         return version;

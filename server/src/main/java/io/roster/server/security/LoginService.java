@@ -4,6 +4,7 @@ package io.roster.server.security;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.ldap.LdapSearch;
 import java.util.Optional;
@@ -11,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,9 @@ public final class LoginService implements AutoCloseable {
     private static final int MAX_LDAP_PASSWORD_LENGTH = 1_024;
     private static final int LDAP_THREADS = 4;
     private static final int MAX_SOURCES = 10_000;
+
+    /** Only logins ask the directory, so an idle server cannot see the end of an outage. */
+    private static final long OUTAGE_SHOWN_MS = 900_000;
 
     private final Supplier<UserDirectory> directory;
     private final LoginTokens tokens;
@@ -43,6 +48,7 @@ public final class LoginService implements AutoCloseable {
 
     private final LongAdder accepted = new LongAdder();
     private final LongAdder refused = new LongAdder();
+    private volatile long ldapFailedMs;
 
     private record UserAtHost(String user, String host) {}
 
@@ -143,6 +149,12 @@ public final class LoginService implements AutoCloseable {
         return check(user, password, host).thenApply(Verified::principal);
     }
 
+    Stream<String> outages() {
+        return Stream.ofNullable(directory.get().ldap())
+                .filter(ldap -> ldap.isFailing() && nowMs.getAsLong() - ldapFailedMs < OUTAGE_SHOWN_MS)
+                .map(ldap -> "the LDAP directory " + ldap.name() + " was unavailable for a recent login");
+    }
+
     AuditLog audit() {
         return audit;
     }
@@ -156,8 +168,10 @@ public final class LoginService implements AutoCloseable {
             }
             // An unknown name may be a password that was typed into the wrong field.
             boolean isKnown = directory.get().user(name) != null || acceptedNames.getIfPresent(name) != null;
-            audit.refused(
-                    isKnown ? name : Principal.ANONYMOUS.name(), host, "login", "server", AuditLog.outcome(failure));
+            String claimed = isKnown ? name : Principal.ANONYMOUS.name();
+            String caller =
+                    Futures.cause(failure) instanceof RegistryException denial ? denial.callerOr(claimed) : claimed;
+            audit.refused(caller, host, "login", "server", AuditLog.outcome(failure));
         });
     }
 
@@ -190,8 +204,14 @@ public final class LoginService implements AutoCloseable {
             return rejected("password: too long (expected: at most " + MAX_LDAP_PASSWORD_LENGTH + " characters)");
         }
         long queuedMs = nowMs.getAsLong();
-        Supplier<Optional<LdapProvider.Match>> comparison =
-                () -> Optional.ofNullable(ldap.check(name, password, nowMs.getAsLong() - queuedMs));
+        Supplier<Optional<LdapProvider.Match>> comparison = () -> {
+            try {
+                return Optional.ofNullable(ldap.check(name, password, nowMs.getAsLong() - queuedMs));
+            } catch (RegistryException outage) {
+                ldapFailedMs = nowMs.getAsLong();
+                throw outage;
+            }
+        };
         // All spellings share a limit, but not a result: the directory may tell them apart.
         return ldapChecks
                 .check(LdapSearch.fold(name), password, ldap.version() + name, host, comparison)

@@ -254,6 +254,11 @@ final class LoginTokens {
         Claims known = cache.get(sha256);
         Claims claims = known == null ? check(token) : known;
         Principal principal = principal(claims, directory);
+        if (principal == null && !claims.rules().isEmpty()) {
+            throw RegistryException.of(
+                    RegistryException.Code.UNAUTHENTICATED,
+                    "the token is not valid, because its provider or rules have changed in the users file; log in again");
+        }
         if (principal == null || ended.contains(claims.login())) {
             throw invalid();
         }

@@ -189,7 +189,7 @@ public final class SingleSignOn {
     private <T> CompletableFuture<T> audited(String host, CompletableFuture<T> step) {
         return step.whenComplete((result, failure) -> {
             if (failure != null && Futures.cause(failure) instanceof RegistryException refusal) {
-                audit.refused(Principal.ANONYMOUS.name(), host, "login", "server", refusal.text());
+                audit.refused(refusal.callerOr(Principal.ANONYMOUS.name()), host, "login", "server", refusal.text());
             }
         });
     }
@@ -216,8 +216,8 @@ public final class SingleSignOn {
         Principal matched = issuer.principal(claims);
         Principal principal = directory.get().current(matched);
         if (principal == null || principal.grants().isEmpty()) {
-            throw RegistryException.of(
-                    RegistryException.Code.PERMISSION_DENIED,
+            throw RegistryException.denied(
+                    matched.name(),
                     "the rules give " + matched.name() + " no grants (expected: roles that exist and have grants)");
         }
         String token = tokens.issue(principal);

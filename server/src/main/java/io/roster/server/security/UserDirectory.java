@@ -80,6 +80,10 @@ final class UserDirectory {
         return ldap;
     }
 
+    boolean hasProvider(String name) {
+        return providers.containsKey(name);
+    }
+
     void addUser(User user) {
         users.put(user.principal().name(), user);
         hashes.add(user.hash());

@@ -126,10 +126,12 @@ class IssuerTokensTest {
         String old = token(claims());
         String next = token(claims(), NEXT_KEY);
         writeKeys("{");
+        assertThat(access.problems()).singleElement().asString().contains("issuer k8s");
         assertThat(access.authenticateToken(old).isForeign()).isTrue();
         assertRejected(next, UNAVAILABLE, "try again");
 
         writeKeys(new JWKSet(NEXT_KEY).toString());
+        assertThat(access.problems()).isEmpty();
 
         assertThat(access.authenticateToken(next).isForeign()).isTrue();
         assertRejected(old, UNAVAILABLE, "try again");
@@ -163,7 +165,7 @@ class IssuerTokensTest {
         assertThat(tokensAt(13).verify(renewed, directory)).isEqualTo(principal);
         assertThat(tokensAt(13).renew(renewed, directory)).isNull();
         assertThatThrownBy(() -> tokensAt(13).verify(renewed, new UserDirectory()))
-                .hasMessageContaining("not valid");
+                .hasMessageContaining("its provider or rules have changed");
     }
 
     @Test

@@ -97,8 +97,10 @@ public final class Console implements Feature {
      * Who uses the console, and what it may do with services.
      *
      * @param user empty if the server requires no authentication
+     * @param ldap whether the user is from the LDAP directory
      */
-    private record Session(String user, List<GrantView> grants, String version, String grpc, boolean cluster) {}
+    private record Session(
+            String user, List<GrantView> grants, String version, String grpc, boolean cluster, boolean ldap) {}
 
     private record GrantView(String role, String namespace, String prefix) {
 
@@ -130,7 +132,8 @@ public final class Console implements Feature {
                                 .toList(),
                         server.identity().version(),
                         server.settings().getOrDefault("grpc-port", ""),
-                        !server.members().all().isEmpty()));
+                        !server.members().all().isEmpty(),
+                        context.access().isFromLdap(exchange.caller())));
     }
 
     private void logIn(Exchange exchange) {

@@ -56,6 +56,8 @@ public final class ProblemReports {
             case REGISTRY_SNAPSHOT -> MemberProblem.Kind.KIND_REGISTRY_SNAPSHOT;
             case AUDIT_LOG -> MemberProblem.Kind.KIND_AUDIT_LOG;
             case SECRETS -> MemberProblem.Kind.KIND_SECRETS;
+            case FILE_RELOAD -> MemberProblem.Kind.KIND_FILE_RELOAD;
+            case IDENTITY_PROVIDER -> MemberProblem.Kind.KIND_IDENTITY_PROVIDER;
             case LOG_NOT_APPLIED -> MemberProblem.Kind.KIND_LOG_NOT_APPLIED;
         };
     }

@@ -72,6 +72,8 @@ final class StatusCommand extends ServerCommand {
                 case KIND_REGISTRY_SNAPSHOT -> "cannot write registry snapshots";
                 case KIND_AUDIT_LOG -> "cannot write all audit events";
                 case KIND_SECRETS -> "cannot decrypt secrets";
+                case KIND_FILE_RELOAD -> "has rejected a changed file";
+                case KIND_IDENTITY_PROVIDER -> "cannot use an identity provider";
                 case KIND_LOG_NOT_APPLIED -> "has stopped applying the Raft log";
                 case KIND_UNSPECIFIED, UNRECOGNIZED -> "reports";
             };

@@ -66,6 +66,11 @@ public final class IssuerKeys {
         isOutdated = true;
     }
 
+    /** Whether the last attempt to load the keys has failed. */
+    public synchronized boolean isFailing() {
+        return !problem.isEmpty();
+    }
+
     /** Whether the issuer still has a key. */
     public boolean contains(JWK key) {
         return keys.getKeys().contains(key);

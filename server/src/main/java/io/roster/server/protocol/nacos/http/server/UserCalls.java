@@ -158,9 +158,11 @@ final class UserCalls extends NacosCalls {
         String role = exchange.parameters().required(ROLE);
         String user = exchange.parameters().required(USERNAME);
         change(exchange, user, "add role ok!", editor -> {
-            CompletableFuture<Void> exists = editor.accounts().role(role) == null
-                    ? editor.editRole(role, grants -> grants)
-                    : CompletableFuture.completedFuture(null);
+            CompletableFuture<Void> exists = CompletableFuture.completedFuture(user)
+                    .thenAccept(editor::checkLocal)
+                    .thenCompose(local -> editor.accounts().role(role) == null
+                            ? editor.editRole(role, grants -> grants)
+                            : CompletableFuture.completedFuture(null));
             return exists.thenCompose(done -> editor.editUser(user, account -> with(account, role)));
         });
     }
