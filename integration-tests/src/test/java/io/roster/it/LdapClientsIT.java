@@ -72,6 +72,24 @@ class LdapClientsIT {
     }
 
     @Test
+    void aLogoutIsAudited() throws Exception {
+        String cookie = post("/ui/login", "user=operator&password=secret")
+                .headers()
+                .firstValue("Set-Cookie")
+                .orElseThrow();
+        send(
+                "/ui/logout",
+                HttpRequest.newBuilder()
+                        .header("Cookie", cookie.split(";", 2)[0])
+                        .POST(HttpRequest.BodyPublishers.noBody()));
+
+        await().atMost(Timeouts.EVENT)
+                .untilAsserted(() -> assertThat(
+                                asAdmin("POST", "/roster.v1.Operator/ListAuditEvents", "{\"text\": \"logout\"}"))
+                        .contains("corp#operator"));
+    }
+
+    @Test
     void basicAuthenticationHasTheGrantsOfTheGroups() throws Exception {
         assertThat(basic("developer:secret", "public-orders")).isEqualTo(200);
         assertThat(basic("developer:secret", "orders")).isEqualTo(403);
