@@ -11,11 +11,12 @@ import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of the console. Only those listed here exist, so no path can lead to others. They are compressed at the first
+ * The files of the console. Names have no slash, so no path can lead to others. They are compressed at the first
  * request. Thread: any.
  */
 final class StaticFiles {
@@ -28,28 +29,11 @@ final class StaticFiles {
     private static final String SCRIPT = "text/javascript;charset=UTF-8";
     private static final String STYLE = "text/css;charset=UTF-8";
 
+    private static final Pattern OWN_CODE = Pattern.compile("[a-z-]{1,40}\\.(js|css)");
+
     private static final Map<String, Source> FILES = Map.ofEntries(
             own("index.html", "text/html;charset=UTF-8"),
-            own("style.css", STYLE),
             own("icon.svg", "image/svg+xml"),
-            own("app.js", SCRIPT),
-            own("api.js", SCRIPT),
-            own("sign-on.js", SCRIPT),
-            own("parts.js", SCRIPT),
-            own("text.js", SCRIPT),
-            own("chinese.js", SCRIPT),
-            own("overview.js", SCRIPT),
-            own("services.js", SCRIPT),
-            own("service.js", SCRIPT),
-            own("clients.js", SCRIPT),
-            own("configs.js", SCRIPT),
-            own("server.js", SCRIPT),
-            own("access.js", SCRIPT),
-            own("audit.js", SCRIPT),
-            own("move.js", SCRIPT),
-            own("deployments.js", SCRIPT),
-            own("diagnosis.js", SCRIPT),
-            own("rollout.js", SCRIPT),
             Map.entry(
                     "preact.js",
                     new Source("/META-INF/resources/_static/htm/3.1.1/preact/standalone.module.js", SCRIPT)),
@@ -76,7 +60,7 @@ final class StaticFiles {
 
     /** Answers with a file; status 404 if there is none with this name. */
     void answer(Exchange exchange, String name) {
-        Source source = FILES.get(name);
+        Source source = find(name);
         if (source == null) {
             exchange.text(404, "there is no such page");
             return;
@@ -97,6 +81,13 @@ final class StaticFiles {
         } else {
             exchange.send(200, source.type(), file.plain);
         }
+    }
+
+    private static @Nullable Source find(String name) {
+        if (OWN_CODE.matcher(name).matches() && StaticFiles.class.getResource("/ui/" + name) != null) {
+            return new Source("/ui/" + name, name.endsWith(".js") ? SCRIPT : STYLE);
+        }
+        return FILES.get(name);
     }
 
     private static boolean acceptsGzip(@Nullable String header) {
