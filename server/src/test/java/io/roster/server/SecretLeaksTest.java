@@ -133,6 +133,23 @@ class SecretLeaksTest extends SecretSites {
     }
 
     @Test
+    void neitherAStaleReadNorACopyIsPublished() throws Exception {
+        site.publish(NAME, sealed("short"));
+        String newest = sealed("battery-staple");
+        site.publish(NAME, newest);
+        NacosPeer client = nacos(application);
+
+        for (String leak : List.of(PLAIN, "password=short", newest + "\\ncopy=battery-staple")) {
+            assertThat(publish(client, leak, "")).contains("plain text");
+        }
+        assertThat(publish(client, newest + "\\nformat=short", "")).contains("\"success\":true");
+
+        // What an operator has unsealed stays editable.
+        site.publish(NAME, PLAIN);
+        assertThat(publish(client, PLAIN + "\\npool=2", "")).contains("\"success\":true");
+    }
+
+    @Test
     void aPasswordThatEqualsTheUserNameCanBeReplaced() {
         site.publish(NAME, "user=postgres\n" + sealed("postgres"));
 

@@ -136,6 +136,22 @@ class SecretRotationTest extends SecretSites {
     }
 
     @Test
+    void aValueThatIsWrappedAnywhereIsRejected() {
+        String value = secrets()
+                .seal(SealRequest.newBuilder().setPrefix("*").setValue(PASSWORD).build())
+                .getSealed();
+        Map.of("a.yaml", "a: \"%s\"", "a.properties", "a=%s", "a.toml", "a = \"\"\"%s\"\"\"")
+                .forEach((name, template) -> {
+                    site.publish(name, template.formatted(value));
+                    for (int at : List.of(1, 9, 16, 17, 60, value.length() - 1)) {
+                        String wrapped = value.substring(0, at) + "\\\n  " + value.substring(at);
+                        assertThatThrownBy(() -> site.publish(name, template.formatted(wrapped)))
+                                .hasMessageContaining("cannot be decrypted");
+                    }
+                });
+    }
+
+    @Test
     void badKeyFilesAndValuesAreRejected() throws Exception {
         replace("short", "# old\n" + firstKey.substring(4));
         replace("data/keys", firstKey);

@@ -2,11 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.configs;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.common.base.Splitter;
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Sets;
 import com.google.common.primitives.Bytes;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigCommand;
@@ -15,7 +14,6 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ConfigVersion;
-import io.roster.server.config.ContentDigest;
 import io.roster.server.config.secret.SealedValue;
 import io.roster.server.config.secret.SealedValues;
 import io.roster.server.outcome.Ack;
@@ -62,7 +60,8 @@ public final class SecretChecks {
 
     /** Whether a content has anything that begins like a sealed value. */
     public static boolean hasSealedValue(byte[] content) {
-        return Bytes.indexOf(content, PREFIX) >= 0;
+        return Bytes.indexOf(content, PREFIX) >= 0
+                || (Bytes.contains(content, (byte) '\\') && SealedValues.occurIn(new String(content, ISO_8859_1)));
     }
 
     /** Sets the check that the other members can use some keys, given their IDs. */
@@ -220,8 +219,7 @@ public final class SecretChecks {
             ConfigEntry entry = configs.all().find(key.in(namespace));
             if (entry != null
                     && delivery.decryptsFor(caller, entry)
-                    && Stream.concat(entry.inForce().stream(), deleted(entry))
-                            .anyMatch(version -> reveals(content, entry.key(), version))) {
+                    && new PlainTextChecker(configs, entry, content).revealsSecret()) {
                 throw RegistryException.invalidText(
                         "",
                         "configuration " + key + " would have plain text in place of a sealed value"
@@ -231,54 +229,5 @@ public final class SecretChecks {
                 return;
             }
         }
-    }
-
-    /** The last content of a deleted configuration, which clients may still have. A retired key must not block the name. */
-    private Stream<ConfigVersion> deleted(ConfigEntry entry) {
-        return entry.current() != null
-                ? Stream.empty()
-                : entry.history().stream()
-                        .filter(each -> each.gray().isEmpty() && !each.isRemoval())
-                        .limit(1)
-                        .filter(each -> hasReadableSecrets(entry.key(), each));
-    }
-
-    private boolean hasReadableSecrets(ConfigKey key, ConfigVersion version) {
-        try {
-            return !checkDecrypts(key, version.attributes(), configs.read(version))
-                    .isEmpty();
-        } catch (RegistryException unreadable) {
-            return false;
-        }
-    }
-
-    private boolean reveals(byte[] content, ConfigKey stored, ConfigVersion version) {
-        // Publishing the same content again repairs a lost file, so that must not need the file.
-        if (ContentDigest.of(content).equals(version.digest())) {
-            return false;
-        }
-        String before = new String(configs.read(version), UTF_8);
-        if (!SealedValues.occurIn(before)) {
-            return false;
-        }
-        String after = new String(content, UTF_8);
-        Set<String> kept = Set.of();
-        try {
-            String type = version.attributes().type();
-            kept = Set.copyOf(SealedValues.find(after, type, stored.dataId()));
-            String clearBefore = SealedValues.open(before, "text", "", value -> "");
-            String clearAfter = SealedValues.open(after, "text", "", value -> "");
-            // It counts, because a password may equal another word of the content, such as the user name.
-            return Sets.difference(Set.copyOf(SealedValues.find(before, type, stored.dataId())), kept).stream()
-                    .flatMap(value -> SealedValues.spellings(delivery.keys().decryptValue(stored, value)).stream())
-                    .anyMatch(plain -> parts(clearAfter, plain) > parts(clearBefore, plain));
-        } catch (RegistryException | IllegalArgumentException undecryptable) {
-            // The client may have read it from another member. A repair has new sealed values.
-            return kept.isEmpty();
-        }
-    }
-
-    private static int parts(String text, String separator) {
-        return Iterables.size(Splitter.on(separator).split(text));
     }
 }

@@ -146,6 +146,9 @@ public final class SecretCalls implements Feature {
         Collection<ConfigEntry> entries = request.getNamespace().isEmpty()
                 ? configs.all().all()
                 : configs.all().ofNamespace(context.decoder().limits().namespace(request.getNamespace()));
+        if (entries.isEmpty() && !request.getNamespace().isEmpty()) {
+            throw RegistryException.invalid("namespace", request.getNamespace(), "one that has configurations");
+        }
         boolean isDryRun = request.getCheckOnly();
         return CompletableFuture.supplyAsync(
                 () -> new KeyRotation(configs, confirmedKeys(), caller).reseal(entries, isDryRun), context.waiting());

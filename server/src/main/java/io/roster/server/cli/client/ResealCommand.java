@@ -97,6 +97,12 @@ final class ResealCommand extends ServerCommand {
     private static String resealed(Connection server, Path file, String content) {
         String result = content;
         try {
+            // It rejects what a publish would, such as a wrapped value that the replacement would miss.
+            var unused = SealedValues.open(content, "", file.toString(), value -> "");
+        } catch (IllegalArgumentException misplaced) {
+            throw new CommandException(file + ": " + misplaced.getMessage());
+        }
+        try {
             for (String value : SealedValues.find(content, "", file.toString())) {
                 ResealValueRequest request =
                         ResealValueRequest.newBuilder().setSealed(value).build();

@@ -21,9 +21,14 @@ import java.util.stream.Stream;
 public final class SealedValues {
     public static final String PREFIX = "roster-sealed.v1.";
 
+    /** The prefix, also if a line continuation splits it. */
+    private static final Pattern WRAPPED_PREFIX = Pattern.compile(PREFIX.chars()
+            .mapToObj(each -> Pattern.quote(Character.toString(each)))
+            .collect(Collectors.joining("(?:\\\\[\r\n]\\s*+)?")));
+
     /** Any text may follow the tag. The second alternative is a damaged value, which must not pass for a password. */
-    private static final Pattern VALUE =
-            Pattern.compile(Pattern.quote(PREFIX) + "(?:[\\w-]++\\.\\.[\\w-]++\\.[\\w-]*+\\.[\\w-]{22}|[\\w.-]*+)");
+    private static final Pattern VALUE = Pattern.compile(
+            Pattern.quote(PREFIX) + "[\\w-]++\\.\\.[\\w-]++\\.[\\w-]*+\\.[\\w-]{22}|" + WRAPPED_PREFIX + "[\\w.-]*+");
 
     private static final Set<String> FORMATS = Set.of("yaml", "json", "properties", "toml", "xml");
 
@@ -31,7 +36,9 @@ public final class SealedValues {
 
     /** Whether a content has a sealed value, perhaps only in a comment. It does not parse. */
     public static boolean occurIn(String content) {
-        return content.contains(PREFIX);
+        return content.contains(PREFIX)
+                || ((content.contains("\\\n") || content.contains("\\\r"))
+                        && WRAPPED_PREFIX.matcher(content).find());
     }
 
     /** Each occurrence, also in comments. It does not parse. */

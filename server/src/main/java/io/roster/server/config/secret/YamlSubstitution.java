@@ -2,9 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config.secret;
 
+import com.google.common.collect.ImmutableMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Multisets;
 import io.roster.server.config.ConfigSyntax;
 import java.util.Iterator;
 import java.util.function.UnaryOperator;
+import java.util.regex.MatchResult;
 import org.snakeyaml.engine.v2.common.ScalarStyle;
 import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.events.ScalarEvent;
@@ -31,7 +35,9 @@ final class YamlSubstitution {
                     result.append(content, copiedChars, start);
                     copiedChars = content.offsetByCodePoints(start, to - from);
                     copiedCodePoints = to;
-                    String value = valueOf(scalar, content.substring(start, copiedChars));
+                    String source = content.substring(start, copiedChars);
+                    checkLiteral(scalar, source);
+                    String value = valueOf(scalar, source);
                     result.append(quoted(scalar, SealedValues.replace(value, decrypt)));
                 }
             }
@@ -40,6 +46,19 @@ final class YamlSubstitution {
                     + "a syntax error (expected: valid yaml around sealed values)");
         }
         return result.append(content, copiedChars, content.length()).toString();
+    }
+
+    /** A reseal and a migration look for a value in the source text. */
+    private static void checkLiteral(ScalarEvent scalar, String source) {
+        if (!Multisets.containsOccurrences(valuesIn(source), valuesIn(scalar.getValue()))) {
+            throw new IllegalArgumentException(
+                    "line " + (scalar.getStartMark().orElseThrow().getLine() + 1)
+                            + ": a sealed value is wrapped or escaped (expected: unchanged, on one line)");
+        }
+    }
+
+    private static Multiset<String> valuesIn(String text) {
+        return SealedValues.occurrences(text).map(MatchResult::group).collect(ImmutableMultiset.toImmutableMultiset());
     }
 
     /** This parser adds a line break to a block that ends the file without one. Spring's parser does not. */
