@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Texts in the language of the user, and numbers and times for people.
-import { chinese, phrases } from './chinese.js';
 
 export const languages = { en: 'English', zh: '中文' };
 
@@ -10,19 +9,37 @@ const preferred = navigator.language.startsWith('zh') ? 'zh' : 'en';
 export const language = localStorage.getItem('language') in languages ? localStorage.getItem('language') : preferred;
 document.documentElement.lang = language;
 
+// A translation is downloaded only by its users. If that fails, the console works in English.
+const [{ chinese = {}, phrases = [] } = {}, { codes = {} } = {}] = language === 'zh'
+  ? await Promise.all([import('./chinese.js'), import('./chinese-codes.js')]).catch(() => [])
+  : [];
+
 export function setLanguage(next) {
   localStorage.setItem('language', next);
   location.reload();
 }
 
+const fill = (template, values) => template.replace(/\{(\d)\}/g, (whole, index) => values[index] ?? whole);
+
 /** The text in the user's language; {0}, {1} ... are replaced by the values. */
-export function t(text, ...values) {
-  const translated = language === 'zh' ? chinese[text] ?? text : text;
-  return translated.replace(/\{(\d)\}/g, (whole, index) => values[index] ?? whole);
+export const t = (text, ...values) => fill(chinese[text] ?? text, values);
+
+/** The translation of a CodedText, or null if one of its codes is unknown. */
+function translate({ code, arguments: parts = [], text = '' }) {
+  if (!code) return text;
+  const values = parts.map(translate);
+  if (values.includes(null)) return null;
+  if (code === 'JOIN') return values.slice(1).join(values[0]);
+  return Object.hasOwn(codes, code) ? fill(codes[code], values) : null;
 }
 
-/** A sentence of the server in the user's language, as far as its phrases are known. */
-export const fromServer = (text) => (language === 'zh' ? phrases.reduce((sofar, [english, other]) => sofar.replace(english, other), text) : text);
+/**
+ * A sentence of the server in the user's language, or else in English.
+ * @param {string} [text] the English text
+ * @param {any} [coded] the CodedText beside it
+ * @returns {string}
+ */
+export const fromServer = (text = '', coded = undefined) => (coded?.code && translate(coded)) || phrases.reduce((sofar, [english, other]) => sofar.replace(english, other), text);
 
 /** A number that the server sends as text or leaves out if it is 0. */
 export const number = (value) => Number(value ?? 0);

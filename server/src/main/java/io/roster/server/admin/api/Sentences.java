@@ -1,0 +1,29 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.api;
+
+import io.roster.proto.v1.CodedText;
+import io.roster.server.text.Sentence;
+
+/** Converts sentences to and from the messages of the API. Stateless; thread: any. */
+public final class Sentences {
+
+    private Sentences() {}
+
+    /** The value for the field beside the English text. */
+    public static CodedText encode(Sentence sentence) {
+        CodedText.Builder coded = CodedText.newBuilder().setCode(sentence.code());
+        sentence.arguments().forEach(argument -> coded.addArguments(encode(argument)));
+        return coded.setText(sentence.code().isEmpty() ? sentence.text() : "").build();
+    }
+
+    /** The sentence in a response of another member. An older member sends only the English text. */
+    public static Sentence decode(String english, CodedText coded) {
+        return new Sentence(
+                coded.getCode(),
+                coded.getArgumentsList().stream()
+                        .map(argument -> decode(argument.getText(), argument))
+                        .toList(),
+                english);
+    }
+}

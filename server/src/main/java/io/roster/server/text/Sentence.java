@@ -1,0 +1,66 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.text;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+
+/**
+ * A text for people, with the code and the arguments from which the console translates it. Immutable.
+ *
+ * @param code the name of its {@link Template}; empty for plain text, which is never translated
+ * @param text the whole sentence in English
+ */
+public record Sentence(String code, List<Sentence> arguments, String text) {
+
+    public static final Sentence EMPTY = of("");
+
+    /** The code of a list. Its first argument is the separator. */
+    private static final String JOIN = "JOIN";
+
+    public Sentence {
+        arguments = List.copyOf(arguments);
+    }
+
+    /** A sentence itself, the sentence of a template without placeholders, or any other value as plain text. */
+    public static Sentence of(Object value) {
+        if (value instanceof Sentence sentence) {
+            return sentence;
+        }
+        return value instanceof Template template ? template.of() : new Sentence("", List.of(), value.toString());
+    }
+
+    /** The parts that are not empty, with a separator between them. All are converted by {@link #of}. */
+    public static Sentence join(Object separator, Iterable<?> parts) {
+        List<Sentence> arguments = new ArrayList<>(List.of(of(separator)));
+        StringJoiner text = new StringJoiner(arguments.get(0).text);
+        for (Object part : parts) {
+            Sentence sentence = of(part);
+            if (!sentence.isEmpty()) {
+                arguments.add(sentence);
+                text.add(sentence.text);
+            }
+        }
+        return switch (arguments.size()) {
+            case 1 -> EMPTY;
+            case 2 -> arguments.get(1);
+            default -> new Sentence(JOIN, arguments, text.toString());
+        };
+    }
+
+    /** The parts without a separator. */
+    public static Sentence concat(Object... parts) {
+        return join(EMPTY, List.of(parts));
+    }
+
+    public boolean isEmpty() {
+        return text.isEmpty();
+    }
+
+    /** The English text. */
+    @Override
+    public String toString() {
+        return text;
+    }
+}

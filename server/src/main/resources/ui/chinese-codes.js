@@ -1,0 +1,9 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// The Chinese for the sentences of the server, by code.
+import common from './chinese-common.js';
+
+export const codes = {
+  ...common,
+};
