@@ -226,6 +226,13 @@ class LdapIT {
         assertThat(outcome("operator", "secret")).contains("no rule matches corp#operator");
     }
 
+    @Test
+    void aRuleWhoseRoleDoesNotExistGivesNoLogin() throws IOException {
+        restart(ldap ->
+                ldap.withObject("/rules/0").retain("group").putArray("roles").add("deleted"));
+        assertThat(outcome("operator", "secret")).contains("the rules give corp#operator no grants");
+    }
+
     private void restart(Consumer<ObjectNode> edit) throws IOException {
         access.close();
         TokenKey key = new TokenKey(null, directory.resolve("data"));

@@ -215,7 +215,7 @@ public final class LoginService implements AutoCloseable {
         // All spellings share a limit, but not a result: the directory may tell them apart.
         return ldapChecks
                 .check(LdapSearch.fold(name), password, ldap.version() + name, host, comparison)
-                .thenApply(match -> new Verified(current(ldap.principal(match)), null));
+                .thenApply(match -> new Verified(directory.get().admit(ldap.principal(match)), null));
     }
 
     private Principal current(Principal checked) {

@@ -213,13 +213,7 @@ public final class SingleSignOn {
     }
 
     private LoginService.Login logIn(TrustedIssuer issuer, Claims claims, String host) {
-        Principal matched = issuer.principal(claims);
-        Principal principal = directory.get().current(matched);
-        if (principal == null || principal.grants().isEmpty()) {
-            throw RegistryException.denied(
-                    matched.name(),
-                    "the rules give " + matched.name() + " no grants (expected: roles that exist and have grants)");
-        }
+        Principal principal = directory.get().admit(issuer.principal(claims));
         String token = tokens.issue(principal);
         audit.accessed(principal.name(), host, "login", "server as " + claims.displayName(), "OK");
         return new LoginService.Login(token, tokens.lifetimeMs(), principal);

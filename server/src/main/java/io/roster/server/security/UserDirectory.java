@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security;
 
+import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -147,6 +148,17 @@ final class UserDirectory {
             }
         }
         return hasRule ? new Principal(earlier.name(), grants, earlier.rules()) : null;
+    }
+
+    /** A provider's user who logs in, with the present grants; PERMISSION_DENIED if there are none. */
+    Principal admit(Principal matched) {
+        Principal principal = current(matched);
+        if (principal == null || principal.grants().isEmpty()) {
+            throw RegistryException.denied(
+                    matched.name(),
+                    "the rules give " + matched.name() + " no grants (expected: roles that exist and have grants)");
+        }
+        return principal;
     }
 
     @Nullable
