@@ -100,6 +100,23 @@ class DiagnosisTest extends Sites {
     }
 
     @Test
+    void aNamespaceChoosesAmongTheServicesAtOneAddress() throws IOException {
+        site = site("durable");
+        provider(11, "test/orders", "a");
+        provider(11, "prod/billing", "a");
+        site.inherit("pr", "test");
+        WhyRequest.Builder request = WhyRequest.newBuilder()
+                .setCaller("shop")
+                .setInstance(InstanceKey.newBuilder().setIp("127.0.0.11").setPort(80));
+
+        Map.of("prod", "billing", "test", "orders", "pr", "orders").forEach((namespace, service) -> {
+            WhyResponse story =
+                    site.diagnosis().why(request.setNamespace(namespace).build());
+            assertThat(story.getService().getName()).as(namespace).isEqualTo(service);
+        });
+    }
+
+    @Test
     void aCallerThatHasEndedIsStillKnownByTheNameOfItsService() {
         Program leaving = provider(11, "orders", "a");
         Program cart = program(31, "").subscribes("orders").registers("cart", 80, "a");

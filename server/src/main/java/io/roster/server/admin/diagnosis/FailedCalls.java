@@ -74,6 +74,8 @@ final class FailedCalls {
         if (instance.ip().contains("/")) {
             throw RegistryException.invalid("ip", instance.ip(), "an IP address or a host name");
         }
+        String namespace =
+                request.getNamespace().isEmpty() ? "" : registry.limits().namespace(request.getNamespace());
         long nowMs = registry.histories().wallClockMs();
         long atMs = request.getAtMs() == 0 ? nowMs : Math.max(1, request.getAtMs());
         if (atMs > nowMs + CLOCK_SKEW_MS) {
@@ -81,7 +83,7 @@ final class FailedCalls {
         }
         CompletableFuture<List<ServiceName>> services = request.hasService()
                 ? CompletableFuture.completedFuture(List.of(context.decoder().service(request.getService())))
-                : servicesAt(instance);
+                : servicesAt(instance, namespace);
         return services.thenCompose(all -> Futures.all(all.stream()
                         .map(service -> stories.askAll(request.toBuilder()
                                         .setAtMs(atMs)
@@ -164,7 +166,7 @@ final class FailedCalls {
     }
 
     /** The services that have an instance at an address, or had one lately. */
-    private CompletableFuture<List<ServiceName>> servicesAt(InstanceKey address) {
+    private CompletableFuture<List<ServiceName>> servicesAt(InstanceKey address, String namespace) {
         Predicate<InstanceKey> isAt = key -> InstanceTimeline.isAt(address, key);
         CompletableFuture<List<ServiceName>> present = ScannedService.scan(registry, (service, found) -> {
             if (service.facts().instances().stream()
@@ -174,8 +176,17 @@ final class FailedCalls {
             }
         });
         return EventLoop.concatenate(List.of(present, registry.histories().servicesWith(isAt)))
-                .thenApply(all ->
-                        all.stream().distinct().sorted().limit(MAX_SERVICES).toList());
+                .thenApply(all -> all.stream()
+                        .distinct()
+                        .filter(service -> namespace.isEmpty() || isVisibleIn(namespace, service))
+                        .sorted()
+                        .limit(MAX_SERVICES)
+                        .toList());
+    }
+
+    private boolean isVisibleIn(String namespace, ServiceName service) {
+        return registry.histories().withHeirs(service).stream()
+                .anyMatch(each -> each.namespace().equals(namespace));
     }
 
     private CompletableFuture<WhyResponse> story(WhyRequest request) {

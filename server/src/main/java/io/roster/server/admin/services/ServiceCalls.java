@@ -18,6 +18,7 @@ import io.roster.server.admin.api.ServiceEncoder;
 import io.roster.server.admin.api.ServiceSummaries;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.core.command.DurableCommand.ConfigureService;
+import io.roster.server.core.command.DurableCommand.EditMetadata;
 import io.roster.server.core.command.DurableCommand.RemoveOverride;
 import io.roster.server.core.command.DurableCommand.RemoveService;
 import io.roster.server.core.command.DurableCommand.SetOverride;
@@ -29,9 +30,12 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registry;
 import io.roster.server.durable.DurableDrains;
+import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.Caller;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** The calls of the Operator service about one service and its instances. Thread: any. */
@@ -54,7 +58,8 @@ public final class ServiceCalls {
         methods.later(OperatorGrpc.getSetOverrideMethod(), (request, caller) -> {
             ServiceName service = decoder.service(request.getService());
             InstanceKey key = decoder.instanceKey(request.getInstance());
-            return context.execute(caller, new SetOverride(service, key, patch(request), SetOverride.Condition.LASTING))
+            SetOverride command = new SetOverride(service, key, patch(request), SetOverride.Condition.LASTING);
+            return override(caller, command, decoder.metadata(request.getAddedMetadataMap()))
                     .thenCompose(outcome -> drainsOf(service, key)
                             .thenApply(drains -> ServiceEncoder.override(new DurableDrains.Entry(
                                     service, key, ReleasedForm.withoutDrains(outcome.result()), drains))));
@@ -106,6 +111,18 @@ public final class ServiceCalls {
                                 .build()));
     }
 
+    /** Added entries are merged when the log is applied. The command follows even if empty: it makes them lasting. */
+    private CompletableFuture<Outcome<InstanceOverride>> override(
+            Caller caller, SetOverride command, Map<String, String> added) {
+        if (added.isEmpty()) {
+            return context.execute(caller, command);
+        }
+        return context.execute(
+                        caller,
+                        new EditMetadata(command.service(), Set.of(command.key()), EditMetadata.Edit.PUT, added))
+                .thenCompose(edited -> context.execute(caller, command));
+    }
+
     private CompletableFuture<List<Drain>> drainsOf(ServiceName service, InstanceKey key) {
         return registry.claimsAt(service, key.ip(), key.port())
                 .thenApply(claims -> claims.stream()
@@ -116,7 +133,11 @@ public final class ServiceCalls {
     }
 
     private InstanceOverride patch(SetOverrideRequest request) {
-        if (!request.hasEnabled() && !request.hasWeight() && request.getMetadataCount() == 0) {
+        boolean isAdding = request.getAddedMetadataCount() > 0;
+        if (isAdding && request.getMetadataCount() > 0) {
+            throw RegistryException.invalid("added_metadata", "set", "metadata or added_metadata");
+        }
+        if (!request.hasEnabled() && !request.hasWeight() && request.getMetadataCount() == 0 && !isAdding) {
             throw RegistryException.invalid("enabled", "none", "enabled, weight or metadata");
         }
         return new InstanceOverride(

@@ -44,6 +44,23 @@ class AbsentOverrideTest {
     }
 
     @Test
+    void addedMetadataKeepsOtherKeysAndWaitsForItsInstance() {
+        TestStream provider = register();
+        SetOverrideRequest empty = DISABLED.toBuilder().clearEnabled().build();
+        wire.call(
+                OperatorGrpc.getSetOverrideMethod(),
+                empty.toBuilder().putAddedMetadata("team", "shop").build());
+        provider.requestOk(ClientMessages.deregister("orders", key("10.0.0.1", 80)));
+        wire.node().advance(TimeUnit.HOURS.toMillis(1));
+        register();
+
+        var override = wire.call(
+                OperatorGrpc.getSetOverrideMethod(),
+                empty.toBuilder().putAddedMetadata("tier", "gold").build());
+        assertThat(override.getMetadataMap()).containsOnlyKeys("team", "tier");
+    }
+
+    @Test
     void aDisabledInstanceThatReturnsAfterAnHourStaysDisabled() {
         TestStream provider = register();
         wire.call(OperatorGrpc.getSetOverrideMethod(), DISABLED);
