@@ -148,17 +148,25 @@ document.addEventListener('visibilitychange', () => {
   connect();
 });
 
+/** Fields that only search or page a list. While they change, the list stays on the screen. */
+const REFINEMENTS = ['text', 'dataIdPrefix', 'after', 'pageToken', 'pageSize'];
+
 /**
  * The answer to a call as { data, error, reload }. It is read again after each change or, with 'tick', every second; not with
- * 'never'. A null request makes no call.
+ * 'never'. A null request makes no call. The data never belongs to another namespace or subject.
+ *
+ * @param {string} method
+ * @param {object | null} request
  */
 export function useCall(method, request = {}, when = 'change') {
   const [state, setState] = useState({});
+  const subject = JSON.stringify([method, request], (key, value) => (REFINEMENTS.includes(key) ? undefined : value));
   useEffect(() => {
     if (request === null) return undefined;
     let isOpen = true;
     let isRunning = false;
     let isDue = false;
+    let data;
     const load = async () => {
       if (isRunning) {
         isDue = true;
@@ -166,10 +174,10 @@ export function useCall(method, request = {}, when = 'change') {
       }
       isRunning = true;
       try {
-        const data = await call(method, request);
-        if (isOpen) setState({ data, reload: load });
+        data = await call(method, request);
+        if (isOpen) setState({ subject, data, reload: load });
       } catch (error) {
-        if (isOpen) setState((before) => ({ ...before, error, reload: load }));
+        if (isOpen) setState({ subject, data, error, reload: load });
       }
       isRunning = false;
       if (isDue && isOpen) {
@@ -186,7 +194,7 @@ export function useCall(method, request = {}, when = 'change') {
       stop();
     };
   }, [method, JSON.stringify(request), when]);
-  return state;
+  return state.subject === subject ? state : { reload: () => {} };
 }
 
 /** An error to show beside a response that names silent servers. */

@@ -5,6 +5,8 @@
 import { html, render, useEffect, useState } from './preact.js';
 import { forgetCalls, listen, logIn, logOut, onEvent, session, stopListening } from './api.js';
 import { access, Commands, Failure, Form, mayEverywhere, Progress } from './parts.js';
+import { NamespaceSelector } from './namespace-selector.js';
+import { href, namespace, parameters, segments } from './route.js';
 import { language, languages, setLanguage, t } from './text.js';
 import { continueSignOn, SignOn } from './sign-on.js';
 import { Overview } from './overview.js';
@@ -23,37 +25,59 @@ const dark = matchMedia('(prefers-color-scheme: dark)');
 const themeNow = () => localStorage.getItem('theme') ?? (dark.matches ? 'dark' : 'light');
 document.documentElement.dataset.theme = themeNow();
 
-/** Title, component, and whether only operators of the whole server may see it. */
-const pages = {
-  '': [t('Overview'), Overview, true],
-  services: [t('Services'), Services, false],
-  configs: [t('Configurations'), Configs, false],
-  clients: [t('Clients'), Clients, true],
-  deployments: [t('Deployments'), Deployments, true],
-  diagnosis: [t('Diagnosis'), Diagnosis, true],
-  held: [t('Suspended evictions'), HeldRemovals, true],
-  namespaces: [t('Namespaces'), Namespaces, true],
-  cluster: [t('Cluster'), Cluster, true],
-  move: [t('Migration'), Move, true],
-  settings: [t('Settings'), Settings, true],
-  access: [t('Access'), Access, false],
-  audit: [t('Audit'), Audit, true],
-};
+const isOperator = () => mayEverywhere('operate');
 
-const details = {
-  service: [t('Services'), Service, 'services'],
-  client: [t('Clients'), Client, 'clients'],
-  config: [t('Configurations'), Config, 'configs'],
-};
+/** The menu. A page is its path, title and component, and who sees it if not everyone does. */
+const sections = [
+  [t('Overview'), [['', t('Overview'), Overview]]],
+  [t('Services'), [
+    ['services', t('List'), Services],
+    ['clients', t('Clients'), Clients, isOperator],
+    ['diagnosis', t('Diagnosis'), Diagnosis, isOperator],
+  ]],
+  [t('Configurations'), [['configs', t('Configurations'), Configs]]],
+  [t('Deployments'), [
+    ['deployments', t('Drains'), Deployments, isOperator],
+    ['held', t('Suspended evictions'), HeldRemovals, isOperator],
+  ]],
+  [t('Cluster'), [
+    ['cluster', t('Members'), Cluster, isOperator],
+    ['namespaces', t('Namespaces'), Namespaces, isOperator],
+    ['settings', t('Settings'), Settings, isOperator],
+    ['move', t('Migration'), Move, isOperator],
+  ]],
+  [t('Access'), [
+    ['access', t('Users'), Access],
+    ['audit', t('Audit'), Audit, isOperator],
+  ]],
+];
+
+/** The pages about one thing, and their lists. */
+const details = new Map([
+  ['service', [Service, 'services']],
+  ['client', [Client, 'clients']],
+  ['config', [Config, 'configs']],
+]);
+
+/** The user's menu, and what a path opens in it. Other paths open the overview. */
+function locate(name) {
+  const menu = sections
+    .map(([title, pages]) => ({ title, pages: pages.filter(([, , , isVisible]) => isVisible?.() ?? true) }))
+    .filter(({ pages }) => pages.length);
+  const [Detail, list = name] = details.get(name) ?? [];
+  const page = menu.flatMap(({ pages }) => pages).find(([path]) => path === list) ?? menu[0].pages[0];
+  const section = menu.find(({ pages }) => pages.includes(page));
+  return { menu, section, current: page[0], title: page === section.pages[0] ? section.title : page[1], Page: Detail ?? page[2] };
+}
 
 function useRoute() {
-  const read = () => location.hash.replace(/^#\/?|\?.*/g, '').split('/').map(decodeURIComponent);
-  const [route, setRoute] = useState(read);
+  const [route, setRoute] = useState(segments);
   useEffect(() => {
     const onChange = () => {
       forgetCalls();
-      setRoute(read());
-      document.querySelector('main')?.focus();
+      setRoute(segments());
+      // Arrow keys go through the namespaces one by one, so the selector keeps the focus.
+      if (!document.activeElement?.matches('.namespace, .tools *')) document.querySelector('main')?.focus({ preventScroll: true });
     };
     addEventListener('hashchange', onChange);
     return () => removeEventListener('hashchange', onChange);
@@ -131,10 +155,12 @@ function App() {
 
   if (state === 'login') return html`<${Login} onLogin=${start} />`;
   if (state === 'starting') return html`<main><${Failure} error=${error} /></main>`;
-  const visible = Object.entries(pages).filter(([, page]) => !page[2] || mayEverywhere('operate'));
-  const detail = details[name];
-  const [title, Page] = detail ?? visible.find(([path]) => path === name)?.[1] ?? visible[0][1];
-  const current = detail ? detail[2] : visible.some(([path]) => path === name) ? name : visible[0][0];
+  const { menu, section, current, title, Page } = locate(name);
+  // Filters stay. A position in a list and the graph's service belong to the old namespace.
+  const selectNamespace = (id) => {
+    const filters = rest.length || name === 'graph' ? {} : Object.fromEntries(parameters());
+    location.hash = href(current, { ...filters, after: '', namespace: id });
+  };
   document.title = `${rest.length ? rest[rest.length - 1] : title} - Roster`;
   const leave = async () => {
     await logOut();
@@ -148,13 +174,16 @@ function App() {
   };
   return html`<header class="top">
       <a class="skip" href="#content" onClick=${skip}>${t('Skip to the content')}</a>
-      <a class="name" href="#/"><img src="icon.svg" alt="" />Roster</a>
-      <nav aria-label=${t('Pages')}>${visible.map(([path, page]) => html`<a href=${`#/${path}`} aria-current=${path === current ? 'page' : null}>${page[0]}</a>`)}</nav>
+      <a class="name" href=${href('')}><img src="icon.svg" alt="" />Roster</a>
+      <${NamespaceSelector} onSelect=${selectNamespace} />
+      <nav aria-label=${t('Pages')}>${menu.map((each) => html`<a href=${href(each.pages[0][0])} aria-current=${each === section ? 'true' : null}>${each.title}</a>`)}</nav>
       <${Tools} onLogout=${leave} />
     </header>
+    ${section.pages.length > 1 && html`<nav class="pages" aria-label=${t('Pages of this section')}>
+      ${section.pages.map(([path, text]) => html`<a href=${href(path)} aria-current=${path === current ? 'page' : null}>${text}</a>`)}</nav>`}
     <main id="content" tabindex="-1">
       ${!isConnected && html`<div class="notice" role="status">${t('The connection to the server is broken. The page shows what it knew last and connects again by itself.')}</div>`}
-      <${Page} key=${route.join('/')} path=${rest} service=${service} />
+      <${Page} key=${[namespace(), ...route].join('/')} path=${rest} service=${service} />
       <${Commands} />
       <${Progress} />
     </main>`;

@@ -4,7 +4,10 @@
 // What several pages use.
 import { html, useEffect, useLayoutEffect, useRef, useState } from './preact.js';
 import { call, calls, onEvent, root, useCall } from './api.js';
+import { namespace as selectedNamespace, parameters, replaceParameters, serviceHref } from './route.js';
 import { fromServer, t } from './text.js';
+
+export { Table } from './table.js';
 
 /** The roles of the user: what the pages offer. The server checks every call anyway. */
 export const access = { grants: [], user: '', ldap: false };
@@ -20,10 +23,8 @@ export const may = (role, service) =>
     && (grant.namespace === '*' || grant.namespace === service.namespace)
     && service.name.startsWith(grant.prefix));
 
-const parts = (service) => [service.namespace, service.group, service.name].map(encodeURIComponent).join('/');
-
 export function ServiceLink({ service }) {
-  return html`<a href=${`#/service/${parts(service)}`}>${service.name}</a>`;
+  return html`<a href=${serviceHref(service)}>${service.name}</a>`;
 }
 
 export const address = ({ ip, port }) => `${ip.includes(':') ? `[${ip}]` : ip}:${port ?? 0}`;
@@ -37,13 +38,15 @@ export function setRules({ service, declaration, settingsRevision }, rules) {
   return call('Operator/SetService', { service, declaration: { ...declaration, metadata }, expectedRevision: settingsRevision ?? 0 });
 }
 
-/** A table whose columns are [title, cell of a row, class]. On a narrow screen each row is a card. */
-export function Table({ caption, columns, rows, empty }) {
-  if (!rows.length) return html`<p class="soft">${empty}</p>`;
-  return html`<div class="scroll" tabindex="0" role="region" aria-label=${caption}><table>
-    <thead><tr>${columns.map(([title, , kind]) => html`<th scope="col" class=${kind}>${title || html`<span class="skip">${t('Actions')}</span>`}</th>`)}</tr></thead>
-    <tbody>${rows.map((row) => html`<tr key=${row.key}>${columns.map(([title, cell, kind]) => html`<td class=${kind} data-title=${title}>${cell(row)}</td>`)}</tr>`)}</tbody>
-  </table></div>`;
+/** A state in words, with the colour of its kind: 'good', 'warn', 'bad' or none. */
+export function Badge({ kind = '', children }) {
+  return html`<span class=${`badge ${kind}`}>${children}</span>`;
+}
+
+/** Names what something applies to: a namespace, all of them (empty), or the whole server (null). */
+export function Scope({ namespace }) {
+  if (namespace === null) return html`<span class="scope">${t('Server-wide')}</span>`;
+  return html`<span class="scope">${namespace && namespace !== '*' ? t('Namespace: {0}', namespace) : t('All namespaces')}</span>`;
 }
 
 /** The buttons that go through the pages of a list. Without a function, a button is disabled. */
@@ -56,13 +59,12 @@ export function Pages({ number, previous, next }) {
 
 /** The filter of a list and where its pages begin. They are in the address, so that Back and a link bring them back. */
 export function useFilter() {
-  const read = () => new URLSearchParams(location.hash.split('?')[1]);
   const [, show] = useState(0);
-  const query = read();
+  const query = parameters();
   const change = (edit) => {
-    const next = read();
+    const next = parameters();
     edit(next);
-    history.replaceState(null, '', location.hash.split('?')[0] + (`${next}` ? `?${next}` : ''));
+    replaceParameters(next);
     show((before) => before + 1);
   };
   const starts = query.getAll('after');
@@ -83,47 +85,69 @@ export function useFilter() {
   };
 }
 
-/** Chooses one of the namespaces that exist. Users who may not list them type it. */
-export function NamespaceField({ value, onChange }) {
-  const { data } = useCall('Operator/ListNamespaces', mayEverywhere('operate') ? {} : null);
-  const [chosen, choose] = useState('public');
-  const field = { name: 'namespace', value: value ?? chosen, onInput: onChange ?? ((event) => choose(event.target.value)) };
-  return html`<label>${t('Namespace')}${data
-    ? html`<select ...${field}>${onChange && html`<option value="">${t('all')}</option>`}${data.namespaces.map((each) => html`<option value=${each.id}>${each.id}</option>`)}</select>`
-    : html`<input ...${field} placeholder=${onChange && t('all')} required=${!onChange} />`}</label>`;
+/**
+ * A form field for the namespace that a write goes to. Users who may not list namespaces type it, with suggestions
+ * from their permissions. It starts with the selected namespace; with all selected, it is empty.
+ */
+export function NamespaceField({ label = t('Namespace'), value, onChange }) {
+  const { ids, isComplete } = useNamespaces();
+  const [chosen, choose] = useState(selectedNamespace());
+  const field = { name: 'namespace', required: true, value: value ?? chosen, onInput: onChange ?? ((event) => choose(event.target.value)) };
+  const options = [...new Set([...ids, field.value])].filter(Boolean).map((id) => html`<option key=${id} value=${id}>${id}</option>`);
+  return isComplete
+    ? html`<label>${label}<select ...${field}><option value=""></option>${options}</select></label>`
+    : html`<label>${label}<input ...${field} list="namespaces" /></label><datalist id="namespaces">${options}</datalist>`;
+}
+
+/** The namespaces that the user can choose, and whether these are all. */
+export function useNamespaces() {
+  const mayList = mayEverywhere('operate');
+  const { data, error, reload } = useCall('Operator/ListNamespaces', mayList ? {} : null, 'never');
+  const granted = access.grants.map((grant) => grant.namespace);
+  const ids = data?.namespaces?.map((each) => each.id) ?? granted.map((id) => (id === '*' ? 'public' : id));
+  return { ids: [...new Set(ids)].sort(), isComplete: mayList ? !error : !granted.includes('*'), reload };
 }
 
 export function Failure({ error }) {
   return error ? html`<div class="notice error" role="alert">${fromServer(error.message)}</div>` : null;
 }
 
-/** A button whose action may fail; the error is shown beside it. With a question, it asks that first. */
-export function Action({ run, question, main, disabled, label, children }) {
-  const [state, setState] = useState({});
-  const act = async () => {
+/**
+ * A button whose action may fail; the error is shown beside it. With a question, it asks that first. The question and
+ * the action stay those of the click, also if the page changes behind the dialog.
+ */
+export function Action({ run, question, namespace, main, disabled, label, children }) {
+  const [{ asked, isRunning, error }, setState] = useState({});
+  const act = async (action) => {
     setState({ isRunning: true });
     try {
-      await run();
+      await action();
       setState({});
-    } catch (error) {
-      setState({ error });
+    } catch (failure) {
+      setState({ error: failure });
     }
   };
-  return html`<button type="button" class=${main ? 'main' : ''} aria-label=${label} disabled=${disabled || state.isRunning}
-      onClick=${question ? () => setState({ isAsking: true }) : act}>${children}</button>
-    ${state.isAsking && html`<${Dialog} title=${label ?? children} onClose=${() => setState({})}>
-      <p>${question}</p><button type="button" class="main" onClick=${act}>${children}</button><//>`}
-    ${state.error && html` <span class="bad" role="alert">${fromServer(state.error.message)}</span>`}`;
+  const onClick = () => (question ? setState({ asked: { run, question, namespace, label, children } }) : act(run));
+  // A disabled button would lose the keyboard focus while its action runs.
+  return html`<button type="button" class=${main ? 'main' : ''} aria-label=${label} disabled=${disabled}
+      aria-disabled=${isRunning} onClick=${isRunning ? null : onClick}>${children}</button>
+    ${asked && html`<${Dialog} title=${asked.label ?? asked.children} namespace=${asked.namespace} onClose=${() => setState({})}>
+      <p>${asked.question}</p><button type="button" class="main" onClick=${() => act(asked.run)}>${asked.children}</button><//>`}
+    ${error && html` <span class="bad" role="alert">${fromServer(error.message)}</span>`}`;
 }
 
-/** A dialog over the page. Escape and the button close it. */
-export function Dialog({ title, onClose, children }) {
+/** A dialog over the page that names its namespace, as Scope does. Escape and the button close it. */
+export function Dialog({ title, namespace = selectedNamespace(), wide, onClose, children }) {
   const element = useRef();
   useEffect(() => {
+    const opener = document.activeElement;
     element.current.showModal();
+    // The browser returns the focus when a dialog closes, but not when it is removed.
+    return () => queueMicrotask(() => document.activeElement === document.body && opener?.focus());
   }, []);
-  return html`<dialog ref=${element} onClose=${onClose} aria-label=${title}>
-    <div class="head"><h2>${title}</h2><button type="button" onClick=${() => element.current.close()}>${t('Close')}</button></div>
+  return html`<dialog ref=${element} class=${wide ? 'wide' : ''} onClose=${onClose} aria-label=${title}>
+    <div class="head"><h2>${title}</h2><${Scope} namespace=${namespace} />
+      <button type="button" onClick=${() => element.current.close()}>${t('Close')}</button></div>
     ${children}
   </dialog>`;
 }

@@ -1,0 +1,81 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Changes appear by themselves; an operator disables, drains and enables an instance.
+import assert from 'node:assert/strict';
+import { base, checkAccessibility, click, confirm, http, open, page, publish, read, register, see, shot } from './browser.mjs';
+
+await register('orders', '10.0.0.1');
+await open('service/public/DEFAULT_GROUP/orders');
+await see('10.0.0.1:8080');
+const delays = [];
+for (let i = 2; i < 12; i++) {
+  // Within the page, because the test program itself notices changes late.
+  const shown = page.evaluate((text) => new Promise((resolve) => {
+    const check = () => document.body.textContent.includes(text) && resolve(Date.now());
+    new MutationObserver(check).observe(document.body, { subtree: true, childList: true, characterData: true });
+  }), `10.0.0.${i}:8080`);
+  await register('orders', `10.0.0.${i}`);
+  const registered = Date.now();
+  delays.push(await shown - registered);
+  await page.waitForTimeout(300);
+}
+delays.sort((a, b) => a - b);
+console.log(`a change is on the page after ${Math.round(delays[5])} ms (median), ${Math.round(delays[9])} ms (longest)`);
+const listed = async () => JSON.parse(await http('GET', '/nacos/v1/ns/instance/list?serviceName=orders')).hosts.length;
+await confirm('Disable: 10.0.0.1:8080', 'Disable');
+await see('disabled');
+assert.equal(await listed(), 10);
+await page.getByLabel('Enable: 10.0.0.1:8080').click();
+await page.getByLabel('Disable: 10.0.0.1:8080').waitFor();
+assert.equal(await listed(), 11);
+assert.equal(await page.getByText('Remove override').count(), 0);
+await click('Drain');
+await page.getByRole('dialog').getByRole('button', { name: 'Drain' }).click();
+await see(/All subscribers have the new list/);
+assert.equal(await listed(), 10);
+await click('Close');
+await click('Explain');
+await see('Consumers that ask only for healthy instances do not get it.');
+await page.keyboard.press('Escape');
+await see('changed by an operator');
+await page.getByLabel('The list at an earlier time').fill(await page.evaluate(() => {
+  // After the next second begins, in the time zone of the browser.
+  const time = new Date(Date.now() + 1000);
+  return new Date(time.getTime() - time.getTimezoneOffset() * 60000).toISOString().slice(0, 19);
+}));
+await click('Show');
+await see(/^10 instances at /);
+await shot('changes');
+await page.getByText('The same on the command line').click();
+await see(/roster drain orders 10.0.0.1:8080/);
+await open('namespaces');
+await page.getByLabel('Id').fill('staging');
+await click('Save');
+await confirm('Delete staging', 'Delete');
+await page.getByRole('button', { name: 'Delete staging' }).waitFor({ state: 'detached' });
+
+await http('POST', '/nacos/v1/console/namespaces', { customNamespaceId: 'used', namespaceName: 'used' });
+const listener = new AbortController();
+const poll = fetch(`${base}/nacos/v1/cs/configs/listener`, {
+  method: 'POST',
+  headers: { 'Long-Pulling-Timeout': '120000' },
+  body: new URLSearchParams({ 'Listening-Configs': 'ledger\x02DEFAULT_GROUP\x02\x02used\x01' }),
+  signal: listener.signal,
+});
+await page.reload();
+await click('Delete used');
+await page.getByRole('dialog').getByRole('cell', { name: 'ledger' }).waitFor();
+await checkAccessibility('a namespace in use');
+listener.abort();
+await assert.rejects(poll);
+await click('Delete anyway');
+await page.getByRole('button', { name: 'Delete used' }).waitFor({ state: 'detached' });
+
+await publish('mistake.yaml', 'limit: 7');
+await http('DELETE', '/nacos/v1/cs/configs?group=DEFAULT_GROUP&dataId=mistake.yaml');
+await open('configs');
+await page.getByLabel('Only deleted').check();
+await confirm('Restore mistake.yaml', 'Restore');
+await page.getByRole('link', { name: 'mistake.yaml' }).waitFor({ state: 'detached' });
+assert.equal(await read('mistake.yaml'), 'limit: 7');

@@ -1,0 +1,11 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// One member of the cluster has crashed.
+import { open, page, see } from './browser.mjs';
+
+for (const path of ['', 'clients', 'held', 'deployments', 'audit']) {
+  await open(path);
+  await page.reload();
+  await see('no answer from 127.0.0.');
+}

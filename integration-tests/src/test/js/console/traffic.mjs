@@ -1,0 +1,138 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// A person sets rules, rehearses and drains a zone, corrects an address, asks why, and rolls a configuration out.
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+import { base, checkAccessibility, click, confirm, EVENT, http, open, page, publish, read, register, see, shot } from './browser.mjs';
+
+const list = async (query) => JSON.parse(await http('GET', `/nacos/v1/ns/instance/list?${query}`)).hosts.map((each) => each.ip);
+await register('orders', '10.0.0.1', { zone: 'a' });
+await register('billing', '127.0.0.9', { zone: 'b' });
+await open('service/public/DEFAULT_GROUP/orders');
+await page.getByText('Traffic rules').click();
+await page.getByLabel('Slow start duration').fill('soon');
+await click('Apply the rules');
+await see('a time such as 60s');
+await page.getByLabel('Slow start duration').fill('1h');
+await page.getByLabel('Zone-aware routing').fill('1');
+await click('Apply the rules');
+await page.getByRole('alert').waitFor({ state: 'detached' });
+await register('orders', '10.0.0.2', { zone: 'b' });
+await see('starting: 20 %');
+await page.getByRole('button', { name: 'Explain' }).last().click();
+await page.getByLabel('Zone or IP address of the consumer').fill('a');
+await page.getByRole('dialog').getByRole('button', { name: 'Explain' }).click();
+await see('so its consumers get no others');
+await shot('rules');
+await click('Close');
+
+const inTest = 'serviceName=billing&namespaceId=test';
+await http('POST', '/nacos/v1/console/namespaces', { customNamespaceId: 'test', namespaceName: 'test' });
+await register('billing', '127.0.0.10', { zone: 'b' }, { namespaceId: 'test' });
+await open('deployments');
+await page.getByLabel('Kind').selectOption('zone');
+await page.getByLabel('Value').fill('b');
+await click('Dry run');
+await see('no healthy instance left');
+await checkAccessibility('a rehearsal');
+const namespace = page.locator('select[name=namespace]');
+await namespace.selectOption('test');
+await page.getByRole('button', { name: 'Drain', exact: true }).waitFor({ state: 'detached' });
+await click('Dry run');
+await confirm('Drain', 'Drain');
+await see('Let running requests finish');
+assert.deepEqual(await list(inTest), []);
+await page.getByText('roster drain --zone=b -n test --force').waitFor({ state: 'attached' });
+await namespace.selectOption('');
+await click('Dry run');
+assert.deepEqual(await list('serviceName=billing'), ['127.0.0.9']);
+await confirm('Drain', 'Drain');
+await see('Let running requests finish');
+assert.deepEqual(await list('serviceName=billing'), []);
+await page.getByRole('button', { name: 'Undrain b', exact: true }).waitFor();
+await shot('deployments');
+
+await open('diagnosis');
+await page.getByLabel('Consumer: IP address').fill('10.9.9.9');
+await page.getByLabel('Called instance').fill('10.0.0.2:8080');
+await click('Explain');
+await see('the instance left traffic: it is drained');
+await see('no record of a subscription');
+// It registers another address than the one at which it listens.
+const program = createServer((socket) => socket.on('error', () => {})).listen(0, '127.0.0.1');
+await once(program, 'listening');
+const { port } = program.address();
+await http('POST', '/nacos/v1/ns/instance', { serviceName: 'mail', ip: '127.0.0.8', port, metadata: '{"preserved.ip.delete.timeout":"3600000"}' });
+const hint = page.getByText(`it accepts no connection, but 127.0.0.1:${port} does`);
+for (const end = Date.now() + EVENT; !await hint.count() && Date.now() < end; await page.waitForTimeout(200)) {
+  await click('Check again: Addresses that may be wrong');
+}
+await checkAccessibility('the diagnosis');
+await shot('diagnosis');
+await confirm(`Correct 127.0.0.8:${port}`, 'Correct');
+await hint.waitFor({ state: 'detached' });
+assert.deepEqual(await list('serviceName=mail'), ['127.0.0.1']);
+program.close();
+
+await open('deployments');
+await click('Undrain b (test/DEFAULT_GROUP)');
+await page.getByRole('button', { name: 'Undrain b', exact: true }).waitFor({ state: 'detached' });
+assert.deepEqual(await list(inTest), ['127.0.0.10']);
+assert.deepEqual(await list('serviceName=billing'), []);
+execFileSync('roster', ['drain', '--zone=b', '-n', 'test', '--force', '--server', base]);
+await page.reload();
+await click('Undrain b');
+await page.getByRole('button', { name: 'Undrain b', exact: true }).waitFor({ state: 'detached' });
+assert.deepEqual(await list(inTest), ['127.0.0.10']);
+assert.deepEqual(await list('serviceName=billing'), ['127.0.0.9']);
+
+await page.getByLabel('Kind').selectOption('zone');
+await page.getByLabel('Value').fill('b');
+await page.getByLabel('Reason').fill('rewiring');
+await page.getByLabel('Hold:').check();
+await click('Dry run');
+await confirm('Drain', 'Drain');
+await see('only by undrain');
+await register('billing', '127.0.0.11', { zone: 'b' });
+assert.deepEqual(await list('serviceName=billing'), []);
+execFileSync('roster', ['drain', 'billing', '127.0.0.11:8080', '--server', base]);
+await page.reload();
+await see('rewiring');
+for (const name of ['Undrain billing 127.0.0.11:8080', 'Undrain b']) {
+  await click(name);
+  await page.getByRole('button', { name, exact: true }).waitFor({ state: 'detached' });
+}
+assert.deepEqual(await list('serviceName=billing'), ['127.0.0.11', '127.0.0.9']);
+await http('DELETE', '/nacos/v1/ns/instance?serviceName=billing&ip=127.0.0.11&port=8080');
+
+await open('namespaces');
+await page.getByLabel('Id', { exact: true }).fill('pr-7');
+await page.getByLabel('Inherits from').selectOption('public');
+await click('Save');
+await page.getByRole('cell', { name: 'pr-7' }).first().waitFor();
+assert.deepEqual(await list('serviceName=billing&namespaceId=pr-7'), ['127.0.0.9']);
+await open('service/pr-7/DEFAULT_GROUP/billing');
+await see('Consumers get the instances of the namespace public.');
+
+await publish('orders.yaml', 'limit: 5');
+await open('config/public/DEFAULT_GROUP/orders.yaml');
+await page.getByRole('textbox', { name: 'Content' }).fill('limit: 6');
+await page.getByText('Publish as a canary rollout').click();
+await page.getByLabel('Excluded clients').fill('user:batch');
+await click('Start the rollout');
+await see('no client that it may reach is listening');
+await click('Pause');
+await page.getByRole('button', { name: 'Resume' }).waitFor();
+await open('configs');
+await page.getByRole('region', { name: 'Running rollouts' }).getByRole('link', { name: 'orders.yaml' }).click();
+await click('Resume');
+await page.getByRole('button', { name: 'Pause' }).waitFor();
+await page.getByRole('cell', { name: 'batch' }).waitFor();
+await checkAccessibility('a rollout');
+await shot('rollout');
+await confirm('Publish for all', 'Publish for all');
+await see('Published for all; finished by an operator.');
+assert.equal(await read('orders.yaml'), 'limit: 6');

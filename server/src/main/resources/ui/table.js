@@ -1,0 +1,125 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// A table that sorts, filters and selects rows.
+import { html, render, useRef, useState } from './preact.js';
+import { compare, sortKey } from './order.js';
+import { t } from './text.js';
+
+/**
+ * @template Row
+ * @typedef {[title: string, cell: (row: Row) => unknown, kind?: string, sortValue?: (row: Row) => unknown]} Column
+ */
+
+const ROWS_WITHOUT_FILTER = 10;
+
+/**
+ * The text that a cell shows. It may render components, so no hook may be called after it.
+ * @param {unknown} node
+ * @returns {string}
+ */
+function textOf(node) {
+  if (Array.isArray(node)) return node.map(textOf).join('');
+  if (!node || typeof node !== 'object') return typeof node === 'boolean' ? '' : String(node ?? '');
+  const { type, props } = /** @type {{type: unknown, props: {children?: unknown}}} */ (node);
+  if (typeof type === 'string') return `${textOf(props.children)} `;
+  const scratch = document.createElement('div');
+  render(node, scratch);
+  const text = `${scratch.textContent} `;
+  render(null, scratch);
+  return text;
+}
+
+/** @type {<Row>(column: Column<Row>) => boolean} */
+const hasData = ([title, , kind]) => Boolean(title) && kind !== 'actions';
+
+/** @type {<Row>(rows: Row[], columns: Column<Row>[], search: string) => Row[]} */
+const filtered = (rows, columns, search) => rows.filter((row) => {
+  const text = columns.filter(hasData).map(([, cell]) => textOf(cell(row))).join(' ').toLowerCase();
+  return search.toLowerCase().split(' ').every((word) => text.includes(word));
+});
+
+/** @type {<Row>(rows: Row[], column: Column<Row>, sign: number) => Row[]} */
+const sorted = (rows, [, cell, , sortValue], sign) => rows
+  .map((row) => ({ row, key: sortKey(sortValue ? sortValue(row) : textOf(cell(row))) }))
+  .sort((a, b) => sign * compare(a.key, b.key))
+  .map(({ row }) => row);
+
+/**
+ * @template Row
+ * @param {{column: Column<Row>, sign: number, onSort: () => void}} props The sign is 0 for an unsorted column.
+ */
+function Heading({ column, sign, onSort }) {
+  const [title, , kind] = column;
+  return html`<th scope="col" class=${kind} aria-sort=${['descending', null, 'ascending'][sign + 1]}>${hasData(column)
+    ? html`<button type="button" class="sort" onClick=${onSort}>${title}</button>`
+    : html`<span class="skip">${title || t('Actions')}</span>`}</th>`;
+}
+
+/**
+ * On a narrow screen each row is a card.
+ * @template {{key?: unknown}} Row
+ * @param {object} props
+ * @param {string} props.caption
+ * @param {Column<Row>[]} props.columns
+ * @param {Row[]} props.rows
+ * @param {unknown} [props.empty] shown if there are no rows
+ * @param {boolean} [props.filter] whether there is a filter field; by default, long tables have one
+ * @param {boolean} [props.paged] whether the rows are one of several pages
+ * @param {(rows: Row[], clear: () => void) => unknown} [props.selection] the toolbar; also called with no rows
+ */
+export function Table({ caption, columns, rows, empty, filter, paged, selection }) {
+  const [search, setSearch] = useState('');
+  const [order, setOrder] = useState({ title: null, sign: 0 });
+  const [, show] = useState(null);
+  const keys = useRef(new Set());
+
+  const hasFilter = filter ?? (rows.length > ROWS_WITHOUT_FILTER || search !== '');
+  const matching = hasFilter && search ? filtered(rows, columns, search) : rows;
+  const sortColumn = columns.find(([title]) => title === order.title);
+  const shown = sortColumn ? sorted(matching, sortColumn, order.sign) : matching;
+  // A row that disappears loses its selection, also if it comes back.
+  const selected = shown.filter((row) => keys.current.has(row.key));
+  keys.current = new Set(selected.map((row) => row.key));
+
+  /** @param {Row[]} next */
+  const select = (next) => {
+    keys.current = new Set(next.map((row) => row.key));
+    show({});
+  };
+  /** @param {Row} row */
+  const checkBox = (row) => html`<td class="select"><input type="checkbox" checked=${keys.current.has(row.key)}
+    aria-label=${t('Select {0}', textOf(columns[0][1](row)).trim())}
+    onChange=${() => select(shown.filter((each) => keys.current.has(each.key) !== (each === row)))} /></td>`;
+  /** @param {Column<Row>} column */
+  const heading = (column) => {
+    const sign = column === sortColumn ? order.sign : 0;
+    const onSort = () => setOrder({ title: column[0], sign: -sign || 1 });
+    return html`<${Heading} column=${column} sign=${sign} onSort=${onSort} />`;
+  };
+  const isAllSelected = selected.length === shown.length;
+
+  // The toolbar stays without rows, because it may show the result of the action that removed them.
+  return html`<div class="table">
+    ${(hasFilter || selection) && html`<div class="toolbar">
+      ${hasFilter && html`<input type="search" aria-label=${t('Filter rows')} placeholder=${t('Filter rows')}
+        value=${search} onInput=${(/** @type {{target: HTMLInputElement}} */ { target }) => setSearch(target.value)} />`}
+      ${selection?.(selected, () => select([]))}
+      <span class="soft" aria-live="polite">${selected.length > 0 && t('{0} selected', selected.length)}</span>
+    </div>`}
+    ${paged && (sortColumn || search) && html`<p class="soft">${t('Only this page is sorted and filtered.')}</p>`}
+    ${!shown.length && html`<p class="soft">${rows.length ? t('No row matches the filter.') : empty}</p>`}
+    ${shown.length > 0 && html`<div class="scroll" tabindex="0" role="region" aria-label=${caption}><table>
+      <thead><tr>
+        ${selection && html`<td class="select"><input type="checkbox" aria-label=${t('Select all rows')}
+          checked=${isAllSelected} indeterminate=${selected.length > 0 && !isAllSelected}
+          onChange=${() => select(isAllSelected ? [] : shown)} /></td>`}
+        ${columns.map(heading)}
+      </tr></thead>
+      <tbody>${shown.map((row) => html`<tr key=${row.key ?? rows.indexOf(row)}>
+        ${selection && checkBox(row)}
+        ${columns.map(([title, cell, kind]) => html`<td class=${kind} data-title=${title}>${cell(row)}</td>`)}
+      </tr>`)}</tbody>
+    </table></div>`}
+  </div>`;
+}
