@@ -179,6 +179,7 @@ class RoutePermissionsTest {
             "roster.v1.Config/ListDeleted",
             "roster.v1.Config/ListQuotas",
             "roster.v1.Config/ListRollouts",
+            "roster.v1.Config/Search",
             "roster.v1.Registry/Connect",
             "roster.v1.Registry/ListServices",
             "roster.v1.Registry/Search",

@@ -86,6 +86,11 @@ public final class SealedValues {
         return Stream.of(Escaping.values()).map(each -> each.apply(plainText)).collect(Collectors.toSet());
     }
 
+    /** The content with three dots in place of each ciphertext. */
+    public static String abbreviate(String content) {
+        return occurIn(content) ? replace(content, value -> PREFIX + "..") : content;
+    }
+
     /** Replaces each sealed value once; a replacement is not searched again. */
     static String replace(String text, UnaryOperator<String> replacement) {
         return VALUE.matcher(text).replaceAll(value -> Matcher.quoteReplacement(replacement.apply(value.group())));

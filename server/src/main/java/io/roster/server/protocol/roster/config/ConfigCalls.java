@@ -122,17 +122,32 @@ public final class ConfigCalls {
             return ContentReads.deliver(configs, caller, wanted, GET)
                     .thenApply(content -> ConfigEncoder.delivered(key, version, content));
         }
+        String source = Objects.requireNonNull(wanted.entry()).key().namespace();
         return ContentReads.read(configs, version).thenApply(content -> {
             if (decrypts && SecretChecks.hasSealedValue(content)) {
                 throw RegistryException.precondition(
                         "revision " + version.revision() + " is not decrypted (expected: a version in force)");
             }
-            return ConfigEncoder.version(key, version, content);
+            Configuration stored = ConfigEncoder.version(key, version, content);
+            return request.getStable() && !source.equals(key.namespace())
+                    ? stored.toBuilder().setInheritedFrom(source).build()
+                    : stored;
         });
     }
 
     private ResolvedConfig resolve(GetConfigRequest request, ConfigKey key, Caller caller) {
-        if (request.getRevision() != 0) {
+        if (request.getStable()) {
+            if (request.getRevision() != 0 || !request.getGray().isEmpty() || request.getDecrypt()) {
+                throw RegistryException.invalid("stable", true, "no gray, revision or decrypt with it");
+            }
+            ConfigEntry entry = configs.all().findOrInherit(key);
+            return entry == null
+                    ? ResolvedConfig.NONE
+                    : new ResolvedConfig(
+                            entry,
+                            entry.current(),
+                            entry.key().equals(key) ? ResolvedConfig.Source.OWN : ResolvedConfig.Source.INHERITED);
+        } else if (request.getRevision() != 0) {
             ConfigEntry entry = configs.all().find(key);
             return entry == null
                     ? ResolvedConfig.NONE

@@ -6,6 +6,8 @@ import io.roster.proto.v1.ConfigGrpc;
 import io.roster.proto.v1.ListConfigsRequest;
 import io.roster.proto.v1.ListConfigsResponse;
 import io.roster.proto.v1.ListDeletedConfigsResponse;
+import io.roster.proto.v1.SearchConfigsRequest;
+import io.roster.proto.v1.SearchConfigsResponse;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.config.ConfigEntry;
@@ -17,6 +19,7 @@ import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +37,7 @@ final class ConfigListCalls {
     void addTo(UnaryMethods methods) {
         methods.slow(ConfigGrpc.getListMethod(), configs.searches(), this::list);
         methods.slow(ConfigGrpc.getListDeletedMethod(), configs.searches(), this::listDeleted);
+        methods.slow(ConfigGrpc.getSearchMethod(), configs.searches(), this::search);
     }
 
     private CompletableFuture<ListConfigsResponse> list(ListConfigsRequest request, Caller caller) {
@@ -42,6 +46,7 @@ final class ConfigListCalls {
                 request,
                 caller,
                 ConfigEntry::current,
+                size -> response.getConfigsCount() == size,
                 (entry, current) -> response.addConfigs(ConfigEncoder.version(entry.key(), current)));
         return CompletableFuture.completedFuture(response.setNextPageToken(next).build());
     }
@@ -52,23 +57,37 @@ final class ConfigListCalls {
                 request,
                 caller,
                 ConfigEntry::deletion,
+                size -> response.getConfigsCount() == size,
                 (entry, deletion) -> response.addConfigsBuilder()
                         .setDeletion(ConfigEncoder.version(entry.key(), deletion))
                         .setLastRevision(entry.deletedRevision()));
         return CompletableFuture.completedFuture(response.setNextPageToken(next).build());
     }
 
+    private CompletableFuture<SearchConfigsResponse> search(SearchConfigsRequest request, Caller caller) {
+        SearchPage page = new SearchPage(request, configs);
+        String next = visitPage(
+                request.getScope(),
+                caller,
+                entry -> request.getDeleted() ? entry.deletion() : entry.current(),
+                page::isFull,
+                page::visit);
+        return CompletableFuture.completedFuture(page.response(next));
+    }
+
     /**
      * Returns the token of the next page, or an empty one.
      *
      * @param listed the version that stands for an entry; null leaves the entry out
+     * @param isFull whether the page ends, given its size
      */
     private String visitPage(
             ListConfigsRequest request,
             Caller caller,
             Function<ConfigEntry, @Nullable ConfigVersion> listed,
+            IntPredicate isFull,
             BiConsumer<ConfigEntry, ConfigVersion> visitor) {
-        int room = request.getPageSize() <= 0 ? MAX_PAGE : Math.min(MAX_PAGE, request.getPageSize());
+        int size = request.getPageSize() <= 0 ? MAX_PAGE : Math.min(MAX_PAGE, request.getPageSize());
         Predicate<ConfigKey> readable = configs.readable(caller);
         String token = "";
         for (ConfigEntry entry : entriesOf(request)) {
@@ -83,11 +102,11 @@ final class ConfigListCalls {
                     || !readable.test(key)) {
                 continue;
             }
-            if (room == 0) {
+            if (!token.isEmpty()) {
                 return token;
             }
             visitor.accept(entry, version);
-            if (--room == 0) {
+            if (isFull.test(size)) {
                 token = key.namespace() + '/' + key.group() + '/' + key.dataId();
             }
         }

@@ -16,31 +16,44 @@ import io.roster.server.cluster.member.Answers;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigQuota;
+import io.roster.server.config.ConfigState;
 import io.roster.server.config.Delivery;
 import io.roster.server.config.GrayRule;
 import io.roster.server.config.ListeningClient;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import io.roster.server.text.Text;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /** The calls of operators about many configurations, or about their clients. Thread: any that may work for long. */
 record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
 
+    /** Names in one request or response. */
+    private static final int MAX_NAMES = 100;
+
     void addTo(UnaryMethods methods) {
         methods.slow(ConfigGrpc.getListListenersMethod(), configs.searches(), (request, caller) -> {
             ConfigKey key = decoder.configKey(request.getKey());
             configs.authorize(caller, Role.OPERATE, key, "Config.ListListeners");
             GrayRule rule = request.hasRule() ? ConfigCalls.rule("tried", request.getRule()) : null;
+            List<String> inheriting = inheritingNamespaces(caller, key);
             return configs.listening(key)
                     .thenApply(all -> listeners(
-                            all,
-                            client -> rule != null
-                                    && rule.matches(
-                                            key, client.hosts(), client.client().labels())));
+                                    all,
+                                    client -> rule != null
+                                            && rule.matches(
+                                                    key,
+                                                    client.hosts(),
+                                                    client.client().labels()))
+                            .addAllInheritingNamespaces(inheriting)
+                            .build());
         });
         methods.slow(ConfigGrpc.getExportMethod(), configs.searches(), this::export);
         methods.now(ConfigGrpc.getListQuotasMethod(), (request, caller) -> listQuotas(caller));
@@ -51,7 +64,25 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
         });
     }
 
-    private static ListConfigListenersResponse listeners(
+    private List<String> inheritingNamespaces(Caller caller, ConfigKey key) {
+        ConfigState state = configs.all();
+        List<String> sources = state.lineage().withAncestors(key.namespace());
+        return state.lineage().descendants(key.namespace()).stream()
+                .map(key::in)
+                .filter(each -> configs.readable(caller).test(each))
+                .filter(each -> {
+                    ConfigEntry nearest = state.findOrInherit(each);
+                    return nearest == null
+                            || nearest.current() == null
+                            || sources.contains(nearest.key().namespace());
+                })
+                .map(ConfigKey::namespace)
+                .sorted()
+                .limit(MAX_NAMES)
+                .toList();
+    }
+
+    private static ListConfigListenersResponse.Builder listeners(
             Answers<List<ListeningClient>> answers, Predicate<ListeningClient> isReached) {
         List<ConfigListener> all = new ArrayList<>();
         Predicate<ListeningClient> isShown =
@@ -70,8 +101,7 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
         return ListConfigListenersResponse.newBuilder()
                 .addAllListeners(all)
                 .setProblem(answers.problem())
-                .setBehind((int) all.stream().filter(each -> !each.getCurrent()).count())
-                .build();
+                .setBehind((int) all.stream().filter(each -> !each.getCurrent()).count());
     }
 
     private static ConfigListener.Builder listener(ListeningClient listener) {
@@ -109,11 +139,21 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
 
     private CompletableFuture<ExportConfigsResponse> export(ExportConfigsRequest request, Caller caller) {
         String namespace = decoder.limits().namespace(request.getNamespace());
+        if (request.getNamesCount() > MAX_NAMES) {
+            throw RegistryException.invalid("names", request.getNamesCount(), "at most " + MAX_NAMES);
+        }
+        Set<String> names = new LinkedHashSet<>(request.getNamesList());
         List<ConfigEntry> entries = configs.readable(caller, namespace)
                 .filter(entry ->
                         request.getGroup().isEmpty() || entry.key().group().equals(request.getGroup()))
                 .filter(entry -> entry.key().dataId().startsWith(request.getDataIdPrefix()))
+                .filter(entry -> names.isEmpty() || names.contains(name(entry)))
                 .toList();
+        entries.forEach(entry -> names.remove(name(entry)));
+        if (!names.isEmpty()) {
+            throw RegistryException.notFound("configuration " + namespace + '/'
+                    + Text.shown(names.iterator().next()) + " does not exist");
+        }
         if (entries.isEmpty()) {
             return CompletableFuture.completedFuture(ExportConfigsResponse.getDefaultInstance());
         }
@@ -123,5 +163,9 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
                         .setConfigs(entries.size())
                         .setArchive(UnsafeByteOperations.unsafeWrap(archive))
                         .build());
+    }
+
+    private static String name(ConfigEntry entry) {
+        return entry.key().group() + '/' + entry.key().dataId();
     }
 }

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.roster.config;
 
+import com.google.common.collect.Iterables;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import io.roster.proto.v1.ImportConfigsRequest;
 import io.roster.proto.v1.ImportConfigsResponse;
 import io.roster.proto.v1.ImportedConfig;
@@ -12,10 +15,13 @@ import io.roster.server.admin.configs.ConfigTransfers;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigCheck;
 import io.roster.server.config.ConfigCommand;
+import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.archive.ConfigArchive;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** The call Config.Import. Thread: any that may work for long. */
@@ -37,6 +43,10 @@ record ImportCall(ConfigOperations configs, ConfigChecks checks, NativeDecoder d
                 new ConfigArchive.Target(namespace, request.getGroup(), request.getSourceNamespace()));
         ConfigTransfers.Plan plan =
                 configs.transfers().plan(caller, namespace, content.items(), existing, change, IMPORT);
+        String fingerprint = fingerprint(plan);
+        if (!request.getExpectedPlan().isEmpty() && !request.getExpectedPlan().equals(fingerprint)) {
+            throw RegistryException.aborted("configurations have changed since the dry run (expected: a new dry run)");
+        }
         ImportConfigsResponse.Builder response = ImportConfigsResponse.newBuilder()
                 .setRefused(plan.isRefused())
                 .addAllWarnings(content.warnings())
@@ -52,10 +62,33 @@ record ImportCall(ConfigOperations configs, ConfigChecks checks, NativeDecoder d
         return request.getCheckOnly()
                 ? configs.secretChecks()
                         .dryRun(caller, new ConfigCommand.Batch(plan.commands()))
-                        .thenApply(accepted -> response.build())
+                        .thenApply(accepted -> response.setPlan(fingerprint).build())
                 : configs.transfers()
                         .publish(caller, namespace, plan, IMPORT)
                         .thenApply(done -> response.setRevision(done.revision()).build());
+    }
+
+    /** Equal on all members. If this one is behind, the conditions of the commands reject the import. */
+    private String fingerprint(ConfigTransfers.Plan plan) {
+        Hasher hash = Hashing.sha256().newHasher();
+        for (ConfigTransfers.Imported each : plan.effects()) {
+            hash.putUnencodedChars(each.key() + " " + each.effect()).putLong(supersededRollout(each));
+        }
+        for (ConfigCommand.Publish each : Iterables.filter(plan.commands(), ConfigCommand.Publish.class)) {
+            hash.putLong(Objects.requireNonNull(each.condition().revision()));
+        }
+        return hash.hash().toString();
+    }
+
+    /** The revision of the rollout that the import ends, or 0. */
+    private long supersededRollout(ConfigTransfers.Imported planned) {
+        ConfigEntry entry = switch (planned.effect()) {
+            case ADDED, REPLACED -> configs.all().find(planned.key());
+            case SKIPPED, UNCHANGED -> null;
+        };
+        return entry != null && entry.isRollingOut()
+                ? Objects.requireNonNull(entry.lastRollout()).revision()
+                : 0;
     }
 
     private ImportedConfig checked(
@@ -74,6 +107,7 @@ record ImportCall(ConfigOperations configs, ConfigChecks checks, NativeDecoder d
         return ImportedConfig.newBuilder()
                 .setKey(ConfigEncoder.key(planned.key()))
                 .setEffect(ImportedConfig.Effect.valueOf("EFFECT_" + planned.effect()))
+                .setEndsRollout(supersededRollout(planned) != 0)
                 .setProblem(result.problem())
                 .setCheck(ConfigChecks.message(result))
                 .build();

@@ -5,14 +5,12 @@ package io.roster.server.protocol.nacos.http.config;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import io.roster.server.admin.configs.ConfigOperations;
+import io.roster.server.admin.configs.ContentSearch;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigVersion;
-import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.NamePattern;
 import io.roster.server.transport.http.JsonText;
 import io.roster.server.transport.http.Parameters;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -23,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  * not be used on an event loop.
  */
 final class ConfigSearch {
-
-    /** The contents that one search may look through. */
-    private static final long MAX_READ_BYTES = 256 << 20;
 
     /** The contents in one answer. */
     private static final long MAX_SHOWN_BYTES = 10 << 20;
@@ -38,11 +33,7 @@ final class ConfigSearch {
     private final Set<String> types;
     private final Set<String> tags;
 
-    /** The parts of a text that the content must have, in this order; see {@link #undecoded}. */
-    private final List<String> parts;
-
-    private final ConfigOperations configs;
-    private long readBytes;
+    private final ContentSearch contents;
     private long shownBytes;
 
     ConfigSearch(Parameters parameters, ConfigOperations configs) {
@@ -51,10 +42,8 @@ final class ConfigSearch {
         this.app = parameters.text("appName", "");
         this.types = words(parameters, parameters.has("type") ? "type" : "types");
         this.tags = words(parameters, parameters.has("configTags") ? "configTags" : "config_tags");
-        this.parts = parameters.list(parameters.has("configDetail") ? "configDetail" : "config_detail", '*').stream()
-                .map(part -> undecoded(part.getBytes(StandardCharsets.UTF_8)))
-                .toList();
-        this.configs = configs;
+        this.contents = new ContentSearch(
+                configs, parameters.list(parameters.has("configDetail") ? "configDetail" : "config_detail", '*'));
     }
 
     private static Set<String> words(Parameters parameters, String name) {
@@ -85,43 +74,17 @@ final class ConfigSearch {
     }
 
     boolean readsContents() {
-        return !parts.isEmpty();
+        return !contents.isEmpty();
     }
 
     boolean findsInContent(ConfigVersion current) {
-        return !readsContents() || hasParts(undecoded(content(current)));
-    }
-
-    /** One character for each byte. Decoding would need up to four times the memory. */
-    private static String undecoded(byte[] utf8) {
-        return new String(utf8, StandardCharsets.ISO_8859_1);
-    }
-
-    private boolean hasParts(String content) {
-        int from = 0;
-        for (String part : parts) {
-            int found = content.indexOf(part, from);
-            if (found < 0) {
-                return false;
-            }
-            from = found + part.length();
-        }
-        return true;
+        return contents.matches(current);
     }
 
     /** The content of a version for the answer; null if the answer would be too long. */
     @Nullable
     JsonText shown(ConfigVersion version) {
         shownBytes += version.digest().length();
-        return shownBytes > MAX_SHOWN_BYTES ? null : JsonText.of(content(version));
-    }
-
-    private byte[] content(ConfigVersion version) {
-        readBytes += version.digest().length();
-        if (readBytes > MAX_READ_BYTES) {
-            throw RegistryException.exhausted(
-                    "bytes of a search", MAX_READ_BYTES, "name a group, or a part of the dataId");
-        }
-        return configs.read(version);
+        return shownBytes > MAX_SHOWN_BYTES ? null : JsonText.of(contents.read(version));
     }
 }

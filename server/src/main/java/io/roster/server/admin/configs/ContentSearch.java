@@ -1,0 +1,122 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.configs;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.base.Ascii;
+import io.roster.server.config.ConfigVersion;
+import io.roster.server.config.secret.SealedValues;
+import io.roster.server.outcome.RegistryException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One search in stored contents that its caller may read. It never decrypts. Thread: one that may wait for the disk. */
+public final class ContentSearch {
+
+    /** The contents that one search may look through. */
+    private static final long MAX_READ_BYTES = 256 << 20;
+
+    /** How much of a line is shown on each side of a match. */
+    private static final int CONTEXT_BYTES = 80;
+
+    private final ConfigOperations configs;
+
+    /** See {@link #undecoded}. */
+    private final List<String> parts;
+
+    private long readBytes;
+
+    /** A line, counted from 1, or its part around a match. */
+    public record Line(int number, String text) {}
+
+    /** @param parts the strings that a content must have, in this order */
+    public ContentSearch(ConfigOperations configs, List<String> parts) {
+        this.configs = configs;
+        this.parts = parts.stream().map(part -> undecoded(part.getBytes(UTF_8))).toList();
+    }
+
+    /** Whether every content matches. */
+    public boolean isEmpty() {
+        return parts.isEmpty();
+    }
+
+    /** Whether a content has the parts exactly, as Nacos compares them. */
+    public boolean matches(ConfigVersion version) {
+        return isEmpty() || indexOf(parts, undecoded(read(version))) >= 0;
+    }
+
+    /** The line of the first match, or null. Ignores ASCII case, and ciphertext, which matches short words by chance. */
+    public @Nullable Line firstLine(ConfigVersion version) {
+        String content = SealedValues.abbreviate(undecoded(read(version)));
+        int found = indexOf(parts.stream().map(Ascii::toLowerCase).toList(), Ascii.toLowerCase(content));
+        return found < 0 ? null : line(content, found, found + parts.get(0).length());
+    }
+
+    /** Reads a content. Throws RESOURCE_EXHAUSTED if this search has read too much. */
+    public byte[] read(ConfigVersion version) {
+        readBytes += version.digest().length();
+        if (readBytes > MAX_READ_BYTES) {
+            throw RegistryException.exhausted(
+                    "bytes of a search", MAX_READ_BYTES, "name a group, or a part of the dataId");
+        }
+        return configs.read(version);
+    }
+
+    public long readBytes() {
+        return readBytes;
+    }
+
+    /** One character for each byte. Decoding would need up to four times the memory. */
+    private static String undecoded(byte[] utf8) {
+        return new String(utf8, ISO_8859_1);
+    }
+
+    /** Where the first part begins, or -1 unless all follow. */
+    private static int indexOf(List<String> wanted, String content) {
+        int first = -1;
+        int from = 0;
+        for (String part : wanted) {
+            int found = content.indexOf(part, from);
+            if (found < 0) {
+                return -1;
+            }
+            first = first < 0 ? found : first;
+            from = found + part.length();
+        }
+        return first;
+    }
+
+    private static Line line(String content, int matchStart, int matchEnd) {
+        int number = 1;
+        int start = 0;
+        for (int i = 0; i < matchStart; i++) {
+            if (isLineEnd(content, i) && !content.startsWith("\r\n", i)) {
+                number++;
+                start = i + 1;
+            }
+        }
+        int end = matchEnd;
+        while (!isLineEnd(content, end)) {
+            end++;
+        }
+        int from = characterStart(content, Math.max(start, matchStart - CONTEXT_BYTES));
+        int to = characterStart(content, Math.min(end, matchEnd + CONTEXT_BYTES));
+        String text = new String(content.substring(from, to).getBytes(ISO_8859_1), UTF_8);
+        return new Line(number, (from > start ? "…" : "") + text.strip() + (to < end ? "…" : ""));
+    }
+
+    private static boolean isLineEnd(String content, int index) {
+        return index == content.length() || content.charAt(index) == '\n' || content.charAt(index) == '\r';
+    }
+
+    /** Skips the continuation bytes of UTF-8: at most three, since an old content may have another charset. */
+    private static int characterStart(String content, int index) {
+        int next = index;
+        while (next < Math.min(content.length(), index + 3) && (content.charAt(next) & 0xC0) == 0x80) {
+            next++;
+        }
+        return next;
+    }
+}
