@@ -3,7 +3,9 @@
 
 // The Chinese for the sentences of the server, by code.
 import common from './chinese-common.js';
+import error from './chinese-error.js';
 
 export const codes = {
   ...common,
+  ...error,
 };

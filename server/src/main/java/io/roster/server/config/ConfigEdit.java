@@ -3,6 +3,8 @@
 package io.roster.server.config;
 
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.CommonText;
+import io.roster.server.text.ErrorText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -91,9 +93,11 @@ final class ConfigEdit {
         if (expected != null && expected != actual) {
             throw RegistryException.aborted(
                     actual == 0
-                            ? "configuration " + key + " does not exist (expected: revision " + expected + ")"
-                            : "configuration " + key + " has revision " + actual + " (expected: "
-                                    + (expected == 0 ? "it does not exist" : expected) + ")");
+                            ? ErrorText.CONFIG_DELETED.of(key, expected)
+                            : ErrorText.OTHER_REVISION.of(
+                                    CommonText.CONFIGURATION.of(key),
+                                    actual,
+                                    expected == 0 ? ErrorText.NO_REVISION.of() : expected));
         }
         String md5 = condition.md5();
         if (md5 != null && present != null && !md5.equals(present.digest().md5Text())) {
@@ -111,7 +115,8 @@ final class ConfigEdit {
                 && present == null
                 && entry != null
                 && entry.grays().size() >= MAX_GRAYS) {
-            throw RegistryException.exhausted("gray versions of " + publish.key(), MAX_GRAYS, "remove some")
+            throw RegistryException.exhausted(
+                            "gray versions of " + publish.key(), MAX_GRAYS, ErrorText.REMOVE_SOME.of())
                     .within("gray");
         }
         ConfigAttributes attributes =
@@ -132,7 +137,7 @@ final class ConfigEdit {
 
     private void checkRoom(@Nullable ConfigEntry entry) {
         if (entry == null && state.size() >= MAX_CONFIGS) {
-            throw RegistryException.exhausted("configurations", MAX_CONFIGS, "remove some");
+            throw RegistryException.exhausted("configurations", MAX_CONFIGS, ErrorText.REMOVE_SOME.of());
         }
     }
 
@@ -171,8 +176,7 @@ final class ConfigEdit {
         ConfigEntry entry = present(rollback.key());
         ConfigVersion former = entry == null ? null : entry.version(rollback.toRevision());
         if (entry == null || former == null || former.isRemoval()) {
-            throw RegistryException.notFound(
-                    "configuration " + rollback.key() + " has no content with revision " + rollback.toRevision());
+            throw RegistryException.notFound(ErrorText.NO_SUCH_CONTENT.of(rollback.key(), rollback.toRevision()));
         }
         check(rollback.key(), entry.current(), rollback.condition());
         supersede(rollback.key(), ReleasedRollouts.SUPERSEDED, rollback.change());

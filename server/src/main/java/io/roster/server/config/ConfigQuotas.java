@@ -3,6 +3,7 @@
 package io.roster.server.config;
 
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -41,7 +42,7 @@ final class ConfigQuotas {
         if (quota.isNone()) {
             quotas.remove(quota.scope());
         } else if (quotas.size() >= MAX_QUOTAS && !quotas.containsKey(quota.scope())) {
-            throw RegistryException.exhausted("quotas of configurations", MAX_QUOTAS, "remove some");
+            throw RegistryException.exhausted("quotas of configurations", MAX_QUOTAS, ErrorText.REMOVE_SOME.of());
         } else {
             quotas.put(quota.scope(), quota);
         }
@@ -117,8 +118,7 @@ final class ConfigQuotas {
             ConfigQuota quota = quotas.get(scope);
             int count = counts.getOrDefault(scope, 0);
             if (quota != null && quota.configs() > 0 && number > 0 && count + number > quota.configs()) {
-                throw RegistryException.exhausted(quota.owner() + " has " + count
-                                + " configurations (expected: at most " + quota.configs() + ", its quota)")
+                throw RegistryException.exhausted(ErrorText.COUNT_QUOTA.of(quota.owner(), count, quota.configs()))
                         .within(quota.group().isEmpty() ? "namespace" : "group");
             }
         });
@@ -146,8 +146,7 @@ final class ConfigQuotas {
 
     private static void checkLength(@Nullable ConfigQuota quota, ConfigKey key, long bytes) {
         if (quota != null && quota.contentBytes() > 0 && bytes > quota.contentBytes()) {
-            throw RegistryException.exhausted("the content of " + key + " has " + bytes + " bytes (expected: at most "
-                            + quota.contentBytes() + ", the quota of " + quota.owner() + ")")
+            throw RegistryException.exhausted(ErrorText.SIZE_QUOTA.of(key, bytes, quota.contentBytes(), quota.owner()))
                     .within("content");
         }
     }

@@ -4,6 +4,7 @@ package io.roster.server.config;
 
 import com.google.common.base.CharMatcher;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
@@ -71,10 +72,11 @@ public final class ConfigRules {
             name("group", quota.group(), MAX_GROUP);
         }
         if (quota.configs() < 0) {
-            throw RegistryException.invalid("configs", quota.configs(), "at least 0");
+            throw RegistryException.invalid("configs", quota.configs(), ErrorText.AT_LEAST.of(0));
         }
         if (quota.contentBytes() < 0 || quota.contentBytes() > MAX_CONTENT_BYTES) {
-            throw RegistryException.invalid("content_bytes", quota.contentBytes(), "0 to " + MAX_CONTENT_BYTES);
+            throw RegistryException.invalid(
+                    "content_bytes", quota.contentBytes(), ErrorText.RANGE.of(0, MAX_CONTENT_BYTES));
         }
         return quota;
     }
@@ -86,10 +88,10 @@ public final class ConfigRules {
 
     private static void name(String field, String text, int most) {
         if (text.length() > most) {
-            throw RegistryException.invalid(field, text.length() + " characters", "at most " + most);
+            throw RegistryException.invalid(field, ErrorText.CHARACTERS.of(text.length()), ErrorText.AT_MOST.of(most));
         }
         if (!NAME.matcher(text).matches()) {
-            throw RegistryException.invalid(field, text, "ASCII letters, digits and _ : . -");
+            throw RegistryException.invalid(field, text, ErrorText.KEY_CHARACTERS.of());
         }
     }
 
@@ -102,10 +104,11 @@ public final class ConfigRules {
     /** Checks a content; one of white space alone is refused, as in Nacos. */
     public static byte[] content(byte[] content, boolean isBlank) {
         if (isBlank) {
-            throw RegistryException.invalid("content", "", "a text that is not blank");
+            throw RegistryException.invalid("content", "", ErrorText.NOT_BLANK.of());
         }
         if (content.length > MAX_CONTENT_BYTES) {
-            throw RegistryException.invalid("content", content.length + " bytes", "at most " + MAX_CONTENT_BYTES);
+            throw RegistryException.invalid(
+                    "content", ErrorText.BYTES.of(content.length), ErrorText.AT_MOST.of(MAX_CONTENT_BYTES));
         }
         return content;
     }
@@ -138,7 +141,7 @@ public final class ConfigRules {
         length("tags", tags, MAX_TAGS * (MAX_TAG_TEXT + 1) - 1);
         String[] all = tags == null ? new String[0] : tags.split(",", -1);
         if (all.length > MAX_TAGS) {
-            throw RegistryException.invalid("tags", all.length + " tags", "at most " + MAX_TAGS);
+            throw RegistryException.invalid("tags", all.length + " tags", ErrorText.AT_MOST.of(MAX_TAGS));
         }
         for (String tag : all) {
             length("tags", tag, MAX_TAG_TEXT);
@@ -153,7 +156,7 @@ public final class ConfigRules {
 
     private static void length(String field, @Nullable String text, int most) {
         if (text != null && text.length() > most) {
-            throw RegistryException.invalid(field, text.length() + " characters", "at most " + most);
+            throw RegistryException.invalid(field, ErrorText.CHARACTERS.of(text.length()), ErrorText.AT_MOST.of(most));
         }
     }
 
@@ -182,7 +185,7 @@ public final class ConfigRules {
             throw RegistryException.invalid("rule", rule.expression(), problem);
         }
         if (rule.kind() == GrayRule.Kind.TAG && rule.expression().length() > MAX_TAG) {
-            throw RegistryException.invalid("tag", rule.expression(), "at most " + MAX_TAG + " characters");
+            throw RegistryException.invalid("tag", rule.expression(), ErrorText.AT_MOST_CHARACTERS.of(MAX_TAG));
         }
         return rule;
     }

@@ -6,6 +6,7 @@ import io.roster.server.core.model.Budget;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +25,7 @@ public interface ConfigStore {
 
         @Override
         public void execute(ConfigCommand command, Ack<@Nullable Void> ack) {
-            ack.done(Outcome.refused(RegistryException.precondition(
-                    "this server keeps no durable data, so it has no configurations (expected: durable=true)")));
+            ack.done(Outcome.refused(RegistryException.precondition(ErrorText.NO_DURABLE_CONFIGS.of())));
         }
 
         @Override

@@ -8,6 +8,7 @@ import io.roster.server.files.Leftovers;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -76,7 +77,7 @@ public final class ContentStore implements AutoCloseable {
 
     private final Executor largeReads =
             Threads.pool("roster-config-large", LARGE_READ_THREADS, MAX_LARGE_READS, (task, full) -> {
-                throw RegistryException.exhausted("reads that wait", MAX_LARGE_READS, "try again later")
+                throw RegistryException.exhausted("reads that wait", MAX_LARGE_READS, ErrorText.TRY_LATER.of())
                         .retryAfter(RETRY_AFTER_MS);
             });
 

@@ -32,6 +32,8 @@ import io.roster.server.core.state.RegistryShard;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.CommonText;
+import io.roster.server.text.ErrorText;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -176,8 +178,7 @@ public final class DurableCommands {
 
     private void checkRoom(RegisterPersistentInstances command) {
         if (!store.isOnDisk()) {
-            throw RegistryException.precondition(
-                    "this server keeps no durable data, so it has no persistent instances (expected: durable=true)");
+            throw RegistryException.precondition(ErrorText.NO_DURABLE_INSTANCES.of());
         }
         int added = 0;
         long bytes = 0;
@@ -201,7 +202,7 @@ public final class DurableCommands {
         registry.checkRoom(command.service(), 0, MemoryLimits.of(command.metadata()));
         boolean exists = registry.exists(command.service());
         if (exists && command.condition() == DeclareService.Condition.NEW) {
-            throw RegistryException.precondition("service " + command.service() + " exists already");
+            throw RegistryException.precondition(ErrorText.EXISTS_ALREADY.of(CommonText.SERVICE.of(command.service())));
         }
         // Rules that are still stored in the metadata would be replaced with it.
         Map<TrafficPolicy.Rule, String> rules = ReleasedForm.rulesIn(
@@ -317,7 +318,7 @@ public final class DurableCommands {
         if (more > 0
                 && store.services().overrideCount() + more
                         > (long) most * registry.shards().size()) {
-            throw RegistryException.exhausted("max-overrides", most, "remove some");
+            throw RegistryException.exhausted("max-overrides", most, ErrorText.REMOVE_SOME.of());
         }
         registry.checkRoom(command.service(), 0, copy.overrideBytes() - bytes);
         submit(command, keys, ack);

@@ -24,6 +24,8 @@ import io.roster.server.storage.ConfigMapper;
 import io.roster.server.storage.RecordFile;
 import io.roster.server.storage.StoredMapper;
 import io.roster.server.storage.UnusableRecordsException;
+import io.roster.server.text.CommonText;
+import io.roster.server.text.ErrorText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -104,7 +106,8 @@ final class DurableState {
         boolean exists = namespaces.containsKey(command.id());
         if (command instanceof NamespaceCommand.Put put) {
             if (put.condition() == DeclareService.Condition.NEW && exists) {
-                throw RegistryException.precondition("namespace " + command.id() + " exists already");
+                throw RegistryException.precondition(
+                        ErrorText.EXISTS_ALREADY.of(CommonText.NAMESPACE.of(command.id())));
             }
             if (put.condition() == DeclareService.Condition.EXISTING && !exists) {
                 throw noNamespace(command.id());
@@ -190,7 +193,7 @@ final class DurableState {
     }
 
     private static RegistryException noNamespace(String id) {
-        return RegistryException.notFound("namespace " + id + " does not exist");
+        return RegistryException.notFound(ErrorText.DOES_NOT_EXIST.of(CommonText.NAMESPACE.of(id)));
     }
 
     /** Applies an entry of the log. It has no effect if it was refused when it was submitted. */

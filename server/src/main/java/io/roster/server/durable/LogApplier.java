@@ -11,6 +11,7 @@ import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.storage.TrafficMapper;
+import io.roster.server.text.ErrorText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -143,8 +144,7 @@ final class LogApplier implements CommandLog.Applier {
                 return submitted.effect().apply(index, stored.getRequestKey());
             } catch (UncheckedIOException unwritten) {
                 // The command no longer waits, so the failure of the log would not reach its client.
-                submitted.refuse(RegistryException.unavailable("durable data cannot be written: "
-                                + unwritten.getMessage() + "; the change may still take effect")
+                submitted.refuse(RegistryException.unavailable(ErrorText.WRITE_UNCERTAIN.of(unwritten.getMessage()))
                         .retryAfter(WaitingCommands.RETRY_MS));
                 throw unwritten;
             }

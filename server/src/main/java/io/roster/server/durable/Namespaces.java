@@ -7,6 +7,7 @@ import io.roster.server.core.model.Namespace;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +23,7 @@ public interface Namespaces {
 
         @Override
         public void execute(NamespaceCommand command, Ack<@Nullable Void> ack) {
-            ack.done(Outcome.refused(RegistryException.precondition(
-                    "this server keeps no durable data, so namespaces cannot be changed (expected: durable=true)")));
+            ack.done(Outcome.refused(RegistryException.precondition(ErrorText.NO_DURABLE_NAMESPACES.of())));
         }
     };
 

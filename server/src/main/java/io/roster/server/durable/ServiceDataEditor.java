@@ -13,6 +13,8 @@ import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.CommonText;
+import io.roster.server.text.ErrorText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -141,7 +143,7 @@ final class ServiceDataEditor implements DurablePart {
     }
 
     private RegistryException notRegistered(InstanceKey key) {
-        return RegistryException.notFound("persistent instance " + key + " of " + name + " is not registered");
+        return RegistryException.notFound(ErrorText.NO_PERSISTENT_INSTANCE.of(key, name));
     }
 
     @Override
@@ -188,10 +190,12 @@ final class ServiceDataEditor implements DurablePart {
         KeptOverride override = data.overrides.get(key);
         if (override == null) {
             List<Drain> drains = data.drainsOf(key);
-            throw RegistryException.notFound("no override of " + key + " in " + name
-                    + (drains.isEmpty()
+            throw RegistryException.notFound(ErrorText.NO_OVERRIDE.of(
+                    key,
+                    name,
+                    drains.isEmpty()
                             ? ""
-                            : "; it is drained with the " + drains.get(0).selector() + " (expected: undrain)"));
+                            : ErrorText.DRAINED_INSTEAD.of(drains.get(0).selector())));
         }
         if (expectedRevision != null && expectedRevision != override.revision()) {
             throw RegistryException.aborted("the override of " + key + " was set again");
@@ -214,10 +218,10 @@ final class ServiceDataEditor implements DurablePart {
     @Override
     public void removeService() {
         if (!data.instances.isEmpty()) {
-            throw RegistryException.precondition("service " + name + " still has instances");
+            throw RegistryException.precondition(ErrorText.HAS_INSTANCES.of(name));
         }
         if (data.isEmpty()) {
-            throw RegistryException.notFound("service " + name + " does not exist");
+            throw RegistryException.notFound(ErrorText.DOES_NOT_EXIST.of(CommonText.SERVICE.of(name)));
         }
         List.copyOf(data.overrides.keySet()).forEach(this::dropOverride);
         List.copyOf(data.drains.keySet()).forEach(key -> endDrains(key, drain -> true));

@@ -7,6 +7,8 @@ import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
+import io.roster.server.text.Template;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -141,8 +143,8 @@ final class WaitingCommands {
         Waiting failed = all.remove(number);
         if (failed != null) {
             boolean isUnknown = failure instanceof CommandLog.UnknownOutcomeException;
-            failed.refuse(RegistryException.unavailable("durable data cannot be written: " + reason
-                            + (isUnknown ? "; the change may still take effect" : ""))
+            Template message = isUnknown ? ErrorText.WRITE_UNCERTAIN : ErrorText.WRITE_FAILED;
+            failed.refuse(RegistryException.unavailable(message.of(ErrorText.find(reason)))
                     .retryAfter(RETRY_MS));
         }
     }

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.outcome;
 
+import io.roster.server.text.CommonText;
+import io.roster.server.text.ErrorText;
+import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 
 /**
@@ -31,17 +34,19 @@ public final class RegistryException extends RuntimeException {
 
     private final Code code;
     private final String field;
-    private final String problem;
+    private final transient CharSequence problem;
+    private final transient Sentence sentence;
     private final long retryAfterMs;
     private final String caller;
 
-    private RegistryException(Code code, String field, String problem, String message, long retryAfterMs) {
+    private RegistryException(Code code, String field, CharSequence problem, CharSequence message, long retryAfterMs) {
         this(code, field, problem, message, retryAfterMs, "");
     }
 
     private RegistryException(
-            Code code, String field, String problem, String message, long retryAfterMs, String caller) {
-        super(Text.shortened(message), null, false, false);
+            Code code, String field, CharSequence problem, CharSequence message, long retryAfterMs, String caller) {
+        super(Text.shortened(message.toString()), null, false, false);
+        this.sentence = Sentence.of(message).shortened();
         this.code = code;
         this.field = field;
         this.problem = problem;
@@ -50,59 +55,65 @@ public final class RegistryException extends RuntimeException {
     }
 
     /** A refusal that is not about a single field. */
-    public static RegistryException of(Code code, String message) {
+    public static RegistryException of(Code code, CharSequence message) {
         return new RegistryException(code, "", message, message, 0);
     }
 
     /** A field with a wrong value: names the field, the value and what was expected. */
-    public static RegistryException invalid(String field, Object value, String expected) {
-        String problem = quote(value) + " (expected: " + expected + ")";
-        return new RegistryException(Code.INVALID_ARGUMENT, field, problem, field + ": " + problem, 0);
+    public static RegistryException invalid(String field, Object value, CharSequence expected) {
+        Object shown = value instanceof Sentence described ? ErrorText.QUOTED.of(described) : quote(value);
+        Sentence problem = CommonText.EXPECTED.of(shown, expected);
+        return new RegistryException(Code.INVALID_ARGUMENT, field, problem, CommonText.DETAIL.of(field, problem), 0);
     }
 
     /** A field with a wrong value, with the whole message as another protocol expects it. */
-    public static RegistryException invalidText(String field, String message) {
+    public static RegistryException invalidText(String field, CharSequence message) {
         return new RegistryException(Code.INVALID_ARGUMENT, field, message, message, 0);
     }
 
     /** Rejects a caller whose identity is verified, but who may not log in. */
-    public static RegistryException denied(String caller, String message) {
+    public static RegistryException denied(String caller, CharSequence message) {
         return new RegistryException(Code.PERMISSION_DENIED, "", message, message, 0, caller);
     }
 
     /** A limit that is reached. */
-    public static RegistryException exhausted(String limit, long value, String remedy) {
-        return of(Code.RESOURCE_EXHAUSTED, limit + ": " + value + " reached (" + remedy + ")");
+    public static RegistryException exhausted(String limit, long value, CharSequence remedy) {
+        return of(Code.RESOURCE_EXHAUSTED, ErrorText.LIMIT_REACHED.of(limit, value, remedy));
     }
 
     /** A refusal with {@link Code#NOT_FOUND}. */
-    public static RegistryException notFound(String message) {
+    public static RegistryException notFound(CharSequence message) {
         return of(Code.NOT_FOUND, message);
     }
 
     /** A refusal with {@link Code#FAILED_PRECONDITION}. */
-    public static RegistryException precondition(String message) {
+    public static RegistryException precondition(CharSequence message) {
         return of(Code.FAILED_PRECONDITION, message);
     }
 
     /** A refusal with {@link Code#UNAVAILABLE}. */
-    public static RegistryException unavailable(String message) {
+    public static RegistryException unavailable(CharSequence message) {
         return of(Code.UNAVAILABLE, message);
     }
 
     /** A refusal with {@link Code#RESOURCE_EXHAUSTED}. */
-    public static RegistryException exhausted(String message) {
+    public static RegistryException exhausted(CharSequence message) {
         return of(Code.RESOURCE_EXHAUSTED, message);
     }
 
     /** A refusal with {@link Code#ABORTED}. */
-    public static RegistryException aborted(String message) {
+    public static RegistryException aborted(CharSequence message) {
         return of(Code.ABORTED, message);
     }
 
     /** The refusal for an internal failure. The details are only in the log. */
     public static RegistryException serverFailed() {
-        return of(Code.INTERNAL, "the server failed; see its log");
+        return of(Code.INTERNAL, ErrorText.SERVER_FAILED.of());
+    }
+
+    /** The message for translation. It has a code if it was given as a {@link Sentence}. */
+    public Sentence sentence() {
+        return sentence;
     }
 
     /** The message, which is never null. */
@@ -116,12 +127,13 @@ public final class RegistryException extends RuntimeException {
      */
     public RegistryException within(String path) {
         String outerField = field.isEmpty() ? path : path + '.' + field;
-        return new RegistryException(code, outerField, problem, outerField + ": " + problem, retryAfterMs, caller);
+        return new RegistryException(
+                code, outerField, problem, CommonText.DETAIL.of(outerField, problem), retryAfterMs, caller);
     }
 
     /** The same refusal with the time after which trying again may succeed. */
     public RegistryException retryAfter(long ms) {
-        return new RegistryException(code, field, problem, text(), ms, caller);
+        return new RegistryException(code, field, problem, sentence, ms, caller);
     }
 
     /** The caller that was {@link #denied}, or else the given name. */

@@ -8,6 +8,7 @@ import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -46,7 +47,7 @@ public final class Propagation {
     public CompletableFuture<SubscriberReport> await(ServiceName service, long revision, long timeoutMs) {
         if (waits.incrementAndGet() > MAX_WAITS) {
             waits.decrementAndGet();
-            throw RegistryException.exhausted("waits for subscribers", MAX_WAITS, "try again later");
+            throw RegistryException.exhausted("waits for subscribers", MAX_WAITS, ErrorText.TRY_LATER.of());
         }
         return awaitUnlimited(service, revision, timeoutMs, /* skipsSilent= */ false)
                 .whenComplete((done, failure) -> waits.decrementAndGet());

@@ -5,6 +5,7 @@ package io.roster.server.security;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.Problem;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -366,7 +367,7 @@ public final class AccessControl implements AutoCloseable {
         }
         Principal known = directory.find(name);
         if (known == null && current(caller).mayEverywhere(Role.OPERATE)) {
-            throw RegistryException.notFound("there is no user " + name);
+            throw RegistryException.notFound(ErrorText.NO_SUCH_USER.of(name));
         }
         return known != null && known.may(role, service);
     }
@@ -378,8 +379,7 @@ public final class AccessControl implements AutoCloseable {
      */
     public AccountEditor editor() {
         if (editor == null) {
-            throw RegistryException.precondition(
-                    "the server requires no authentication, so it has no users (expected: the setting users)");
+            throw RegistryException.precondition(ErrorText.NO_AUTHENTICATION.of());
         }
         return editor;
     }

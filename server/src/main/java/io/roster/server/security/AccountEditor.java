@@ -4,6 +4,8 @@ package io.roster.server.security;
 
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.CommonText;
+import io.roster.server.text.ErrorText;
 import io.roster.server.text.Text;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -74,7 +76,8 @@ public final class AccountEditor {
                     user + " has no password on this server (expected: a change at its identity provider)");
         }
         if (password.isEmpty() || Passwords.isTooLong(password)) {
-            throw RegistryException.invalid("new_password", "unusable", "1 to " + Passwords.MAX_BYTES + " bytes");
+            throw RegistryException.invalid(
+                    "new_password", "unusable", ErrorText.RANGE.of(1, ErrorText.BYTES.of(Passwords.MAX_BYTES)));
         }
         boolean isInFile = find(user) == null && directory.get().user(user) != null;
         return isInFile ? file.setPassword(user, password) : setPassword(user, password);
@@ -100,7 +103,7 @@ public final class AccountEditor {
             if (present == null) {
                 checkNew(name);
                 if (secret == null) {
-                    throw RegistryException.invalid("password", "", "a password for a new user");
+                    throw RegistryException.invalid("password", "", ErrorText.NEW_PASSWORD.of());
                 }
             } else if (present.kind() != PrincipalView.Kind.USER) {
                 throw RegistryException.invalid("name", name, "not the name of a token");
@@ -197,7 +200,7 @@ public final class AccountEditor {
     public CompletableFuture<Void> deleteRole(String name) {
         return name.length() > MAX_NAME_LENGTH
                 ? CompletableFuture.failedFuture(
-                        RegistryException.notFound("role " + Text.shown(name) + " does not exist"))
+                        RegistryException.notFound(ErrorText.DOES_NOT_EXIST.of(CommonText.ROLE.of(Text.shown(name)))))
                 : execute(new AccountCommand.RemoveRole(name));
     }
 
@@ -222,30 +225,30 @@ public final class AccountEditor {
         }
         boolean isInFile = account == null && directory.get().find(name) != null;
         throw isInFile
-                ? RegistryException.precondition(name + " is in the users file (expected: a change of this file)")
-                : RegistryException.notFound(
-                        (kind == PrincipalView.Kind.USER ? "user " : "token ") + name + " does not exist");
+                ? RegistryException.precondition(ErrorText.IN_USERS_FILE.of(name))
+                : RegistryException.notFound(ErrorText.DOES_NOT_EXIST.of(
+                        (kind == PrincipalView.Kind.USER ? CommonText.USER : ErrorText.TOKEN).of(name)));
     }
 
     private void checkNew(String name) {
         checkName(name);
         if (directory.get().find(name) != null) {
             throw RegistryException.precondition(
-                    name + (find(name) == null ? " is in the users file already" : " exists already"));
+                    find(name) == null ? ErrorText.IN_USERS_FILE_ALREADY.of(name) : ErrorText.EXISTS_ALREADY.of(name));
         }
     }
 
     private static List<Grant> checked(List<Grant> grants) {
         if (grants.size() > MAX_GRANTS) {
-            throw RegistryException.invalid("grants", grants.size(), "at most " + MAX_GRANTS);
+            throw RegistryException.invalid("grants", grants.size(), ErrorText.AT_MOST.of(MAX_GRANTS));
         }
         for (Grant grant : grants) {
             if (grant.namespace().isEmpty() || grant.namespace().length() > MAX_NAME_LENGTH) {
-                throw RegistryException.invalid("grants.namespace", grant.namespace(), "a namespace, or * for all");
+                throw RegistryException.invalid("grants.namespace", grant.namespace(), ErrorText.NAMESPACE_OR_ALL.of());
             }
             if (grant.prefix().length() > MAX_NAME_LENGTH) {
                 throw RegistryException.invalid(
-                        "grants.service_prefix", grant.prefix(), "at most " + MAX_NAME_LENGTH + " characters");
+                        "grants.service_prefix", grant.prefix(), ErrorText.AT_MOST_CHARACTERS.of(MAX_NAME_LENGTH));
             }
         }
         return grants;
@@ -261,7 +264,7 @@ public final class AccountEditor {
 
     private static void checkName(String name) {
         if (!Principal.isName(name)) {
-            throw RegistryException.invalid("name", name, Principal.NAMES);
+            throw RegistryException.invalid("name", name, ErrorText.ACCOUNT_CHARACTERS.of());
         }
     }
 

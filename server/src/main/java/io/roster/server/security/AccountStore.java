@@ -5,6 +5,7 @@ package io.roster.server.security;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the durable accounts. Thread: any; does not block. */
@@ -19,9 +20,7 @@ public interface AccountStore {
 
         @Override
         public void execute(AccountCommand command, Ack<@Nullable Void> ack) {
-            ack.done(Outcome.refused(RegistryException.precondition(
-                    "this server keeps no durable data, so it has only the accounts of the users file (expected:"
-                            + " durable=true)")));
+            ack.done(Outcome.refused(RegistryException.precondition(ErrorText.NO_DURABLE_ACCOUNTS.of())));
         }
 
         @Override

@@ -3,6 +3,9 @@
 package io.roster.server.security;
 
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.CommonText;
+import io.roster.server.text.ErrorText;
+import io.roster.server.text.Template;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -70,7 +73,8 @@ public final class Accounts {
         if (command instanceof AccountCommand.PutAccount put) {
             Account account = put.account();
             Account present = accounts.get(account.name());
-            checkRevision("account", account.name(), present == null ? 0 : present.revision(), account.revision());
+            checkRevision(
+                    ErrorText.ACCOUNT, account.name(), present == null ? 0 : present.revision(), account.revision());
             account.roles().forEach(this::checkRole);
             checkRoom(present == null, accounts.size(), MAX_ACCOUNTS, "accounts");
             return with(account.withRevision(revision));
@@ -78,51 +82,51 @@ public final class Accounts {
             UserRole role = put.role();
             UserRole present = role(role.name());
             if (role.name().equals(UserRole.ADMIN.name())) {
-                throw RegistryException.precondition("role " + role.name() + " cannot be changed");
+                throw RegistryException.precondition(ErrorText.ROLE_FIXED.of(role.name()));
             }
-            checkRevision("role", role.name(), present == null ? 0 : present.revision(), role.revision());
+            checkRevision(CommonText.ROLE, role.name(), present == null ? 0 : present.revision(), role.revision());
             checkRoom(present == null, roles.size(), MAX_ROLES, "roles");
             return with(role.withRevision(revision));
         } else if (command instanceof AccountCommand.RemoveAccount remove) {
             TreeMap<String, Account> next = new TreeMap<>(accounts);
             if (next.remove(remove.name()) == null) {
-                throw notFound("account", remove.name());
+                throw notFound(ErrorText.ACCOUNT, remove.name());
             }
             return new Accounts(next, roles);
         }
         return withoutRole(((AccountCommand.RemoveRole) command).name(), revision);
     }
 
-    private static void checkRevision(String what, String name, long present, long expected) {
+    private static void checkRevision(Template what, String name, long present, long expected) {
         if (present == expected) {
             return;
         }
         throw RegistryException.aborted(
                 expected == 0
-                        ? what + ' ' + name + " exists already"
-                        : what + ' ' + name + " has revision " + present + " (expected: " + expected + ")");
+                        ? ErrorText.EXISTS_ALREADY.of(what.of(name))
+                        : ErrorText.OTHER_REVISION.of(what.of(name), present, expected));
     }
 
     private static void checkRoom(boolean isNew, int size, int limit, String what) {
         if (isNew && size >= limit) {
-            throw RegistryException.exhausted(what, limit, "remove some, or use the users file");
+            throw RegistryException.exhausted(what, limit, ErrorText.REMOVE_SOME_ACCOUNTS.of());
         }
     }
 
     private void checkRole(String name) {
         if (role(name) == null) {
-            throw notFound("role", name);
+            throw notFound(CommonText.ROLE, name);
         }
     }
 
-    private static RegistryException notFound(String what, String name) {
-        return RegistryException.notFound(what + ' ' + name + " does not exist");
+    private static RegistryException notFound(Template what, String name) {
+        return RegistryException.notFound(ErrorText.DOES_NOT_EXIST.of(what.of(name)));
     }
 
     private Accounts withoutRole(String name, long revision) {
         TreeMap<String, UserRole> nextRoles = new TreeMap<>(roles);
         if (nextRoles.remove(name) == null) {
-            throw notFound("role", name);
+            throw notFound(CommonText.ROLE, name);
         }
         TreeMap<String, Account> next = new TreeMap<>(accounts);
         next.replaceAll((unused, account) -> {

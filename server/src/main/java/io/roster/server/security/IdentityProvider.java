@@ -3,6 +3,7 @@
 package io.roster.server.security;
 
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
 import io.roster.server.text.Text;
 import java.util.List;
 import java.util.function.Predicate;
@@ -38,10 +39,7 @@ record IdentityProvider(String name, List<Rule> rules) {
         List<String> matched =
                 rules.stream().filter(matches).map(Rule::id).distinct().toList();
         if (matched.isEmpty()) {
-            throw RegistryException.denied(
-                    foreignName,
-                    "no rule matches " + foreignName + ": " + found
-                            + " (expected: a value that a rule in the users file names)");
+            throw RegistryException.denied(foreignName, ErrorText.NO_RULE_MATCHES.of(foreignName, found));
         }
         return new Principal(foreignName, List.of(), matched);
     }

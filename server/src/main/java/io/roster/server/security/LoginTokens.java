@@ -13,6 +13,7 @@ import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
 import java.text.ParseException;
 import java.time.Instant;
 import java.util.Base64;
@@ -255,15 +256,13 @@ final class LoginTokens {
         Claims claims = known == null ? check(token) : known;
         Principal principal = principal(claims, directory);
         if (principal == null && !claims.rules().isEmpty()) {
-            throw RegistryException.of(
-                    RegistryException.Code.UNAUTHENTICATED,
-                    "the token is not valid, because its provider or rules have changed in the users file; log in again");
+            throw RegistryException.of(RegistryException.Code.UNAUTHENTICATED, ErrorText.TOKEN_OUTDATED.of());
         }
         if (principal == null || ended.contains(claims.login())) {
             throw invalid();
         }
         if (claims.expiresMs() <= wallMs.getAsLong()) {
-            throw RegistryException.of(RegistryException.Code.UNAUTHENTICATED, "the token has expired; log in again");
+            throw RegistryException.of(RegistryException.Code.UNAUTHENTICATED, ErrorText.TOKEN_EXPIRED.of());
         }
         if (known == null) {
             cache.put(sha256, claims);
@@ -365,9 +364,7 @@ final class LoginTokens {
     }
 
     static RegistryException invalid() {
-        return RegistryException.of(
-                RegistryException.Code.UNAUTHENTICATED,
-                "the token is not valid (expected: a login token of this server or its cluster)");
+        return RegistryException.of(RegistryException.Code.UNAUTHENTICATED, ErrorText.TOKEN_INVALID.of());
     }
 
     /** A map that drops the least recently used entry when it is full. */

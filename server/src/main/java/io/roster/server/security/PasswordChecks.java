@@ -8,6 +8,7 @@ import com.google.common.cache.CacheBuilder;
 import io.roster.server.client.ClientNetwork;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
@@ -228,7 +229,7 @@ final class PasswordChecks<T> implements AutoCloseable {
     }
 
     static RegistryException wrongPassword() {
-        return RegistryException.of(RegistryException.Code.UNAUTHENTICATED, "unknown user or wrong password");
+        return RegistryException.of(RegistryException.Code.UNAUTHENTICATED, ErrorText.WRONG_PASSWORD.of());
     }
 
     private static RegistryException tooManyAtOnce() {
@@ -237,7 +238,7 @@ final class PasswordChecks<T> implements AutoCloseable {
 
     private static RegistryException tooMany(String what, long waitMs) {
         long seconds = TimeUnit.MILLISECONDS.toSeconds(waitMs + 999);
-        return RegistryException.exhausted(what + "; try again in " + seconds + " s");
+        return RegistryException.exhausted(ErrorText.TRY_IN_SECONDS.of(what, seconds));
     }
 
     @Override

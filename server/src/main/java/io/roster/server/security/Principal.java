@@ -3,6 +3,7 @@
 package io.roster.server.security;
 
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.text.ErrorText;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -23,7 +24,7 @@ public record Principal(String name, List<Grant> grants, List<String> rules) {
     public static final Principal ANONYMOUS = new Principal("nobody", List.of());
 
     /** What {@link #isName} accepts, for errors. */
-    static final String NAMES = "1 to 128 letters, digits and . _ @ : / + -, not anybody or nobody";
+    static final String NAMES = ErrorText.ACCOUNT_CHARACTERS.english();
 
     private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}._@:/+-]{1,128}");
 

@@ -9,6 +9,7 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.oidc.Claims;
 import io.roster.server.security.oidc.LoginFlows;
 import io.roster.server.security.oidc.LoginFlows.CodeLogin;
+import io.roster.server.text.ErrorText;
 import io.roster.server.text.Text;
 import java.util.List;
 import java.util.Map;
@@ -125,8 +126,7 @@ public final class SingleSignOn {
             return audited(
                     host,
                     CompletableFuture.failedFuture(RegistryException.of(
-                            RegistryException.Code.UNAUTHENTICATED,
-                            "this login has expired, was used already or began in another browser; log in again")));
+                            RegistryException.Code.UNAUTHENTICATED, ErrorText.LOGIN_EXPIRED.of())));
         }
         CodeLogin login = new CodeLogin(
                 text(saved, "redirectUri"), text(saved, "state"), text(saved, "nonce"), text(saved, "verifier"));
@@ -226,7 +226,7 @@ public final class SingleSignOn {
     private static String checked(String field, String code) {
         if (code.length() > MAX_CODE_LENGTH || !code.matches("[!-~][ -~]*")) {
             throw RegistryException.invalid(
-                    field, code.length() + " characters", "1 to " + MAX_CODE_LENGTH + " in ASCII");
+                    field, ErrorText.CHARACTERS.of(code.length()), "1 to " + MAX_CODE_LENGTH + " in ASCII");
         }
         return code;
     }

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +55,8 @@ record UsersEditor(Path file, Executor thread, LoginService logins, FileWatcher.
         try {
             return Passwords.hash(password);
         } catch (IllegalArgumentException unusable) {
-            throw RegistryException.invalid("password", "unusable", "1 to " + Passwords.MAX_BYTES + " bytes");
+            throw RegistryException.invalid(
+                    "password", "unusable", ErrorText.RANGE.of(1, ErrorText.BYTES.of(Passwords.MAX_BYTES)));
         }
     }
 
@@ -90,7 +92,7 @@ record UsersEditor(Path file, Executor thread, LoginService logins, FileWatcher.
                 }
             }
             if (!isFound) {
-                throw RegistryException.notFound("token " + name + " does not exist");
+                throw RegistryException.notFound(ErrorText.DOES_NOT_EXIST.of(ErrorText.TOKEN.of(name)));
             }
         });
     }
@@ -107,7 +109,7 @@ record UsersEditor(Path file, Executor thread, LoginService logins, FileWatcher.
                         throw RegistryException.invalid("entry", "unusable", String.valueOf(unusable.getMessage()));
                     } catch (IOException failure) {
                         throw RegistryException.precondition(
-                                "the users file cannot be changed: " + PrivateFiles.problem(failure));
+                                ErrorText.USERS_FILE_UNWRITABLE.of(PrivateFiles.problem(failure)));
                     }
                 },
                 thread);

@@ -5,14 +5,16 @@ package io.roster.server.text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A text for people, with the code and the arguments from which the console translates it. Immutable.
+ * A text for people, with the code and the arguments from which the console translates it. Its characters are
+ * the English text. Immutable.
  *
  * @param code the name of its {@link Template}; empty for plain text, which is never translated
  * @param text the whole sentence in English
  */
-public record Sentence(String code, List<Sentence> arguments, String text) {
+public record Sentence(String code, List<Sentence> arguments, String text) implements CharSequence {
 
     public static final Sentence EMPTY = of("");
 
@@ -24,11 +26,11 @@ public record Sentence(String code, List<Sentence> arguments, String text) {
     }
 
     /** A sentence itself, the sentence of a template without placeholders, or any other value as plain text. */
-    public static Sentence of(Object value) {
+    public static Sentence of(@Nullable Object value) {
         if (value instanceof Sentence sentence) {
             return sentence;
         }
-        return value instanceof Template template ? template.of() : new Sentence("", List.of(), value.toString());
+        return value instanceof Template template ? template.of() : new Sentence("", List.of(), String.valueOf(value));
     }
 
     /** The parts that are not empty, with a separator between them. All are converted by {@link #of}. */
@@ -54,8 +56,25 @@ public record Sentence(String code, List<Sentence> arguments, String text) {
         return join(EMPTY, List.of(parts));
     }
 
-    public boolean isEmpty() {
-        return text.isEmpty();
+    /** This sentence or, if it is too long for an error, its {@link Text#shortened} text without a code. */
+    public Sentence shortened() {
+        String shortened = Text.shortened(text);
+        return shortened.equals(text) ? this : of(shortened);
+    }
+
+    @Override
+    public int length() {
+        return text.length();
+    }
+
+    @Override
+    public char charAt(int index) {
+        return text.charAt(index);
+    }
+
+    @Override
+    public CharSequence subSequence(int start, int end) {
+        return text.subSequence(start, end);
     }
 
     /** The English text. */

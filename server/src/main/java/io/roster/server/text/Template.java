@@ -4,6 +4,7 @@ package io.roster.server.text;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An entry in the catalog of the sentences that the console translates. Each area has an enum in this package, such as
@@ -21,7 +22,7 @@ public interface Template {
     String english();
 
     /** The sentence with these arguments, each converted by {@link Sentence#of}. */
-    default Sentence of(Object... values) {
+    default Sentence of(@Nullable Object... values) {
         List<Sentence> arguments = new ArrayList<>(values.length);
         for (Object value : values) {
             arguments.add(Sentence.of(value));

@@ -23,6 +23,7 @@ import io.roster.server.security.audit.AuditEvent.Position;
 import io.roster.server.security.audit.AuditKind;
 import io.roster.server.security.audit.AuditSearch;
 import io.roster.server.security.audit.AuditStore;
+import io.roster.server.text.ErrorText;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -62,7 +63,7 @@ public final class AuditCalls {
         this.store = context.access().audit().store();
         this.searches = store.isOnDisk()
                 ? Threads.pool("roster-audit-search", 1, MAX_WAITING, (task, full) -> {
-                    throw RegistryException.exhausted("searches that wait", MAX_WAITING, "try again later");
+                    throw RegistryException.exhausted("searches that wait", MAX_WAITING, ErrorText.TRY_LATER.of());
                 })
                 : Runnable::run;
     }

@@ -17,6 +17,7 @@ import io.roster.server.security.AccessControl;
 import io.roster.server.security.AuthorizedRegistry;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import io.roster.server.text.ErrorText;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +56,7 @@ public record AdminContext(
             ServerInfo server) {
         Registry registry = commands.registry();
         Executor waiting = Threads.pool("roster-operator", WAITING_THREADS, MAX_QUEUED, (task, full) -> {
-            throw RegistryException.exhausted("calls of operators that wait", MAX_QUEUED, "try again later");
+            throw RegistryException.exhausted("calls of operators that wait", MAX_QUEUED, ErrorText.TRY_LATER.of());
         });
         return new AdminContext(
                 commands,

@@ -15,6 +15,7 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -156,7 +157,7 @@ public final class NativeDecoder {
         }
         if (view.getClustersCount() > MAX_VIEW_CLUSTERS) {
             throw RegistryException.invalid(
-                    "view.clusters", view.getClustersCount() + " clusters", "at most " + MAX_VIEW_CLUSTERS);
+                    "view.clusters", view.getClustersCount() + " clusters", ErrorText.AT_MOST.of(MAX_VIEW_CLUSTERS));
         }
         return within(
                 "view",
@@ -191,7 +192,7 @@ public final class NativeDecoder {
     /** Checks the length of a text that is only shown to operators. */
     public static String label(String field, String text, int most) {
         if (text.length() > most) {
-            throw RegistryException.invalid(field, text, "at most " + most + " characters, not " + text.length());
+            throw RegistryException.invalid(field, text, ErrorText.TOO_MANY_CHARACTERS.of(most, text.length()));
         }
         return text;
     }

@@ -96,10 +96,10 @@ public final class UnaryMethods {
 
     private static void fail(StreamObserver<?> call, Throwable failure) {
         if (failure instanceof RegistryException refusal) {
-            call.onError(GrpcErrors.status(refusal));
+            call.onError(GrpcErrors.statusWithCause(refusal));
         } else {
             log.error("a call failed", failure);
-            call.onError(GrpcErrors.status(RegistryException.serverFailed()));
+            call.onError(GrpcErrors.statusWithCause(RegistryException.serverFailed()));
         }
     }
 }

@@ -17,6 +17,7 @@ import io.roster.server.loop.Threads;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Permission;
+import io.roster.server.text.ErrorText;
 import io.roster.server.transport.grpc.CallerAttributes;
 import io.roster.server.transport.grpc.GrpcServiceBuilder;
 import io.roster.server.transport.grpc.ProtectedService;
@@ -81,7 +82,7 @@ public final class Backups implements Feature {
             context.authorize(caller, ACTION);
             context.clients().usages().countRequest(caller.authenticatedName());
             if (!running.tryAcquire()) {
-                throw RegistryException.exhausted("backups at once", MAX_RUNNING, "try again later")
+                throw RegistryException.exhausted("backups at once", MAX_RUNNING, ErrorText.TRY_LATER.of())
                         .retryAfter(RETRY_MS);
             }
         } catch (RegistryException refusal) {

@@ -11,6 +11,8 @@ import io.roster.server.push.SubscriptionView;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import io.roster.server.text.CommonText;
+import io.roster.server.text.ErrorText;
 import io.roster.server.text.Text;
 import java.util.Collection;
 import java.util.List;
@@ -55,7 +57,7 @@ public final class ClientOperations {
                     .orElse(null);
         }
         if (client == null) {
-            throw others.notFound("client " + Text.shown(id) + " does not exist");
+            throw others.notFound(ErrorText.DOES_NOT_EXIST.of(CommonText.CLIENT.of(Text.shown(id))));
         }
         return client;
     }

@@ -14,6 +14,7 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import io.roster.server.text.ErrorText;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -80,13 +81,13 @@ public record ConfigApply(ConfigOperations configs, ConfigChecks checks) {
     private static void checkOwner(String owner) {
         if (owner.length() > MAX_OWNER || owner.isBlank()) {
             throw RegistryException.invalid(
-                    "owner", owner.length() + " characters", "1 to " + MAX_OWNER + ", not blank");
+                    "owner", ErrorText.CHARACTERS.of(owner.length()), "1 to " + MAX_OWNER + ", not blank");
         }
     }
 
     private Map<ConfigKey, byte[]> files(Caller caller, Role role, String namespace, List<ConfigFile> given) {
         if (given.isEmpty() || given.size() > MAX_CONFIGS) {
-            throw RegistryException.invalid("files", given.size(), "1 to " + MAX_CONFIGS);
+            throw RegistryException.invalid("files", given.size(), ErrorText.RANGE.of(1, MAX_CONFIGS));
         }
         Map<ConfigKey, byte[]> files = new TreeMap<>();
         long bytes = 0;

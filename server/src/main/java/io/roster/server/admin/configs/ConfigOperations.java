@@ -36,6 +36,7 @@ import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
 import io.roster.server.security.audit.AuditKind;
 import io.roster.server.storage.ConfigMapper;
+import io.roster.server.text.ErrorText;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -109,7 +110,7 @@ public final class ConfigOperations {
      */
     static Executor threads(String name, int count, int mostWaiting, String waiting) {
         return Threads.pool(name, count, mostWaiting, (task, full) -> {
-            throw RegistryException.exhausted(waiting, mostWaiting, "try again later");
+            throw RegistryException.exhausted(waiting, mostWaiting, ErrorText.TRY_LATER.of());
         });
     }
 

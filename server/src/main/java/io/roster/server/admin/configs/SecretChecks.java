@@ -21,6 +21,7 @@ import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
+import io.roster.server.text.ErrorText;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -109,8 +110,8 @@ public final class SecretChecks {
         }
         int bytes = contents(command).mapToInt(content -> content.length).sum();
         if (!freeBytes.tryAcquire(bytes)) {
-            return CompletableFuture.failedFuture(
-                    RegistryException.exhausted("bytes that wait for a check", MAX_WAITING_BYTES, "try again later"));
+            return CompletableFuture.failedFuture(RegistryException.exhausted(
+                    "bytes that wait for a check", MAX_WAITING_BYTES, ErrorText.TRY_LATER.of()));
         }
         Set<String> keyIds = new TreeSet<>();
         return CompletableFuture.completedFuture(command)

@@ -24,6 +24,7 @@ import io.roster.server.core.state.ScannedService;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.SubscriptionView;
+import io.roster.server.text.ErrorText;
 import io.roster.server.text.Suggestion;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -145,7 +146,7 @@ public final class Callers {
     /** A service is unused if it is so on each server. Waits. */
     ListUnusedResponse unused(ListUnusedRequest request) {
         if (request.getUnusedMs() < 0) {
-            throw RegistryException.invalid("unused_ms", request.getUnusedMs(), "at least 0");
+            throw RegistryException.invalid("unused_ms", request.getUnusedMs(), ErrorText.AT_LEAST.of(0));
         }
         ListUnusedResponse here = unused.askHere(request).join();
         var answers = unused.askOthers(

@@ -24,6 +24,7 @@ import io.roster.server.health.probe.AddressProblem;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
 import io.roster.server.text.Text;
 import java.time.Instant;
 import java.util.Collection;
@@ -67,12 +68,12 @@ final class FailedCalls {
 
     CompletableFuture<WhyResponse> explain(WhyRequest request) {
         if (request.getCaller().isEmpty()) {
-            throw RegistryException.invalid("caller", "", "an IP address or the name of an application");
+            throw RegistryException.invalid("caller", "", ErrorText.IP_OR_APPLICATION.of());
         }
         NativeDecoder.label("caller", request.getCaller(), Limits.IP_LENGTH);
         InstanceKey instance = context.decoder().instanceKey(request.getInstance());
         if (instance.ip().contains("/")) {
-            throw RegistryException.invalid("ip", instance.ip(), "an IP address or a host name");
+            throw RegistryException.invalid("ip", instance.ip(), ErrorText.IP_OR_HOST.of());
         }
         String namespace =
                 request.getNamespace().isEmpty() ? "" : registry.limits().namespace(request.getNamespace());

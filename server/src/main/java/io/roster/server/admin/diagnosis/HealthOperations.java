@@ -27,6 +27,7 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import io.roster.server.text.ErrorText;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -184,8 +185,7 @@ public final class HealthOperations {
         InstanceKey key = command.key();
         return registry.claimsAt(command.service(), key.ip(), key.port()).thenCompose(claims -> {
             if (claims.stream().anyMatch(claim -> isChecked(command, claim))) {
-                throw RegistryException.precondition("the health check of " + key
-                        + " is still working (expected: roster.check=none, or the checker NONE of its cluster)");
+                throw RegistryException.precondition(ErrorText.STILL_CHECKED.of(key));
             }
             return Futures.<@Nullable Void>applied(ack -> context.commands().executeIfAuthorized(caller, command, ack))
                     .thenApply(Outcome::revision);

@@ -16,6 +16,7 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.SubscriberReport;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import io.roster.server.text.ErrorText;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -65,7 +66,7 @@ public final class PropagationCalls {
     /** Checks the time that a request asks to wait; 0 stands for the default. */
     static long timeoutMs(long requested) {
         if (requested < 0 || requested > MAX_TIMEOUT_MS) {
-            throw RegistryException.invalid("timeout_ms", requested, "1 to " + MAX_TIMEOUT_MS);
+            throw RegistryException.invalid("timeout_ms", requested, ErrorText.RANGE.of(1, MAX_TIMEOUT_MS));
         }
         return requested == 0 ? DEFAULT_TIMEOUT_MS : requested;
     }

@@ -20,6 +20,7 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import io.roster.server.text.ErrorText;
 import io.roster.server.text.Text;
 import java.util.List;
 import java.util.stream.Stream;
@@ -75,7 +76,7 @@ record Selection(
     /** Decodes a scope, and checks that the caller may operate every service that can be in it. Null is all. */
     static Drain.Scope scope(AdminContext context, Caller caller, @Nullable DrainScope given, String action) {
         if (given != null && given.getNamespace().isEmpty()) {
-            throw RegistryException.invalid("namespace", "", "a namespace, or * for all");
+            throw RegistryException.invalid("namespace", "", ErrorText.NAMESPACE_OR_ALL.of());
         }
         Limits limits = context.registry().limits();
         Drain.Scope scope = given == null
@@ -133,7 +134,7 @@ record Selection(
     /** This selection for a drain that starts now. */
     Selection startedBy(Caller caller, String reason, long nowMs, boolean isHeld) {
         if (reason.length() > REASON_LENGTH || !Text.isLine(reason)) {
-            throw RegistryException.invalid("reason", reason, "one line of at most " + REASON_LENGTH + " characters");
+            throw RegistryException.invalid("reason", reason, ErrorText.ONE_SHORT_LINE.of(REASON_LENGTH));
         }
         String author = caller.authenticatedName().isEmpty() ? Text.host(caller.from()) : caller.authenticatedName();
         return new Selection(

@@ -17,6 +17,7 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import io.roster.server.text.ErrorText;
 import io.roster.server.text.Suggestion;
 import java.util.Iterator;
 import java.util.List;
@@ -83,7 +84,7 @@ public final class NamespaceOperations {
         String action = command instanceof NamespaceCommand.Put ? "PutNamespace" : "RemoveNamespace";
         access.authorizeAll(caller, Role.OPERATE, action);
         if (command.id().equals(ServiceName.DEFAULT_NAMESPACE)) {
-            throw RegistryException.precondition("the default namespace cannot be changed");
+            throw RegistryException.precondition(ErrorText.DEFAULT_NAMESPACE_FIXED.of());
         }
         if (command instanceof NamespaceCommand.Remove) {
             registry.inheritance().lineage().checkChildless(command.id());
@@ -132,16 +133,14 @@ public final class NamespaceOperations {
     private void checkEmpty(String namespace) {
         Iterator<ServiceName> services = registry.names(namespace, null, null);
         if (services.hasNext()) {
-            throw RegistryException.precondition("namespace " + namespace + " still has services, for example "
-                    + services.next() + " (expected: an empty namespace)");
+            throw RegistryException.precondition(ErrorText.HAS_SERVICES.of(namespace, services.next()));
         }
         for (ConfigEntry entry : configs.all().after(new ConfigKey(namespace, "", ""))) {
             if (!entry.key().namespace().equals(namespace)) {
                 return;
             }
             if (entry.current() != null || !entry.grays().isEmpty() || entry.isRollingOut()) {
-                throw RegistryException.precondition("namespace " + namespace
-                        + " still has configurations, for example " + entry.key() + " (expected: an empty namespace)");
+                throw RegistryException.precondition(ErrorText.HAS_CONFIGS.of(namespace, entry.key()));
             }
         }
     }
@@ -151,7 +150,7 @@ public final class NamespaceOperations {
         List<String> known = ids(caller);
         if (!known.contains(child.parent()) && !child.id().equals(child.parent())) {
             throw RegistryException.notFound(
-                    "parent: namespace " + child.parent() + " does not exist" + Suggestion.of(child.parent(), known));
+                    ErrorText.NO_SUCH_PARENT.of(child.parent(), Suggestion.of(child.parent(), known)));
         }
     }
 }

@@ -28,6 +28,7 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Permission;
 import io.roster.server.security.Role;
+import io.roster.server.text.ErrorText;
 import io.roster.server.transport.grpc.ProtectedService;
 import java.util.Collection;
 import java.util.List;
@@ -97,7 +98,8 @@ public final class SecretCalls implements Feature {
         SecretScope scope = scope(namespace, request);
         int bytes = request.getValueBytes().size();
         if (bytes == 0 || bytes > SealedValue.MAX_BYTES) {
-            throw RegistryException.invalid("value", bytes + " bytes", "1 to " + SealedValue.MAX_BYTES);
+            throw RegistryException.invalid(
+                    "value", ErrorText.BYTES.of(bytes), ErrorText.RANGE.of(1, SealedValue.MAX_BYTES));
         }
         String value = request.getValue();
         if (SealedValues.occurIn(value)) {

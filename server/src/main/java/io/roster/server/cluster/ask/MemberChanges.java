@@ -8,6 +8,7 @@ import io.roster.server.cluster.member.Answers;
 import io.roster.server.cluster.member.MemberSource;
 import io.roster.server.cluster.member.MemberWatcher;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +44,7 @@ public final class MemberChanges {
                         watcher.read();
                     } catch (IOException unwritable) {
                         throw new CompletionException(RegistryException.precondition(
-                                "the file with the members cannot be changed: " + unwritable.getMessage()));
+                                ErrorText.MEMBERS_FILE_UNWRITABLE.of(unwritable.getMessage())));
                     }
                 },
                 watcher.thread());

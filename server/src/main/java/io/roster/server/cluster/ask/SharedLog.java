@@ -7,6 +7,7 @@ import io.roster.server.durable.DurableStore;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -103,8 +104,7 @@ public final class SharedLog implements AutoCloseable {
     public CompletableFuture<Void> lead(String member) {
         DurableStore store = durable;
         if (store == null) {
-            return CompletableFuture.failedFuture(
-                    RegistryException.precondition("this server keeps no durable data (expected: durable=true)"));
+            return CompletableFuture.failedFuture(RegistryException.precondition(ErrorText.NOT_DURABLE.of()));
         }
         return store.transferLead(member);
     }

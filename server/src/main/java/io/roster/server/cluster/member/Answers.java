@@ -4,6 +4,9 @@ package io.roster.server.cluster.member;
 
 import com.google.common.collect.Maps;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.CommonText;
+import io.roster.server.text.ErrorText;
+import io.roster.server.text.Sentence;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -32,14 +35,20 @@ public record Answers<A>(Map<String, A> byServer, List<String> failed, List<Stri
 
     /** Names the silent members; empty if all have answered. */
     public String problem() {
+        return problemSentence().text();
+    }
+
+    /** The {@link #problem} for translation. */
+    public Sentence problemSentence() {
         String silent =
                 Stream.concat(failed.stream(), disconnected.stream()).sorted().collect(Collectors.joining(", "));
-        return silent.isEmpty() ? "" : "no answer from " + silent;
+        return silent.isEmpty() ? Sentence.EMPTY : CommonText.NO_ANSWER.of(silent);
     }
 
     /** The error for something that no answer contains. A silent member may still have it. */
-    public RegistryException notFound(String text) {
-        return RegistryException.notFound(problem().isEmpty() ? text : text + " as far as is known: " + problem());
+    public RegistryException notFound(CharSequence text) {
+        return RegistryException.notFound(
+                problem().isEmpty() ? text : ErrorText.AS_FAR_AS_KNOWN.of(text, problemSentence()));
     }
 
     /** These answers and that of this server. */

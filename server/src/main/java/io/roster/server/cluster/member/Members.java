@@ -3,6 +3,7 @@
 package io.roster.server.cluster.member;
 
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -72,7 +73,6 @@ public interface Members {
     }
 
     private static <T> CompletableFuture<T> noCluster() {
-        return CompletableFuture.failedFuture(
-                RegistryException.precondition("this server belongs to no cluster (expected: cluster-members is set)"));
+        return CompletableFuture.failedFuture(RegistryException.precondition(ErrorText.STANDALONE.of()));
     }
 }

@@ -5,6 +5,7 @@ package io.roster.server.config.secret;
 import com.google.common.hash.Hashing;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -112,8 +113,7 @@ public final class SecretKeys {
         try {
             return SealedValues.open(content, type, stored.dataId(), value -> decryptValue(stored, value));
         } catch (IllegalArgumentException | RegistryException failure) {
-            throw RegistryException.precondition(
-                    "configuration " + stored + " cannot be decrypted: " + failure.getMessage());
+            throw RegistryException.precondition(ErrorText.NOT_DECRYPTABLE.of(stored, failure.getMessage()));
         }
     }
 

@@ -13,6 +13,8 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.TrafficPolicy;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.CommonText;
+import io.roster.server.text.ErrorText;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -96,7 +98,7 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
         /** Checks the condition. */
         public void checkAmong(Set<InstanceKey> registered) {
             if (condition == SetOverride.Condition.INSTANCE_REGISTERED && !registered.contains(key)) {
-                throw RegistryException.notFound("instance " + key + " of " + service + " is not registered");
+                throw RegistryException.notFound(ErrorText.NO_SUCH_INSTANCE.of(key, service));
             }
         }
 
@@ -338,10 +340,10 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
         @Override
         public ServiceSettings applyTo(DurablePart target) {
             if (condition == DeclareService.Condition.NEW && target.exists()) {
-                throw RegistryException.precondition("service " + service + " exists already");
+                throw RegistryException.precondition(ErrorText.EXISTS_ALREADY.of(CommonText.SERVICE.of(service)));
             }
             if (condition == DeclareService.Condition.EXISTING && !target.exists()) {
-                throw RegistryException.notFound("service " + service + " does not exist");
+                throw RegistryException.notFound(ErrorText.DOES_NOT_EXIST.of(CommonText.SERVICE.of(service)));
             }
             target.settings().checkRevision(expectedRevision);
             return target.configure(withRules(target.settings(), rules)

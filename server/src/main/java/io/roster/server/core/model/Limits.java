@@ -3,6 +3,7 @@
 package io.roster.server.core.model;
 
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
 import io.roster.server.text.Text;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -143,12 +144,12 @@ public record Limits(
     /** Checks and creates the key of an instance. An empty cluster means the default one. */
     public InstanceKey key(String ip, int port, String cluster) {
         if (ip.isEmpty()) {
-            throw RegistryException.invalid("ip", ip, "an IP address or a host name");
+            throw RegistryException.invalid("ip", ip, ErrorText.IP_OR_HOST.of());
         }
         checkLength("ip", ip, IP_LENGTH);
         checkName("ip", ip);
         if (port < 0 || port > 65_535) {
-            throw RegistryException.invalid("port", port, "0 to 65535");
+            throw RegistryException.invalid("port", port, ErrorText.RANGE.of(0, 65535));
         }
         return new InstanceKey(ip, port, cluster(cluster));
     }
@@ -183,7 +184,7 @@ public record Limits(
         }
         if (length > metadataLength) {
             throw RegistryException.invalid(
-                    "metadata", length + " characters", "at most " + metadataLength + " in all keys and values");
+                    "metadata", ErrorText.CHARACTERS.of(length), ErrorText.METADATA_LENGTH.of(metadataLength));
         }
         if (invalid != null) {
             throw RegistryException.invalid(
@@ -224,7 +225,7 @@ public record Limits(
     /** Checks a weight. */
     public double weight(double weight) {
         if (!(weight >= 0 && weight <= MAX_WEIGHT)) {
-            throw RegistryException.invalid("weight", weight, "0 to 10000");
+            throw RegistryException.invalid("weight", weight, ErrorText.RANGE.of(0, 10000));
         }
         return weight;
     }
@@ -232,7 +233,7 @@ public record Limits(
     /** Checks a protection threshold. */
     public double threshold(double threshold) {
         if (!(threshold >= 0 && threshold <= 1)) {
-            throw RegistryException.invalid("protection_threshold", threshold, "0 to 1");
+            throw RegistryException.invalid("protection_threshold", threshold, ErrorText.RANGE.of(0, 1));
         }
         return threshold;
     }
@@ -275,13 +276,13 @@ public record Limits(
     private static void checkTimeout(Instance instance, String key) {
         String text = instance.metadata().get(key);
         if (text != null && ZERO.matcher(text).matches()) {
-            throw RegistryException.invalid("metadata[" + key + "]", text, "at least 1 ms");
+            throw RegistryException.invalid("metadata[" + key + "]", text, ErrorText.AT_LEAST.of("1 ms"));
         }
     }
 
     private static void checkLength(String field, String value, int most) {
         if (value.length() > most) {
-            throw RegistryException.invalid(field, value, "at most " + most + " characters, not " + value.length());
+            throw RegistryException.invalid(field, value, ErrorText.TOO_MANY_CHARACTERS.of(most, value.length()));
         }
     }
 
@@ -297,7 +298,7 @@ public record Limits(
             char c = value.charAt(i);
             boolean plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
             if (!plain && others.indexOf(c) < 0) {
-                throw RegistryException.invalid(field, value, "only letters, digits and " + others);
+                throw RegistryException.invalid(field, value, ErrorText.ONLY_NAME_CHARACTERS.of(others));
             }
         }
     }

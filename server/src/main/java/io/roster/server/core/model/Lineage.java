@@ -3,6 +3,7 @@
 package io.roster.server.core.model;
 
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -110,10 +111,10 @@ public final class Lineage {
                 .filter(each -> id.equals(parents.get(each)))
                 .toList();
         if (!children.isEmpty()) {
-            throw RegistryException.precondition("namespace " + id + " has children: "
-                    + children.stream().limit(MAX_NAMED).collect(Collectors.joining(", "))
-                    + (children.size() > MAX_NAMED ? " and " + (children.size() - MAX_NAMED) + " more" : "")
-                    + " (expected: none; delete them first)");
+            throw RegistryException.precondition(ErrorText.HAS_CHILDREN.of(
+                    id,
+                    children.stream().limit(MAX_NAMED).collect(Collectors.joining(", ")),
+                    children.size() > MAX_NAMED ? " and " + (children.size() - MAX_NAMED) + " more" : ""));
         }
     }
 

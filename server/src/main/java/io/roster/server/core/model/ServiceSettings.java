@@ -3,6 +3,7 @@
 package io.roster.server.core.model;
 
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -114,8 +115,7 @@ public record ServiceSettings(
      */
     public void checkRevision(@Nullable Long expected) {
         if (expected != null && expected != revision) {
-            throw RegistryException.aborted("the settings have revision " + revision + " (expected: " + expected
-                    + "): another change came first");
+            throw RegistryException.aborted(ErrorText.SETTINGS_CHANGED.of(revision, expected));
         }
     }
 }

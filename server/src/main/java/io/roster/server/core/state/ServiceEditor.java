@@ -26,6 +26,8 @@ import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.SlowStart;
 import io.roster.server.core.model.TrafficPolicy;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.CommonText;
+import io.roster.server.text.ErrorText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -301,10 +303,10 @@ final class ServiceEditor implements EditableService {
     /** The part of {@code RemoveService} that durable data does not decide. */
     void forget() {
         if (state != null && state.claimCount() > 0) {
-            throw RegistryException.precondition("service " + name + " still has instances");
+            throw RegistryException.precondition(ErrorText.HAS_INSTANCES.of(name));
         }
         if (!shard.forgetEnded(name)) {
-            throw RegistryException.notFound("service " + name + " does not exist");
+            throw RegistryException.notFound(ErrorText.DOES_NOT_EXIST.of(CommonText.SERVICE.of(name)));
         }
     }
 

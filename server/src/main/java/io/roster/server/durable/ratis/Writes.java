@@ -9,6 +9,7 @@ import io.roster.proto.cluster.v1.LogWriteResult;
 import io.roster.proto.cluster.v1.LogWriteResult.Outcome;
 import io.roster.server.durable.CommandLog;
 import io.roster.server.durable.LogPeers;
+import io.roster.server.text.ErrorText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -74,7 +75,7 @@ final class Writes {
     /** Whether {@link #retry} will run soon; nothing is sent until then. */
     private boolean isRetrying;
 
-    private String reason = "no majority of the servers with the durable log is connected";
+    private String reason = ErrorText.NO_QUORUM.english();
     private @Nullable IOException failure;
 
     /** One command. */

@@ -31,6 +31,7 @@ import com.nimbusds.openid.connect.sdk.OIDCTokenResponse;
 import com.nimbusds.openid.connect.sdk.UserInfoRequest;
 import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.net.URI;
@@ -168,7 +169,7 @@ public final class LoginFlows {
     }
 
     private RegistryException unavailable(String reason) {
-        return RegistryException.unavailable("the identity provider " + issuer.name() + " is unavailable: " + reason);
+        return RegistryException.unavailable(ErrorText.PROVIDER_UNAVAILABLE.of(issuer.name(), reason));
     }
 
     private HTTPResponse redeem(Endpoints endpoints, AuthorizationGrant grant) throws IOException {
@@ -205,7 +206,7 @@ public final class LoginFlows {
     public RegistryException rejected(String error) {
         return RegistryException.of(
                 RegistryException.Code.UNAUTHENTICATED,
-                "the identity provider " + issuer.name() + " rejected the login: " + Text.shown(error));
+                ErrorText.PROVIDER_REJECTED.of(issuer.name(), Text.shown(error)));
     }
 
     private Claims claims(Endpoints endpoints, HTTPResponse response, @Nullable String nonce)

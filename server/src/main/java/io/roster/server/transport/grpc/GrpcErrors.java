@@ -7,6 +7,7 @@ import com.google.rpc.BadRequest;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.roster.server.outcome.RegistryException;
@@ -22,6 +23,15 @@ public final class GrpcErrors {
      * the retry time (gRFC A6).
      */
     public static StatusRuntimeException status(RegistryException refusal) {
+        return StatusProto.toStatusRuntimeException(message(refusal), RetryPushback.of(refusal.retryAfterMs()));
+    }
+
+    /** The same with the refusal as the cause of the status. gRPC does not send it; calls over HTTP read it. */
+    public static StatusException statusWithCause(RegistryException refusal) {
+        return StatusProto.toStatusException(message(refusal), RetryPushback.of(refusal.retryAfterMs()), refusal);
+    }
+
+    private static com.google.rpc.Status message(RegistryException refusal) {
         com.google.rpc.Status.Builder status = com.google.rpc.Status.newBuilder()
                 .setCode(Status.Code.valueOf(refusal.code().name()).value())
                 .setMessage(refusal.text());
@@ -32,7 +42,7 @@ public final class GrpcErrors {
                             .setDescription(refusal.text()))
                     .build()));
         }
-        return StatusProto.toStatusRuntimeException(status.build(), RetryPushback.of(refusal.retryAfterMs()));
+        return status.build();
     }
 
     /** Ends a call with a refusal. */

@@ -2,7 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.transport.http;
 
+import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The error of a failed request. Each {@link HttpApi} writes it in its own format. It has no stack trace. */
 public class HttpError extends RuntimeException {
@@ -19,9 +22,11 @@ public class HttpError extends RuntimeException {
     private final int status;
     private final Kind kind;
     private final long retryAfterMs;
+    private final transient Sentence sentence;
 
-    public HttpError(int status, Kind kind, String message, long retryAfterMs) {
-        super(Text.shortened(message), null, false, false);
+    public HttpError(int status, Kind kind, CharSequence message, long retryAfterMs) {
+        super(Text.shortened(message.toString()), null, false, false);
+        this.sentence = Sentence.of(message).shortened();
         this.status = status;
         this.kind = kind;
         this.retryAfterMs = retryAfterMs;
@@ -47,6 +52,21 @@ public class HttpError extends RuntimeException {
 
     public final String text() {
         return String.valueOf(getMessage());
+    }
+
+    /** The message as a {@code CodedText} in JSON. Null unless the request asks for it, as the console does. */
+    public final @Nullable Map<String, Object> codedFor(Exchange exchange) {
+        return exchange.header("Roster-Coded-Errors") == null ? null : coded(sentence);
+    }
+
+    private static Map<String, Object> coded(Sentence part) {
+        return part.code().isEmpty()
+                ? Map.of("text", part.text())
+                : Map.of(
+                        "code",
+                        part.code(),
+                        "arguments",
+                        part.arguments().stream().map(HttpError::coded).toList());
     }
 
     /** The time after which the client should try again, in milliseconds; 0 if it is unknown. */

@@ -2,10 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.transport.http;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import io.roster.server.outcome.RegistryException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The format of requests outside the Nacos APIs: plain JSON or text, and errors in the format of Spring Boot. */
@@ -21,7 +23,14 @@ public final class PlainApi implements HttpApi {
      * @param timestamp ISO 8601
      * @param error the status in words
      */
-    private record ErrorBody(String timestamp, int status, String error, String message, String path) {}
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    private record ErrorBody(
+            String timestamp,
+            int status,
+            String error,
+            String message,
+            String path,
+            @Nullable Map<String, Object> coded) {}
 
     @Override
     public void writeData(Exchange exchange, @Nullable Object data) {
@@ -34,11 +43,15 @@ public final class PlainApi implements HttpApi {
 
     @Override
     public void writeError(Exchange exchange, HttpError error) {
-        writeError(exchange, error.status(), error.text());
+        writeError(exchange, error.status(), error.text(), error.codedFor(exchange));
     }
 
     /** Answers with an error. */
     public static void writeError(Exchange exchange, int status, String message) {
+        writeError(exchange, status, message, null);
+    }
+
+    private static void writeError(Exchange exchange, int status, String message, @Nullable Map<String, Object> coded) {
         exchange.json(
                 status,
                 new ErrorBody(
@@ -46,7 +59,8 @@ public final class PlainApi implements HttpApi {
                         status,
                         HttpResponseStatus.valueOf(status).reasonPhrase(),
                         message,
-                        exchange.path()));
+                        exchange.path(),
+                        coded));
     }
 
     /** People who have logged in to the console can use these paths in their browser, too. */
@@ -66,6 +80,6 @@ public final class PlainApi implements HttpApi {
             case INTERNAL -> 500;
             case UNAUTHENTICATED, PERMISSION_DENIED -> 403;
         };
-        return new HttpError(status, HttpError.Kind.OTHER, refusal.text(), refusal.retryAfterMs());
+        return new HttpError(status, HttpError.Kind.OTHER, refusal.sentence(), refusal.retryAfterMs());
     }
 }

@@ -33,6 +33,7 @@ import io.roster.server.protocol.roster.call.OpenStreams;
 import io.roster.server.protocol.roster.call.RosterContext;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import io.roster.server.text.ErrorText;
 import io.roster.server.transport.grpc.CallerAttributes;
 import io.roster.server.transport.grpc.StreamCall;
 import java.util.Collection;
@@ -157,7 +158,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         WatchConfigsRequest wanted = request;
         if (wanted == null || wanted.getSelectorsCount() == 0 || wanted.getSelectorsCount() > MAX_SELECTORS) {
             throw RegistryException.invalid(
-                    "selectors", wanted == null ? 0 : wanted.getSelectorsCount(), "1 to " + MAX_SELECTORS);
+                    "selectors", wanted == null ? 0 : wanted.getSelectorsCount(), ErrorText.RANGE.of(1, MAX_SELECTORS));
         }
         selected = new ConfigSelection(
                 wanted.getSelectorsList().stream().map(this::decode).toList());

@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
 import io.roster.server.transport.grpc.ElementLimit;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -138,7 +139,7 @@ final class LargeJson {
         contentCharacters += at - start - escapes;
         if (contentCharacters > MAX_CONTENT_CHARACTERS) {
             throw RegistryException.invalid(
-                    String.join(".", path), "too large", "at most " + ConfigRules.MAX_CONTENT_BYTES + " bytes");
+                    String.join(".", path), "too large", ErrorText.AT_MOST_BYTES.of(ConfigRules.MAX_CONTENT_BYTES));
         }
         return at;
     }

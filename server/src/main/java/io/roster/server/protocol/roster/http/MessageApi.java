@@ -2,12 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.roster.http;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.grpc.Status;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpApi;
 import io.roster.server.transport.http.HttpError;
 import io.roster.server.transport.http.PlainApi;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** How calls over HTTP carry credentials and errors: as the Connect protocol says. Stateless; thread: any. */
@@ -18,7 +20,9 @@ final class MessageApi implements HttpApi {
     private MessageApi() {}
 
     /** The body of an error. */
-    private record ErrorBody(String code, String message) {}
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    private record ErrorBody(
+            String code, String message, @Nullable Map<String, Object> coded) {}
 
     @Override
     public void writeData(Exchange exchange, @Nullable Object data) {
@@ -28,7 +32,7 @@ final class MessageApi implements HttpApi {
     @Override
     public void writeError(Exchange exchange, HttpError error) {
         String code = error instanceof MessageError known ? known.code() : code(error.status());
-        exchange.json(error.status(), new ErrorBody(code, error.text()));
+        exchange.json(error.status(), new ErrorBody(code, error.text(), error.codedFor(exchange)));
     }
 
     /** The code of an error that the port itself has found. */
@@ -45,7 +49,7 @@ final class MessageApi implements HttpApi {
 
     @Override
     public HttpError error(RegistryException refusal) {
-        return MessageError.of(Status.Code.valueOf(refusal.code().name()), refusal.text(), refusal.retryAfterMs());
+        return MessageError.of(Status.Code.valueOf(refusal.code().name()), refusal.sentence(), refusal.retryAfterMs());
     }
 
     /** The parameter {@code encoding} is the format of the message. */

@@ -4,6 +4,7 @@ package io.roster.server.protocol.roster.http;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.transport.grpc.RetryPushback;
 import io.roster.server.transport.http.HttpError;
 import java.util.Locale;
@@ -20,17 +21,20 @@ final class MessageError extends HttpError {
         this(status, code, message, 0);
     }
 
-    private MessageError(int status, String code, String message, long retryAfterMs) {
+    private MessageError(int status, String code, CharSequence message, long retryAfterMs) {
         super(status, Kind.OTHER, message, retryAfterMs);
         this.code = code;
     }
 
     /** The error of a call that ended with a gRPC status. */
     static MessageError of(Status status, Metadata trailers) {
-        return of(status.getCode(), Objects.toString(status.getDescription(), ""), RetryPushback.read(trailers));
+        CharSequence text = status.getCause() instanceof RegistryException refusal
+                ? refusal.sentence()
+                : Objects.toString(status.getDescription(), "");
+        return of(status.getCode(), text, RetryPushback.read(trailers));
     }
 
-    static MessageError of(Status.Code code, String text, long retryAfterMs) {
+    static MessageError of(Status.Code code, CharSequence text, long retryAfterMs) {
         return new MessageError(httpStatus(code), code(code), text, retryAfterMs);
     }
 

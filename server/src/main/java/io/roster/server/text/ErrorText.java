@@ -1,0 +1,109 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.text;
+
+/** Common errors, and the parts that say what was expected. */
+public enum ErrorText implements Template {
+    AT_MOST("at most {0}"),
+    AT_LEAST("at least {0}"),
+    RANGE("{0} to {1}"),
+    AT_MOST_CHARACTERS("at most {0} characters"),
+    AT_MOST_BYTES("at most {0} bytes"),
+    TOO_MANY_CHARACTERS("at most {0} characters, not {1}"),
+    METADATA_LENGTH("at most {0} in all keys and values"),
+    ONE_SHORT_LINE("one line of at most {0} characters"),
+    CHARACTERS("{0} characters"),
+    BYTES("{0} bytes"),
+    QUOTED("\"{0}\""),
+    ONLY_NAME_CHARACTERS("only letters, digits and {0}"),
+    KEY_CHARACTERS("ASCII letters, digits and _ : . -"),
+    ACCOUNT_CHARACTERS("1 to 128 letters, digits and . _ @ : / + -, not anybody or nobody"),
+    NOT_BLANK("a text that is not blank"),
+    NEW_PASSWORD("a password for a new user"),
+    IP_OR_HOST("an IP address or a host name"),
+    IP_OR_APPLICATION("an IP address or the name of an application"),
+    NAMESPACE_OR_ALL("a namespace, or * for all"),
+    GRAY_NAME("a name for the gray version"),
+    GRAY_RULE("addresses, tag, label or percent"),
+    LIMIT_REACHED("{0}: {1} reached ({2})"),
+    TRY_LATER("try again later"),
+    TRY_LATER_OR_UNCHECKED("try again later, or do without the check"),
+    TRY_IN_SECONDS("{0}; try again in {1} s"),
+    REMOVE_SOME("remove some"),
+    REMOVE_SOME_ACCOUNTS("remove some, or use the users file"),
+    DOES_NOT_EXIST("{0} does not exist"),
+    EXISTS_ALREADY("{0} exists already"),
+    AS_FAR_AS_KNOWN("{0} as far as is known: {1}"),
+    OTHER_REVISION("{0} has revision {1} (expected: {2})"),
+    NO_REVISION("it does not exist"),
+    CONFIG_DELETED("configuration {0} does not exist (expected: revision {1})"),
+    NO_SUCH_CONTENT("configuration {0} has no content with revision {1}"),
+    NOT_DECRYPTABLE("configuration {0} cannot be decrypted: {1}"),
+    COUNT_QUOTA("{0} has {1} configurations (expected: at most {2}, its quota)"),
+    SIZE_QUOTA("the content of {0} has {1} bytes (expected: at most {2}, the quota of {3})"),
+    SETTINGS_CHANGED("the settings have revision {0} (expected: {1}): another change came first"),
+    STILL_CHECKED(
+            "the health check of {0} is still working (expected: roster.check=none, or the checker NONE of its cluster)"),
+    NO_OVERRIDE("no override of {0} in {1}{2}"),
+    DRAINED_INSTEAD("; it is drained with the {0} (expected: undrain)"),
+    NO_SUCH_INSTANCE("instance {0} of {1} is not registered"),
+    NO_PERSISTENT_INSTANCE("persistent instance {0} of {1} is not registered"),
+    HAS_INSTANCES("service {0} still has instances"),
+    HAS_SERVICES("namespace {0} still has services, for example {1} (expected: an empty namespace)"),
+    HAS_CONFIGS("namespace {0} still has configurations, for example {1} (expected: an empty namespace)"),
+    HAS_CHILDREN("namespace {0} has children: {1}{2} (expected: none; delete them first)"),
+    NO_SUCH_PARENT("parent: namespace {0} does not exist{1}"),
+    DEFAULT_NAMESPACE_FIXED("the default namespace cannot be changed"),
+    ROLE_FIXED("role {0} cannot be changed"),
+    ACCOUNT("account {0}"),
+    TOKEN("token {0}"),
+    NO_SUCH_USER("there is no user {0}"),
+    IN_USERS_FILE("{0} is in the users file (expected: a change of this file)"),
+    IN_USERS_FILE_ALREADY("{0} is in the users file already"),
+    USERS_FILE_UNWRITABLE("the users file cannot be changed: {0}"),
+    MEMBERS_FILE_UNWRITABLE("the file with the members cannot be changed: {0}"),
+    NO_AUTHENTICATION("the server requires no authentication, so it has no users (expected: the setting users)"),
+    WRONG_PASSWORD("unknown user or wrong password"),
+    TOKEN_EXPIRED("the token has expired; log in again"),
+    TOKEN_INVALID("the token is not valid (expected: a login token of this server or its cluster)"),
+    TOKEN_OUTDATED(
+            "the token is not valid, because its provider or rules have changed in the users file; log in again"),
+    LOGIN_EXPIRED("this login has expired, was used already or began in another browser; log in again"),
+    NO_RULE_MATCHES("no rule matches {0}: {1} (expected: a value that a rule in the users file names)"),
+    PROVIDER_UNAVAILABLE("the identity provider {0} is unavailable: {1}"),
+    PROVIDER_REJECTED("the identity provider {0} rejected the login: {1}"),
+    SERVER_FAILED("the server failed; see its log"),
+    STANDALONE("this server belongs to no cluster (expected: cluster-members is set)"),
+    NOT_DURABLE("this server keeps no durable data (expected: durable=true)"),
+    NO_DURABLE_CONFIGS("this server keeps no durable data, so it has no configurations (expected: durable=true)"),
+    NO_DURABLE_INSTANCES(
+            "this server keeps no durable data, so it has no persistent instances (expected: durable=true)"),
+    NO_DURABLE_NAMESPACES(
+            "this server keeps no durable data, so namespaces cannot be changed (expected: durable=true)"),
+    NO_DURABLE_ACCOUNTS(
+            "this server keeps no durable data, so it has only the accounts of the users file (expected: durable=true)"),
+    WRITE_FAILED("durable data cannot be written: {0}"),
+    WRITE_UNCERTAIN("durable data cannot be written: {0}; the change may still take effect"),
+    NO_QUORUM("no majority of the servers with the durable log is connected");
+
+    private final String english;
+
+    ErrorText(String english) {
+        this.english = english;
+    }
+
+    /** For a message that was stored or relayed as a string: the sentence that equals it, or else plain text. */
+    public static Sentence find(String message) {
+        for (ErrorText each : values()) {
+            if (each.english.equals(message) && !message.contains("{")) {
+                return each.of();
+            }
+        }
+        return Sentence.of(message);
+    }
+
+    @Override
+    public String english() {
+        return english;
+    }
+}
