@@ -25,6 +25,7 @@ final class Commands {
 
     static final List<String> LOCAL = List.of(
             "server",
+            "demo",
             "backup",
             "verify-backup",
             "restore",
@@ -66,7 +67,9 @@ final class Commands {
                     return run(Stream.concat(rest.stream(), Stream.of("--help")).toList());
                 }
             }
-
+            case "demo" -> {
+                return DemoCommand.run(rest, out, err);
+            }
             case "version" -> {
                 warnOfIgnored(rest, "for version");
                 out.println("Roster " + ServerVersion.text());

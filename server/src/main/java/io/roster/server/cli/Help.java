@@ -37,6 +37,7 @@ final class Help {
           migrate check|start|enable-writes|status|held|clients|back|finish|writes|undo    from Nacos
         On this machine
           server, backup, restore, recover     start a server; back up, restore or repair its data
+          demo                            start a throw-away server with a sample shop
           hash-password, new-token        create entries for the users file
           completion, version, help       completion for bash, zsh or fish; the version; this help
         Aliases: services (service list), move (migrate), rehearse stop (drain --dry-run).

@@ -75,12 +75,15 @@ final class CommandsPage {
         | `roster version` | Prints the version. |
         | `roster help [COMMAND]` | Lists the commands, or describes one. |
         %s""".formatted(
-                Help.COMMANDS,
-                HEADER + String.join("", shared),
-                HEADER + String.join("", scope),
-                wrapped(variables),
-                sections(clientCommands().stream(), described),
-                sections(Stream.concat(DataCommands.specs().stream(), CredentialCommands.specs().stream()), described));
+                        Help.COMMANDS,
+                        HEADER + String.join("", shared),
+                        HEADER + String.join("", scope),
+                        wrapped(variables),
+                        sections(clientCommands().stream(), described),
+                        sections(
+                                Stream.of(List.of(DemoCommand.spec()), DataCommands.specs(), CredentialCommands.specs())
+                                        .flatMap(List::stream),
+                                described));
         assertThat(Commands.LOCAL).allMatch(name -> page.contains("`roster " + name));
         return page;
     }

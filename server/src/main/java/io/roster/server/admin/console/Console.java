@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /** The web console on the main port, below {@code /ui/}. Thread: any. */
 public final class Console implements Feature {
 
+    /** The name of the server of {@code roster demo}, whose pages are labelled as sample data. */
+    public static final String DEMO_NODE_NAME = "roster-demo-sample-data";
+
     private static final String HOME = "/ui/";
     private static final String FILE = "file";
 
@@ -100,7 +103,13 @@ public final class Console implements Feature {
      * @param ldap whether the user is from the LDAP directory
      */
     private record Session(
-            String user, List<GrantView> grants, String version, String grpc, boolean cluster, boolean ldap) {}
+            String user,
+            List<GrantView> grants,
+            String version,
+            String grpc,
+            boolean cluster,
+            boolean ldap,
+            boolean demo) {}
 
     private record GrantView(String role, String namespace, String prefix) {
 
@@ -133,7 +142,8 @@ public final class Console implements Feature {
                         server.identity().version(),
                         server.settings().getOrDefault("grpc-port", ""),
                         !server.members().all().isEmpty(),
-                        context.access().isFromLdap(exchange.caller())));
+                        context.access().isFromLdap(exchange.caller()),
+                        DEMO_NODE_NAME.equals(server.settings().get("node-name"))));
     }
 
     private void logIn(Exchange exchange) {
