@@ -4,7 +4,8 @@
 // Pages about who may do what.
 import { html, useState } from './preact.js';
 import { call, useCall } from './api.js';
-import { access, Action, Dialog, Failure, Form, mayEverywhere, Table } from './parts.js';
+import { access, Action, Dialog, Failure, Form, mayEverywhere, Scope, Table } from './parts.js';
+import { namespace as selectedNamespace } from './route.js';
 import { t } from './text.js';
 
 const grantText = ({ role, namespace, servicePrefix, configPrefix, secrets }) => t('{0} in {1}', t(role.replace('ROLE_', '').toLowerCase()), namespace)
@@ -39,7 +40,7 @@ function Password() {
 
 const GrantFields = () => html`
   <label>${t('Permissions')}<select name="role"><option value="ROLE_READ">${t('read')}</option><option value="ROLE_WRITE">${t('write')}</option><option value="ROLE_OPERATE">${t('operate')}</option></select></label>
-  <label>${t('Namespace')}<input name="namespace" defaultValue="public" required /></label>
+  <label>${t('Namespace')}<input name="namespace" defaultValue=${selectedNamespace()} placeholder=${t('* for all')} required /></label>
   <label>${t('Service prefix')}<input name="servicePrefix" placeholder=${t('all')} /></label>
   <label>${t('Or configuration prefix')}<input name="configPrefix" placeholder="DEFAULT_GROUP/shop" /></label>`;
 
@@ -59,7 +60,7 @@ function Edit({ title, given = {}, roles, onClose }) {
       : call('Operator/SetUserRole', { role: { name, grants } }));
     onClose();
   };
-  return html`<${Dialog} title=${title} onClose=${onClose}><${Grants} grants=${grants} onChange=${setGrants} />
+  return html`<${Dialog} title=${title} namespace=${null} onClose=${onClose}><${Grants} grants=${grants} onChange=${setGrants} />
     <${Form} submit=${save} button=${t('Save')}>
       <label>${t('Name')}<input name="name" defaultValue=${given.name} readonly=${Boolean(given.name)} required /></label>
       ${roles && html`<label>${t('Password')}<input name="password" type="password" autocomplete="new-password" required=${!given.name} placeholder=${given.name && t('unchanged')} /></label>
@@ -85,10 +86,10 @@ function Principals() {
   const roles = [ADMIN, ...(listed?.roles ?? [])];
   const change = (row, method, question, choices) => html`
     <button type="button" aria-label=${t('Change {0}', row.name)} onClick=${() => edit({ title: t('Change {0}', row.name), given: row, roles: choices })}>${t('Change')}</button>
-    ${' '}<${Action} label=${t('Delete {0}', row.name)} question=${question} run=${remove(method, row.name)}>${t('Delete')}<//>`;
+    ${' '}<${Action} namespace=${null} label=${t('Delete {0}', row.name)} question=${question} run=${remove(method, row.name)}>${t('Delete')}<//>`;
   const refused = t('Applications that use it are rejected at once.');
   const actions = (row) => (row.kind === 'KIND_TOKEN'
-    ? html`<${Action} label=${t('Revoke {0}', row.name)} question=${refused} run=${remove('Operator/DeleteToken', row.name)}>${t('Revoke')}<//>`
+    ? html`<${Action} namespace=${null} label=${t('Revoke {0}', row.name)} question=${refused} run=${remove('Operator/DeleteToken', row.name)}>${t('Revoke')}<//>`
     : row.inUsersFile ? html`<span class="soft">${t('in the users file')}</span>` : change(row, 'Operator/DeleteUser', refused, roles));
   const kinds = { KIND_USER: t('user'), KIND_TOKEN: t('token'), KIND_CERTIFICATE: t('certificate') };
   const keyed = (all) => all.map((each) => ({ ...each, key: each.name }));
@@ -115,7 +116,7 @@ function Principals() {
 }
 
 export function Access() {
-  return html`<div class="head"><h1>${t('Access')}</h1></div>
+  return html`<div class="head"><h1>${t('Access')}</h1><${Scope} namespace=${null} /></div>
     ${access.user
       ? html`${access.user.includes('#') ? html`<p class="soft">${t('Your identity provider manages your password.')}</p>` : html`<${Password} />`}
         ${mayEverywhere('operate') && html`<${Principals} />`}`

@@ -75,10 +75,22 @@ async function send(path, headers, body) {
   return answer;
 }
 
-/** Who uses the console, and what it may do. */
+/** Members may have different token lifetimes, and older ones do not tell theirs. The shortest one counts. */
+let renewalMs = 300_000;
+let renewalTimer;
+let lastSession;
+onEvent((event) => event === 'unauthenticated' && clearInterval(renewalTimer));
+
+/** Who uses the console, and what it may do. The call renews the login, and repeats until the login ends. */
 export async function session() {
   try {
-    return await send('/ui/session', {});
+    lastSession = send('/ui/session', {});
+    const answer = await lastSession;
+    // Two renewals in a row may fail.
+    renewalMs = Math.min(renewalMs, answer.tokenLifetimeMs / 4 || renewalMs);
+    clearInterval(renewalTimer);
+    renewalTimer = setInterval(() => session().catch(() => {}), renewalMs);
+    return answer;
   } catch (error) {
     if (error.code === '403') publish('unauthenticated');
     throw error;
@@ -87,10 +99,16 @@ export async function session() {
 
 const form = { 'Content-Type': 'application/x-www-form-urlencoded' };
 export const logIn = (user, password) => send('/ui/login', form, new URLSearchParams({ user, password }).toString());
-export const logOut = () => send('/ui/logout', form, '');
 export const signOnProviders = () => send('/ui/sso/providers', {});
 export const startSignOn = (provider, redirectUri) => send('/ui/sso/start', form, new URLSearchParams({ provider, redirectUri }).toString());
 export const finishSignOn = (callback) => send('/ui/sso/finish', form, callback.toString());
+
+export async function logOut() {
+  // A late renewal would set the cookie again.
+  await Promise.allSettled([lastSession]);
+  clearInterval(renewalTimer);
+  await send('/ui/logout', form, '');
+}
 
 let source = null;
 

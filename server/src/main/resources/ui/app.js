@@ -4,7 +4,7 @@
 // The frame of the console: login, navigation and the page that the address names.
 import { html, render, useEffect, useState } from './preact.js';
 import { forgetCalls, listen, logIn, logOut, onEvent, session, stopListening } from './api.js';
-import { access, Commands, Failure, Form, mayEverywhere, Progress } from './parts.js';
+import { access, Action, Badge, Commands, Failure, Form, mayEverywhere, Progress } from './parts.js';
 import { NamespaceSelector } from './namespace-selector.js';
 import { href, namespace, parameters, segments } from './route.js';
 import { language, languages, setLanguage, t } from './text.js';
@@ -90,12 +90,12 @@ function Login({ onLogin }) {
     await logIn(user, password);
     onLogin();
   };
-  return html`<main class="login" tabindex="-1"><section class="card"><h1>Roster</h1>
+  return html`<main class="login" tabindex="-1"><section class="card"><h1><img src="icon.svg" alt="" />Roster</h1>
     <${SignOn} />
     <${Form} submit=${submit} button=${t('Log in')}>
       <label>${t('User')}<input name="user" autocomplete="username" required autofocus /></label>
       <label>${t('Password')}<input name="password" type="password" autocomplete="current-password" required /></label>
-    <//></section></main>`;
+    <//></section><${Tools} /></main>`;
 }
 
 function Tools({ onLogout }) {
@@ -112,7 +112,7 @@ function Tools({ onLogout }) {
       ${Object.entries(languages).map(([code, name]) => html`<option value=${code}>${name}</option>`)}
     </select>
     <button type="button" onClick=${toggle}>${themeNow() === 'dark' ? t('Light') : t('Dark')}</button>
-    ${access.user && html`<span class="soft">${access.user}</span><button type="button" onClick=${onLogout}>${t('Log out')}</button>`}
+    ${onLogout && access.user && html`<span class="soft">${access.user}</span><${Action} run=${onLogout}>${t('Log out')}<//>`}
   </div>`;
 }
 
@@ -123,7 +123,7 @@ function App() {
   const [error, setError] = useState(null);
   const start = async () => {
     try {
-      Object.assign(access, await session());
+      Object.assign(access, { namespaces: [] }, await session());
       keepDraftsOf(access.user);
       setState('ready');
       setError(null);
@@ -133,17 +133,11 @@ function App() {
   };
   useEffect(() => {
     start();
-    // Also renews the login.
-    const timer = setInterval(() => session().catch(() => {}), 300_000);
-    const stop = onEvent((event) => {
+    return onEvent((event) => {
       if (event === 'unauthenticated') setState('login');
       if (event === 'connected') setConnected(true);
       if (event === 'disconnected') setConnected(false);
     });
-    return () => {
-      clearInterval(timer);
-      stop();
-    };
   }, []);
   const [name, ...rest] = route;
   const service = name === 'service' ? { namespace: rest[0], group: rest[1], name: rest[2] } : null;
@@ -177,6 +171,7 @@ function App() {
       <a class="name" href=${href('')}><img src="icon.svg" alt="" />Roster</a>
       <${NamespaceSelector} onSelect=${selectNamespace} />
       <nav aria-label=${t('Pages')}>${menu.map((each) => html`<a href=${href(each.pages[0][0])} aria-current=${each === section ? 'true' : null}>${each.title}</a>`)}</nav>
+      ${access.demo && html`<${Badge} kind="warn">${t('Demo: sample data')}<//>`}
       <${Tools} onLogout=${leave} />
     </header>
     ${section.pages.length > 1 && html`<nav class="pages" aria-label=${t('Pages of this section')}>

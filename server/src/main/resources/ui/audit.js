@@ -4,13 +4,13 @@
 // The page that searches the audit logs of all servers.
 import { html } from './preact.js';
 import { incomplete, useCall } from './api.js';
-import { Failure, Pages, Table, useFilter } from './parts.js';
+import { Failure, Pages, Scope, Table, useFilter } from './parts.js';
 import { clock, fromServer, t } from './text.js';
 
 /**
  * @typedef {{id: string, atMs: string, caller: string, action: string, outcome: string, target?: string,
  *   address?: string, detail?: string, server?: string, refused?: boolean}} AuditEvent
- * @typedef {[string, (event: AuditEvent) => unknown]} Column
+ * @typedef {import('./table.js').Column<AuditEvent>} Column
  */
 
 const PAGE = 50;
@@ -23,7 +23,7 @@ const epochMs = (time) => Math.max(1, new Date(time).getTime()) || 0;
 
 /** @returns {Column[]} */
 const columns = () => [
-  [t('Time'), (event) => html`${clock(event.atMs)}<div class="soft">${event.server}</div>`],
+  [t('Time'), (event) => html`${clock(event.atMs)}<div class="soft">${event.server}</div>`, '', (event) => event.atMs],
   [t('Who'), (event) => fromServer(event.caller ?? '')],
   [t('From'), (event) => html`<span class="mono">${event.address}</span>`],
   [t('Action'), (event) => fromServer(event.action)],
@@ -49,7 +49,7 @@ export function Audit() {
   const events = data?.events ?? [];
   const field = (/** @type {string} */ name, /** @type {string} */ type) =>
     html`<input type=${type} maxlength="256" defaultValue=${filter.get(name)} onChange=${filter.set(name)} />`;
-  return html`<div class="head"><h1>${t('Audit')}</h1></div>
+  return html`<div class="head"><h1>${t('Audit')}</h1><${Scope} namespace=${null} /></div>
     <section class="card">
       <div class="row">
         <label>${t('Search')}${field('search', 'search')}</label>
@@ -65,6 +65,7 @@ export function Audit() {
       </div>
       <${Failure} error=${error ?? incomplete(data)} />
       ${data && !error && html`<${Table} caption=${t('Audit')} columns=${columns()} empty=${t('No event matches.')}
+        filter=${false} paged=${Boolean(filter.after || data.nextPageToken)}
         rows=${events.map((event) => ({ ...event, key: event.id }))} />`}
       <${Pages} ...${filter.pages(data?.nextPageToken)} />
     </section>`;

@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { html } from './preact.js';
 import { incomplete, useCall } from './api.js';
-import { address, Failure, Pages, ServiceLink, Table, useFilter } from './parts.js';
+import { address, Badge, Failure, Pages, Scope, ServiceLink, Table, useFilter } from './parts.js';
+import { href, namespace } from './route.js';
 import { clock, count, duration, t } from './text.js';
 
 const PAGE = 100;
@@ -11,11 +12,14 @@ const clientAddress = (client) => (client.reportedIp ? t('{0} via {1}', client.r
 
 export function Clients() {
   const filter = useFilter();
-  const { data, error } = useCall('Operator/ListClients', { pageSize: PAGE, pageToken: filter.after, allServers: true }, 'tick');
+  const { data, error } = useCall('Operator/ListClients', { namespace: namespace() || undefined, pageSize: PAGE, pageToken: filter.after, allServers: true }, 'tick');
   const rows = (data?.clients ?? []).map((client) => ({ ...client, key: `${client.clientId} ${client.server}` }));
   return html`<div class="head"><h1>${t('Clients')}</h1></div><section class="card"><${Failure} error=${error ?? incomplete(data)} />
-    ${data && html`<${Table} caption=${t('Clients')} rows=${rows} empty=${t('There is no client.')} columns=${[
-      [t('Client'), (row) => html`<a class="mono" href=${`#/client/${encodeURIComponent(row.clientId)}`}>${row.clientId}</a>`],
+    ${data && namespace() && (data.filtered
+      ? html`<p class="soft">${t('These clients register or subscribe to services in {0}. Their counts cover all namespaces.', namespace())}</p>`
+      : html`<p class="notice" role="status">${t('A member has an older version and lists the clients of all namespaces.')}</p>`)}
+    ${data && html`<${Table} caption=${t('Clients')} paged=${Boolean(filter.after || data.nextPageToken)} rows=${rows} empty=${t('There is no client.')} columns=${[
+      [t('Client'), (row) => html`<a class="mono" href=${href(`client/${encodeURIComponent(row.clientId)}`)}>${row.clientId}</a>`],
       [t('Address'), (row) => html`<span class="mono">${clientAddress(row)}</span>`],
       [t('Application'), (row) => row.app],
       [t('Protocol'), (row) => row.protocol],
@@ -23,7 +27,7 @@ export function Clients() {
       [t('Server'), (row) => row.server ?? t('this server')],
       [t('Instances'), (row) => count(row.registrations), 'number'],
       [t('Subscriptions'), (row) => count(row.subscriptions), 'number'],
-      [t('Last message'), (row) => (row.disconnectedForMs ? html`<span class="bad">${t('connection lost {0} ago', duration(row.disconnectedForMs))}</span>` : t('{0} ago', duration(row.idleMs)))],
+      [t('Last message'), (row) => (row.disconnectedForMs ? html`<span class="bad">${t('connection lost {0} ago', duration(row.disconnectedForMs))}</span>` : t('{0} ago', duration(row.idleMs))), '', (row) => row.disconnectedForMs ?? row.idleMs ?? 0],
     ]} />`}
     <${Pages} ...${filter.pages(data?.nextPageToken)} /></section>`;
 }
@@ -31,9 +35,9 @@ export function Clients() {
 export function Client({ path }) {
   const { data, error } = useCall('Operator/GetClient', { clientId: path[0], allServers: true }, 'tick');
   const client = data?.client ?? {};
-  const registrations = (data?.registrations ?? []).map((each) => ({ ...each, key: `${each.service.name} ${address(each.instance)}` }));
+  const registrations = (data?.registrations ?? []).map((each) => ({ ...each, key: JSON.stringify(each) }));
   const subscriptions = (data?.subscriptions ?? []).map((each, index) => ({ ...each, key: index }));
-  return html`<div class="head"><h1 class="mono">${path[0]}</h1></div><${Failure} error=${error} />
+  return html`<div class="head"><h1 class="mono">${path[0]}</h1><${Scope} namespace="" /></div><${Failure} error=${error} />
     ${data && html`<section class="card"><dl>
         <dt>${t('Address')}</dt><dd>${clientAddress(client)}</dd>
         <dt>${t('Application')}</dt><dd>${client.app || '-'}</dd>
@@ -45,11 +49,13 @@ export function Client({ path }) {
       </dl></section>
       <section class="card"><h2>${t('Registered instances')}</h2><${Table} caption=${t('Registered instances')} rows=${registrations} empty=${t('None.')} columns=${[
         [t('Service'), (row) => html`<${ServiceLink} service=${row.service} />`],
+        [t('Namespace'), (row) => row.service.namespace],
         [t('Address'), (row) => html`<span class="mono">${address(row.instance)}</span>`],
       ]} /></section>
       <section class="card"><h2>${t('Subscriptions')}</h2><${Table} caption=${t('Subscriptions')} rows=${subscriptions} empty=${t('None.')} columns=${[
         [t('Service'), (row) => html`<${ServiceLink} service=${row.service} />`],
+        [t('Namespace'), (row) => row.service.namespace],
         [t('Sent revision'), (row) => count(row.sentRevision), 'number'],
-        [t('State'), (row) => (row.pending ? html`<span class="bad">${t('slow consumer')}</span>` : t('up to date'))],
+        [t('State'), (row) => (row.pending ? html`<${Badge} kind="bad">${t('slow consumer')}<//>` : t('up to date'))],
       ]} /></section>`}`;
 }

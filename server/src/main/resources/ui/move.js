@@ -4,7 +4,8 @@
 // The page about a move from another registry.
 import { html } from './preact.js';
 import { call, useCall } from './api.js';
-import { Action, Failure, Form, Table } from './parts.js';
+import { Action, Failure, Form, Scope, Table } from './parts.js';
+import { namespace as selectedNamespace } from './route.js';
 import { count, duration, fromServer, number, t } from './text.js';
 
 const kinds = () => ({ KIND_PROBLEM: t('problem'), KIND_CONFLICT: t('conflict'), KIND_DIFFERENCE: t('difference'), KIND_NOTE: t('note') });
@@ -56,8 +57,8 @@ function Checked({ status: { source, check, readOnly }, act }) {
 
 function Finish({ status, act }) {
   const isUnknown = status.clientsThereUnknown || status.clientsHereUnknown || status.usageUnknown;
-  return html`<${Action} question=${t('Syncing stops, and the replicated instances are removed.')} run=${() => act('FinishMove', { requiresComparison: true })}>${t('Finish')}<//>
-    ${isUnknown && html`<${Action} question=${t('Syncing stops even if the registries differ or both have clients.')} run=${() => act('FinishMove', { force: true })}>${t('Force finish')}<//>`}`;
+  return html`<${Action} namespace=${null} question=${t('Syncing stops, and the replicated instances are removed.')} run=${() => act('FinishMove', { requiresComparison: true })}>${t('Finish')}<//>
+    ${isUnknown && html`<${Action} namespace=${null} question=${t('Syncing stops even if the registries differ or both have clients.')} run=${() => act('FinishMove', { force: true })}>${t('Force finish')}<//>`}`;
 }
 
 function ReadOnly({ status, act }) {
@@ -91,8 +92,8 @@ function Held() {
     <${Table} caption=${t('Held changes')} rows=${held.changes.map((each) => ({ ...each, key: each.id }))} empty="" columns=${[
       [t('Target'), (row) => `${fromServer(row.subject)}, ${fromServer(row.part)}`],
       [t('Reason'), (row) => heldReasons()[row.reason]],
-      [t('Decision'), (row) => html`<${Action} question=${t('The value is copied back to the side that lost it.')} run=${resolve(row.id, 'DECISION_KEEP')}>${t('Keep value')}<//>
-        <${Action} question=${effect(row)} run=${resolve(row.id, 'DECISION_ACCEPT')}>${t('Accept change')}<//>`],
+      [t('Decision'), (row) => html`<${Action} namespace=${null} question=${t('The value is copied back to the side that lost it.')} run=${resolve(row.id, 'DECISION_KEEP')}>${t('Keep value')}<//>
+        <${Action} namespace=${null} question=${effect(row)} run=${resolve(row.id, 'DECISION_ACCEPT')}>${t('Accept change')}<//>`],
     ]} /></section>`;
 }
 
@@ -110,13 +111,13 @@ function Clients({ status, act }) {
     ${status.expectedMs && html`<p>${t('Clients may cut over by themselves for another {0}.', duration(status.expectedMs))}</p>`}
     <${Form} submit=${sendService} button=${t('Cut over its clients')}>
       <label>${t('Service')}<input name="name" required /></label>
-      <label>${t('Namespace')}<input name="namespace" defaultValue="public" /></label>
+      <label>${t('Namespace')}<input name="namespace" defaultValue=${selectedNamespace()} required /></label>
       <label>${t('Group')}<input name="group" defaultValue="DEFAULT_GROUP" /></label>
     <//>
-    <p class="row"><${Action} question=${slowly} disabled=${sending?.running} run=${send(false)}>${t('Cut over all clients')}<//>
-      <${Action} question=${slowly} disabled=${sending?.running} run=${send(true)}>${t('Roll back cut-over')}<//>
+    <p class="row"><${Action} namespace=${null} question=${slowly} disabled=${sending?.running} run=${send(false)}>${t('Cut over all clients')}<//>
+      <${Action} namespace=${null} question=${slowly} disabled=${sending?.running} run=${send(true)}>${t('Roll back cut-over')}<//>
       <${Action} disabled=${!sending?.running} run=${() => act('StopSending')}>${t('Stop cut-over')}<//>
-      <${Action} question=${t('For ten minutes, instances stay listed while their clients cut over by themselves.')} run=${() => act('ExpectClients', { minutes: 10 })}>${t('Prepare DNS cut-over')}<//>
+      <${Action} namespace=${null} question=${t('For ten minutes, instances stay listed while their clients cut over by themselves.')} run=${() => act('ExpectClients', { minutes: 10 })}>${t('Prepare DNS cut-over')}<//>
       <${Finish} status=${status} act=${act} /></p></section>`;
 }
 
@@ -149,7 +150,7 @@ export function Move() {
   const { data: status, error, reload } = useCall('Move/GetMove', {}, 'tick');
   const act = (method, request) => call(`Move/${method}`, request).then(reload);
   const state = status?.state;
-  return html`<div class="head"><h1>${t('Migration')}</h1></div><${Failure} error=${error} />
+  return html`<div class="head"><h1>${t('Migration')}</h1><${Scope} namespace=${null} /></div><${Failure} error=${error} />
     ${status?.problem && html`<div class="notice" role="status">${fromServer(status.problem)}</div>`}
     ${state === 'STATE_FINISHED' && html`<p class="good" role="status">${t('The migration is finished: syncing has stopped.')}</p>`}
     ${status && state !== 'STATE_RUNNING' && html`<${Source} source=${status.source} act=${act} />`}

@@ -10,7 +10,7 @@ import { fromServer, t } from './text.js';
 export { Table } from './table.js';
 
 /** The roles of the user: what the pages offer. The server checks every call anyway. */
-export const access = { grants: [], user: '', ldap: false };
+export const access = { grants: [], namespaces: [], user: '', ldap: false };
 
 const roles = ['read', 'write', 'operate'];
 const includes = (grant, role) => roles.indexOf(grant.role) >= roles.indexOf(role);
@@ -51,7 +51,8 @@ export function Scope({ namespace }) {
 
 /** The buttons that go through the pages of a list. Without a function, a button is disabled. */
 export function Pages({ number, previous, next }) {
-  return html`<div class="row">
+  if (!previous && !next) return null;
+  return html`<div class="row paging">
     <button type="button" disabled=${!previous} onClick=${previous}>${t('Previous page')}</button>
     <span class="soft">${t('Page {0}', number)}</span>
     <button type="button" disabled=${!next} onClick=${next}>${t('Next page')}</button></div>`;
@@ -103,9 +104,9 @@ export function NamespaceField({ label = t('Namespace'), value, onChange }) {
 export function useNamespaces() {
   const mayList = mayEverywhere('operate');
   const { data, error, reload } = useCall('Operator/ListNamespaces', mayList ? {} : null, 'never');
-  const granted = access.grants.map((grant) => grant.namespace);
+  const granted = [...access.namespaces, ...access.grants.map((grant) => grant.namespace)];
   const ids = data?.namespaces?.map((each) => each.id) ?? granted.map((id) => (id === '*' ? 'public' : id));
-  return { ids: [...new Set(ids)].sort(), isComplete: mayList ? !error : !granted.includes('*'), reload };
+  return { ids: [...new Set(ids)].sort(), isComplete: mayList ? !error : granted.length > 0 && !granted.includes('*'), reload };
 }
 
 export function Failure({ error }) {
@@ -142,8 +143,12 @@ export function Dialog({ title, namespace = selectedNamespace(), wide, onClose, 
   useEffect(() => {
     const opener = document.activeElement;
     element.current.showModal();
+    element.current.querySelector('label :is(input, select, textarea):not([readonly], :disabled)')?.focus();
     // The browser returns the focus when a dialog closes, but not when it is removed.
-    return () => queueMicrotask(() => document.activeElement === document.body && opener?.focus());
+    return () => queueMicrotask(() => {
+      if (document.activeElement === document.body) opener?.focus();
+      if (document.activeElement === document.body) document.querySelector('main')?.focus({ preventScroll: true });
+    });
   }, []);
   return html`<dialog ref=${element} class=${wide ? 'wide' : ''} onClose=${onClose} aria-label=${title}>
     <div class="head"><h2>${title}</h2><${Scope} namespace=${namespace} />
@@ -192,7 +197,7 @@ const selecting = (selector) => {
 const commands = {
   'Operator/GetServer': ({ allServers }) => allServers && ['status'],
   'Operator/ListMembers': () => ['members'],
-  'Operator/ListClients': () => ['clients'],
+  'Operator/ListClients': ({ namespace }) => !namespace && ['clients'],
   'Operator/ListHeldRemovals': () => ['held'],
   'Operator/ListNamespaces': () => ['namespace', 'list'],
   'Operator/ListPrincipals': () => ['user', 'list'],

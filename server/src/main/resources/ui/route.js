@@ -38,6 +38,9 @@ export function namespace() {
   return DETAILS.includes(page) ? first || 'public' : parameters().get('namespace') ?? '';
 }
 
+/** @param {{namespace?: string}} subject a service or configuration */
+export const isSelected = (subject) => !namespace() || (subject.namespace || 'public') === namespace();
+
 /**
  * A link to a page. It keeps the selected namespace, unless the query has one.
  * @param {string} path such as 'services'

@@ -4,7 +4,8 @@
 // Pages about the whole server: held removals, namespaces, cluster, settings.
 import { html, useState } from './preact.js';
 import { call, incomplete, useCall } from './api.js';
-import { Action, Dialog, Failure, Form, ServiceLink, Table } from './parts.js';
+import { Action, Badge, Dialog, Failure, Form, Scope, ServiceLink, Table } from './parts.js';
+import { href, isSelected } from './route.js';
 import { bytes, count, duration, t } from './text.js';
 
 export function HeldRemovals() {
@@ -13,16 +14,21 @@ export function HeldRemovals() {
     await call('Operator/ResolveHeldRemovals', { service, decision });
     reload();
   };
-  const rows = (data?.heldRemovals ?? []).map((each) => ({ ...each, key: JSON.stringify(each.service) }));
+  const listed = data?.heldRemovals ?? [];
+  const isCut = data?.total > listed.length;
+  const rows = listed.filter((each) => isSelected(each.service)).map((each) => ({ ...each, key: JSON.stringify(each.service) }));
   return html`<div class="head"><h1>${t('Suspended evictions')}</h1></div>
     <p class="soft">${t('If a service loses many instances at once, a network partition is more likely than a mass crash. The server then suspends some evictions for a while. If you know the cause, resolve them here.')}</p>
     <section class="card"><${Failure} error=${error ?? incomplete(data)} />
-    ${data && html`<${Table} caption=${t('Suspended evictions')} rows=${rows} empty=${t('No evictions are suspended.')} columns=${[
+    ${isCut && html`<p class="notice">${t('The server lists only {0} of {1} affected services.', count(listed.length), count(data.total))}</p>`}
+    ${data && html`<${Table} caption=${t('Suspended evictions')} rows=${rows} empty=${!isCut && !error && !data.problem && t('No evictions are suspended.')} columns=${[
       [t('Service'), (row) => html`<${ServiceLink} service=${row.service} />`],
+      [t('Namespace'), (row) => row.service.namespace],
+      [t('Group'), (row) => row.service.group],
       [t('Suspended'), (row) => count(row.held), 'number'],
       [t('Alive'), (row) => count(row.alive), 'number'],
       [t('Instances recently'), (row) => count(row.expected), 'number'],
-      ['', (row) => html`<${Action} question=${t('Consumers lose {0} instances at once.', count(row.held))} run=${decide(row.service, 'DECISION_REMOVE')}>${t('Instances are down: evict')}<//>
+      ['', (row) => html`<${Action} namespace=${row.service.namespace} question=${`${row.service.name}: ${t('Consumers lose {0} instances at once.', count(row.held))}`} run=${decide(row.service, 'DECISION_REMOVE')}>${t('Instances are down: evict')}<//>
         ${' '}<${Action} disabled=${row.kept} run=${decide(row.service, 'DECISION_KEEP')}>${row.kept ? t('kept') : t('Network partition: keep')}<//>`, 'actions'],
     ]} />`}</section>`;
 }
@@ -32,7 +38,7 @@ function DeleteNamespace({ id, remove, onClose }) {
   const { data, error } = useCall('Operator/GetNamespaceUse', { id }, 'never');
   const rows = (data?.clients ?? []).map((each) => ({ ...each, key: JSON.stringify(each) }));
   const isUnused = data && !rows.length && !data.problem;
-  return html`<${Dialog} title=${t('Delete {0}', id)} onClose=${onClose}>
+  return html`<${Dialog} title=${t('Delete {0}', id)} namespace=${id} onClose=${onClose}>
     <${Failure} error=${error ?? incomplete(data)} />
     ${isUnused && html`<p>${t('No client subscribes or listens in this namespace.')}</p>`}
     ${rows.length > 0 && html`<p>${t('Clients that use this namespace: {0}. They lose everything that it inherits.', count(rows.length + (data.omitted ?? 0)))}</p>
@@ -56,15 +62,16 @@ export function Namespaces() {
     reload();
   };
   const rows = (data?.namespaces ?? []).map((each) => ({ ...each, key: each.id }));
-  return html`<div class="head"><h1>${t('Namespaces')}</h1></div><section class="card"><${Failure} error=${error} />
+  return html`<div class="head"><h1>${t('Namespaces')}</h1><${Scope} namespace=${null} /></div><section class="card"><${Failure} error=${error} />
     ${data && html`<${Table} caption=${t('Namespaces')} rows=${rows} empty="" columns=${[
-      [t('Id'), (row) => row.id],
+      [t('Id'), (row) => html`<a href=${href('services', { namespace: row.id })}>${row.id}</a>`],
       [t('Name'), (row) => row.name],
       [t('Description'), (row) => row.description],
       [t('Inherits from'), (row) => row.parent],
       ['', (row) => row.id !== 'public' && html`<button type="button" aria-label=${t('Delete {0}', row.id)} onClick=${() => setDeleting(row.id)}>${t('Delete')}</button>`, 'actions'],
     ]} />`}
-    ${deleting && html`<${DeleteNamespace} id=${deleting} remove=${change('Operator/DeleteNamespace', { id: deleting })} onClose=${() => setDeleting(null)} />`}
+    ${deleting && html`<${DeleteNamespace} id=${deleting} remove=${change('Operator/DeleteNamespace', { id: deleting })} onClose=${() => setDeleting(null)} />`}</section>
+    <section class="card"><h2>${t('Create or change a namespace')}</h2>
     <${Form} submit=${({ parent, ...namespace }) => change('Operator/SetNamespace', { namespace: parent === 'keep it' ? namespace : { ...namespace, parent } })()} button=${t('Save')}>
       <label>${t('Id')}<input name="id" required maxlength="64" /></label>
       <label>${t('Name')}<input name="name" /></label>
@@ -94,17 +101,17 @@ export function Cluster() {
   };
   const rows = (data?.members ?? []).map((each) => ({ ...each, key: each.name }));
   const log = data?.durableLog ?? {};
-  return html`<div class="head"><h1>${t('Cluster')}</h1></div><section class="card"><${Failure} error=${error} />
+  return html`<div class="head"><h1>${t('Cluster')}</h1><${Scope} namespace=${null} /></div><section class="card"><${Failure} error=${error} />
     ${data && html`<${Table} caption=${t('Cluster')} rows=${rows} empty=${t('This server is standalone.')} columns=${[
       [t('Server'), (row) => html`<span class="mono">${row.name}</span>`],
-      [t('State'), (row) => html`<span class=${row.state === 'STATE_LOST' ? 'bad' : 'good'}>${memberStates[row.state]}</span> ${t('for {0}', duration(row.stateMs))}`],
+      [t('State'), (row) => html`<${Badge} kind=${{ STATE_LOST: 'bad', STATE_COPYING: 'warn' }[row.state] ?? 'good'}>${memberStates[row.state]}<//> ${t('for {0}', duration(row.stateMs))}`],
       [t('Version'), (row) => row.version],
       [t('Clients with instances'), (row) => count(row.clients), 'number'],
       [t('Instances'), (row) => count(row.instances), 'number'],
       [t('Replication lag'), (row) => duration(row.lagMs), 'number'],
       [t('Repairs'), (row) => count(row.repairs), 'number'],
       [t('Different settings'), (row) => (row.differentSettings ?? []).join(', ')],
-      ['', (row) => row.state === 'STATE_LOST' && html`<${Action} question=${t('Applications that are still failing over to other servers leave the lists until they reconnect. Do this only if they are down, too.')} run=${change('Operator/ForgetMember', row.name)}>${t('Remove its instances')}<//>`, 'actions'],
+      ['', (row) => row.state === 'STATE_LOST' && html`<${Action} namespace=${null} label=${`${t('Remove its instances')}: ${row.name}`} question=${t('Applications that are still failing over to other servers leave the lists until they reconnect. Do this only if they are down, too.')} run=${change('Operator/ForgetMember', row.name)}>${t('Remove its instances')}<//>`, 'actions'],
     ]} />`}
     ${data?.changeable && html`<${Form} submit=${({ member }) => change('Operator/AddMember', member)()} button=${t('Add a server')}>
       <label>${t('Address of its cluster port')}<input name="member" placeholder="host:7848" required /></label><//>`}</section>
@@ -119,7 +126,7 @@ export function Settings() {
   const { data, error } = useCall('Operator/GetServer', {}, 'tick');
   const limits = Object.entries(data?.limits ?? {}).sort().map(([name, value]) => ({ key: name, name, value }));
   const principals = (data?.principals ?? []).map((each) => ({ ...each, key: each.name }));
-  return html`<div class="head"><h1>${t('Settings')}</h1></div><${Failure} error=${error} />
+  return html`<div class="head"><h1>${t('Settings')}</h1><${Scope} namespace=${null} /></div><${Failure} error=${error} />
     ${data && html`<section class="card"><h2>${t('Memory in use')}</h2><dl>
         <dt>${t('Services and instances')}</dt><dd>${bytes(data.registryBytes)} (max-registry-bytes: ${bytes(data.limits?.['max-registry-bytes'])})</dd>
         <dt>${t('Configurations without their contents')}</dt><dd>${bytes(data.configBytes)} (max-held-bytes: ${bytes(data.limits?.['max-held-bytes'])})</dd>

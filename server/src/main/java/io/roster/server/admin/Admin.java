@@ -128,7 +128,7 @@ public record Admin(
         new ServiceCalls(context, services).addTo(methods);
         EvictionCalls.addTo(methods, context);
         HealthCalls.addTo(methods, context, health);
-        ClientCalls.addTo(methods, context, clients, discoveryClients);
+        ClientCalls.addTo(methods, context, clients, discoveryClients, configs.searches());
         NamespaceCalls.addTo(methods, context, namespaces);
         propagation.addTo(methods);
         methods.later(OperatorGrpc.getDrainMethod(), drains::drainOne);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.clients;
 
+import com.google.common.collect.Iterables;
 import io.roster.proto.v1.ClientDetail;
 import io.roster.proto.v1.ClientKind;
 import io.roster.proto.v1.ClientSummary;
@@ -17,14 +18,19 @@ import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.client.Client;
 import io.roster.server.client.RemoteClient;
 import io.roster.server.cluster.member.Answers;
+import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
+import io.roster.server.push.SubscriptionView;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The calls of the Operator service about clients. Thread: any. */
@@ -33,7 +39,11 @@ public final class ClientCalls {
     private ClientCalls() {}
 
     public static void addTo(
-            UnaryMethods methods, AdminContext context, ClientOperations clients, DiscoveryClients discoveryClients) {
+            UnaryMethods methods,
+            AdminContext context,
+            ClientOperations clients,
+            DiscoveryClients discoveryClients,
+            Executor searches) {
         Registry registry = context.registry();
         Function<Client, CompletableFuture<ClientDetail>> detail = client -> context.fanouts()
                 .subscriptionsOf(client)
@@ -41,8 +51,9 @@ public final class ClientCalls {
         var pages = new Question<>(
                 context,
                 OperatorGrpc.getListClientsMethod(),
-                request -> CompletableFuture.completedFuture(
-                        page(request, context.clients().after(request.getPageToken()), registry.nowMs())));
+                request -> request.getNamespace().isEmpty()
+                        ? CompletableFuture.completedFuture(page(context, request, client -> true))
+                        : pageInNamespace(context, request, searches));
         var details = new Question<>(context, OperatorGrpc.getGetClientMethod(), request -> {
             Client client = context.clients().find(request.getClientId());
             return isOwn(client)
@@ -82,10 +93,38 @@ public final class ClientCalls {
         });
     }
 
-    private static ListClientsResponse page(ListClientsRequest request, Collection<Client> clients, long nowMs) {
+    /** It may look at every registration, so it leaves the event loop. */
+    private static CompletableFuture<ListClientsResponse> pageInNamespace(
+            AdminContext context, ListClientsRequest request, Executor searches) {
+        String namespace = context.decoder().limits().namespace(request.getNamespace());
+        return context.fanouts()
+                .subscribersIn(namespace)
+                .thenApplyAsync(
+                        subscriptions -> {
+                            Set<Client> subscribers = subscriptions.stream()
+                                    .map(SubscriptionView::client)
+                                    .collect(Collectors.toSet());
+                            return page(
+                                    context,
+                                    request,
+                                    client -> subscribers.contains(client) || registersIn(namespace, client));
+                        },
+                        searches);
+    }
+
+    private static boolean registersIn(String namespace, Client client) {
+        return client.registrations().stream()
+                .anyMatch(each -> each instanceof Registration registration
+                        && registration.service().namespace().equals(namespace));
+    }
+
+    private static ListClientsResponse page(
+            AdminContext context, ListClientsRequest request, Predicate<Client> filter) {
+        long nowMs = context.registry().nowMs();
         int size = PageSize.of(request.getPageSize());
-        ListClientsResponse.Builder page = ListClientsResponse.newBuilder();
-        for (Client client : clients) {
+        ListClientsResponse.Builder page = ListClientsResponse.newBuilder()
+                .setFiltered(!request.getNamespace().isEmpty());
+        for (Client client : Iterables.filter(context.clients().after(request.getPageToken()), filter::test)) {
             if (page.getClientsCount() == size) {
                 page.setNextPageToken(page.getClients(size - 1).getClientId());
                 break;
@@ -109,7 +148,9 @@ public final class ClientCalls {
                         .forEach(client ->
                                 all.add(client.toBuilder().setServer(server).build())));
         all.sort(Comparator.comparing(ClientSummary::getClientId));
-        ListClientsResponse.Builder merged = ListClientsResponse.newBuilder().setProblem(pages.problem());
+        ListClientsResponse.Builder merged = ListClientsResponse.newBuilder()
+                .setProblem(pages.problem())
+                .setFiltered(pages.values().stream().allMatch(ListClientsResponse::getFiltered));
         if (all.size() > size
                 || pages.values().stream()
                         .anyMatch(page -> !page.getNextPageToken().isEmpty())) {

@@ -84,6 +84,26 @@ class OperatorTest {
     }
 
     @Test
+    void aNamespaceListsOnlyItsProvidersAndSubscribers() {
+        provider.requestOk(ClientMessages.register("orders", instance("10.0.0.1", 80)));
+        wire.greets(CLIENT_KIND_CONNECTION).requestOk(ClientMessages.subscribe("orders"));
+        wire.greets(CLIENT_KIND_CONNECTION);
+        ListClientsResponse page = clients(ListClientsRequest.newBuilder()
+                .setAllServers(true)
+                .setNamespace("public")
+                .setPageSize(2));
+        assertThat(page.getClientsList())
+                .hasSize(2)
+                .allMatch(client -> client.getRegistrations() + client.getSubscriptions() == 1);
+        assertThat(page.getNextPageToken()).isEmpty();
+        assertThat(page.getFiltered()).isTrue();
+        assertThat(clients(ListClientsRequest.newBuilder().setNamespace("test")).getClientsList())
+                .isEmpty();
+        assertThat(clients(ListClientsRequest.newBuilder().setAllServers(true)).getFiltered())
+                .isFalse();
+    }
+
+    @Test
     void aClientIsShownWithItsRegistrationsAndSubscriptions() {
         provider.requestOk(ClientMessages.register("orders", instance("10.0.0.1", 80)));
         provider.requestOk(ClientMessages.subscribe("bills"));
