@@ -208,6 +208,11 @@ SPDX-License-Identifier: Apache-2.0
       </dependency>
       <dependency>
         <groupId>org.webjars.npm</groupId>
+        <artifactId>codemirror</artifactId>
+        <version>5.65.21</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
         <artifactId>diff</artifactId>
         <version>4.0.2</version>
       </dependency>

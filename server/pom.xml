@@ -82,6 +82,11 @@ SPDX-License-Identifier: Apache-2.0
     </dependency>
     <dependency>
       <groupId>org.webjars.npm</groupId>
+      <artifactId>codemirror</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
       <artifactId>diff</artifactId>
       <scope>runtime</scope>
     </dependency>
@@ -291,6 +296,21 @@ SPDX-License-Identifier: Apache-2.0
                     <include>META-INF/resources/webjars/uplot/*/dist/uPlot.iife.min.js</include>
                     <include>META-INF/resources/webjars/uplot/*/dist/uPlot.min.css</include>
                     <include>META-INF/resources/webjars/uplot/*/LICENSE</include>
+                  </includes>
+                </filter>
+                <filter>
+                  <artifact>org.webjars.npm:codemirror</artifact>
+                  <includes>
+                    <include>META-INF/resources/webjars/codemirror/*/lib/codemirror.*</include>
+                    <include>META-INF/resources/webjars/codemirror/*/addon/dialog/dialog.js</include>
+                    <include>META-INF/resources/webjars/codemirror/*/addon/search/search.js</include>
+                    <include>META-INF/resources/webjars/codemirror/*/addon/search/searchcursor.js</include>
+                    <include>META-INF/resources/webjars/codemirror/*/mode/javascript/javascript.js</include>
+                    <include>META-INF/resources/webjars/codemirror/*/mode/properties/properties.js</include>
+                    <include>META-INF/resources/webjars/codemirror/*/mode/toml/toml.js</include>
+                    <include>META-INF/resources/webjars/codemirror/*/mode/xml/xml.js</include>
+                    <include>META-INF/resources/webjars/codemirror/*/mode/yaml/yaml.js</include>
+                    <include>META-INF/resources/webjars/codemirror/*/LICENSE</include>
                   </includes>
                 </filter>
                 <filter>

@@ -37,6 +37,16 @@ final class StaticFiles {
             Map.entry(
                     "preact.js",
                     new Source("/META-INF/resources/_static/htm/3.1.1/preact/standalone.module.js", SCRIPT)),
+            codeMirror("codemirror.js", "lib/codemirror.js"),
+            codeMirror("codemirror.css", "lib/codemirror.css"),
+            codeMirror("codemirror-dialog.js", "addon/dialog/dialog.js"),
+            codeMirror("codemirror-search.js", "addon/search/search.js"),
+            codeMirror("codemirror-searchcursor.js", "addon/search/searchcursor.js"),
+            codeMirror("codemirror-javascript.js", "mode/javascript/javascript.js"),
+            codeMirror("codemirror-properties.js", "mode/properties/properties.js"),
+            codeMirror("codemirror-toml.js", "mode/toml/toml.js"),
+            codeMirror("codemirror-xml.js", "mode/xml/xml.js"),
+            codeMirror("codemirror-yaml.js", "mode/yaml/yaml.js"),
             Map.entry("diff.js", new Source("/META-INF/resources/webjars/diff/4.0.2/dist/diff.min.js", SCRIPT)),
             Map.entry(
                     "uplot.js", new Source("/META-INF/resources/webjars/uplot/1.6.30/dist/uPlot.iife.min.js", SCRIPT)),
@@ -56,6 +66,11 @@ final class StaticFiles {
 
     private static Map.Entry<String, Source> own(String name, String type) {
         return Map.entry(name, new Source("/ui/" + name, type));
+    }
+
+    private static Map.Entry<String, Source> codeMirror(String name, String path) {
+        String type = name.endsWith(".js") ? SCRIPT : STYLE;
+        return Map.entry(name, new Source("/META-INF/resources/webjars/codemirror/5.65.21/" + path, type));
     }
 
     /** Answers with a file; status 404 if there is none with this name. */
