@@ -10,16 +10,23 @@ await publish('orders.yaml', 'limit: 5');
 const pages = ['', 'services', 'service/public/DEFAULT_GROUP/orders', 'clients', 'client/10.0.0.1%3A8080%23true', 'held',
   'configs', 'config/public/DEFAULT_GROUP/orders.yaml',
   'deployments', 'diagnosis', 'namespaces', 'cluster', 'move', 'settings', 'access', 'audit'];
-for (const theme of ['light', 'dark']) {
+// axe takes most of the time, so it checks each theme at one width.
+for (const [theme, widths] of [['light', [390, 1366]], ['dark', [1366, 390]]]) {
   for (const path of pages) {
     await open(path);
-    await page.waitForLoadState('load');
     await page.waitForTimeout(200);
+    for (const width of widths) {
+      const name = `${theme}-${width}-${path.split('/')[0] || 'overview'}`;
+      await page.setViewportSize({ width, height: 900 });
+      await page.waitForFunction(() => document.documentElement.scrollWidth <= innerWidth)
+        .catch(() => assert.fail(`${name} is wider than the screen`));
+      await shot(name);
+    }
     await checkAccessibility(`${path} (${theme})`);
-    await shot(`${theme}-${path.split('/')[0] || 'overview'}`);
   }
   if (theme === 'light') await click('Dark');
 }
+await page.setViewportSize({ width: 1366, height: 900 });
 let respond;
 const delay = new Promise((resolve) => { respond = resolve; });
 await page.route('**/ListNamespaces*', (route) => delay.then(() => route.continue()));
@@ -28,7 +35,7 @@ await page.getByRole('main').getByRole('progressbar', { name: 'Waiting for the s
 respond();
 await page.unrouteAll({ behavior: 'wait' });
 await page.getByLabel('Language').selectOption('zh');
-await see('审计');
+await see('概览');
 assert.equal(await page.locator('html').getAttribute('lang'), 'zh');
 await open('service/public/DEFAULT_GROUP/orders');
 await see('最近变更');

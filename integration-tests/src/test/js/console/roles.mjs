@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { base, checkAccessibility, click, confirm, open, page, see, shot } from './browser.mjs';
 
+await page.clock.install();
 await page.goto(`${base}/ui/`);
 const logIn = async (user, password) => {
   await page.getByLabel('User').fill(user);
@@ -14,15 +15,35 @@ const logIn = async (user, password) => {
 await logIn('reader', 'wrong');
 await see('unknown user or wrong password');
 await checkAccessibility('login');
+await shot('login');
 await logIn('reader', 'secret');
-await page.getByRole('link', { name: 'Services' }).waitFor();
+await page.getByRole('link', { name: 'Services', exact: true }).click();
+await page.getByRole('heading', { name: 'Services', exact: true }).waitFor();
 assert.equal(await page.getByRole('link', { name: 'Clients' }).count(), 0);
 assert.equal(await page.evaluate(() => document.cookie), '', 'scripts cannot read the token');
 const status = await page.evaluate(async () => (await fetch('/roster.v1.Operator/GetServer', {
   method: 'POST', headers: { 'Content-Type': 'application/json' }, body: '{}',
 })).status);
 assert.equal(status, 403);
+
+// The token lifetime is 200 seconds.
+const [renewal] = await Promise.all([page.waitForResponse('**/ui/session'), page.clock.fastForward(50_000)]);
+assert.match(await renewal.headerValue('set-cookie'), /Max-Age=200;/);
+
+// These users may not list namespaces.
+const selector = page.getByLabel('Selected namespace');
+await selector.selectOption({ label: 'Another namespace…' });
+await page.locator('dialog input:focus').fill('test');
+await page.keyboard.press('Enter');
+await page.waitForURL(/#\/services\?namespace=test$/);
+await open('configs');
 await click('Log out');
+for (const [user, namespaces] of [['tester', ['staging', 'test']], ['configurer', ['staging']]]) {
+  await logIn(user, 'secret');
+  await selector.waitFor();
+  assert.deepEqual(await selector.locator('option').allTextContents(), ['All namespaces', ...namespaces]);
+  await click('Log out');
+}
 await logIn('operator', 'secret');
 await open('config/public/DEFAULT_GROUP/shop.yaml');
 await page.getByRole('textbox', { name: 'Content' }).fill('password: secret');
@@ -44,6 +65,8 @@ const save = async (name) => {
 await click('New role');
 await dialog.getByLabel('Permissions').selectOption('ROLE_WRITE');
 await dialog.getByLabel('Or configuration prefix').fill('G/shop');
+assert.equal(await dialog.getByLabel('Namespace').inputValue(), '', 'no default while all are selected');
+await dialog.getByLabel('Namespace').fill('public');
 await click('Add a permission');
 await save('shop');
 await click('New user');
@@ -57,7 +80,7 @@ await see('ROLE_ADMIN: operate in *; shop: write in public (Configurations: G/sh
 await confirm('Delete developer', 'Delete');
 await page.getByLabel('Change developer').waitFor({ state: 'detached' });
 await page.getByLabel('Name', { exact: true }).fill('prometheus');
-await page.getByLabel('Namespace').fill('*');
+await page.getByLabel('Namespace', { exact: true }).fill('*');
 await click('Create');
 const token = await page.locator('[role=status] code').textContent();
 const metrics = async () => {

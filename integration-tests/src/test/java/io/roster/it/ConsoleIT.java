@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The web console in a real browser. The scenarios are in {@code src/test/js/console.mjs}. */
+/** The web console in a real browser. The scenarios are in {@code src/test/js/console/}. */
 @Tag("long")
 class ConsoleIT {
 
@@ -73,7 +73,7 @@ class ConsoleIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"pages", "commands", "configs", "live", "hostile", "held", "traffic"})
+    @ValueSource(strings = {"pages", "navigation", "commands", "configs", "live", "hostile", "held", "traffic"})
     void aPersonUsesTheConsole(String scenario) throws Exception {
         try (RosterProcess server = RosterProcess.start("--startup-grace", "0")) {
             run(scenario, server.port());
@@ -101,6 +101,11 @@ class ConsoleIT {
         Path users = Files.writeString(folder.resolve("users.json"), """
                 {"users": [
                   {"name": "reader", "password": "HASH", "grants": [{"role": "read", "namespace": "*"}]},
+                  {"name": "tester", "password": "HASH", "grants": [
+                    {"role": "read", "namespace": "test"},
+                    {"role": "read", "namespace": "staging", "config": "DEFAULT_GROUP/shop"}]},
+                  {"name": "configurer", "password": "HASH", "grants": [
+                    {"role": "read", "namespace": "staging", "config": "DEFAULT_GROUP/shop"}]},
                   {"name": "operator", "password": "HASH", "grants": [{"role": "operate", "namespace": "*"}]}
                 ]}
                 """.replace("HASH", hash));
@@ -108,7 +113,9 @@ class ConsoleIT {
                 "--users",
                 users.toString(),
                 "--data-dir",
-                folder.resolve("data").toString())) {
+                folder.resolve("data").toString(),
+                "--token-lifetime",
+                "200s")) {
             run("roles", server.port());
         }
     }

@@ -101,6 +101,8 @@ public final class Console implements Feature {
      *
      * @param user empty if the server requires no authentication
      * @param ldap whether the user is from the LDAP directory
+     * @param namespaces those of all grants, also of grants for configurations only
+     * @param tokenLifetimeMs the page must ask again within this time; 0 without authentication
      */
     private record Session(
             String user,
@@ -109,6 +111,8 @@ public final class Console implements Feature {
             String grpc,
             boolean cluster,
             boolean ldap,
+            List<String> namespaces,
+            long tokenLifetimeMs,
             boolean demo) {}
 
     private record GrantView(String role, String namespace, String prefix) {
@@ -143,6 +147,11 @@ public final class Console implements Feature {
                         server.settings().getOrDefault("grpc-port", ""),
                         !server.members().all().isEmpty(),
                         context.access().isFromLdap(exchange.caller()),
+                        context.access().grants(exchange.caller()).stream()
+                                .map(Grant::namespace)
+                                .distinct()
+                                .toList(),
+                        logins == null ? 0 : logins.tokenLifetimeMs(),
                         DEMO_NODE_NAME.equals(server.settings().get("node-name"))));
     }
 
