@@ -4,8 +4,12 @@
 // The Chinese for the sentences of the server, by code.
 import common from './chinese-common.js';
 import error from './chinese-error.js';
+import listing from './chinese-listing.js';
+import diagnosis from './chinese-diagnosis.js';
 
 export const codes = {
   ...common,
   ...error,
+  ...listing,
+  ...diagnosis,
 };

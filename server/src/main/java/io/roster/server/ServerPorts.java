@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server;
 
+import io.roster.server.text.Sentence;
 import com.google.common.collect.Streams;
 import io.roster.server.admin.api.ServerIdentity;
 import io.roster.server.admin.api.ServerInfo;
@@ -137,8 +138,8 @@ final class ServerPorts {
                 .toList();
     }
 
-    private String dnsName(ServiceName service) {
-        return dns == null ? "" : dns.server().describe(service);
+    private Sentence dnsName(ServiceName service) {
+        return dns == null ? Sentence.EMPTY : dns.server().describe(service);
     }
 
     private InetSocketAddress address(int port) {

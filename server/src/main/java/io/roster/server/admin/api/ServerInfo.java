@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.api;
 
+import io.roster.server.text.Sentence;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
@@ -41,5 +42,5 @@ public record ServerInfo(
         Supplier<DurableLogView> durableLog,
         Supplier<List<Problem>> problems,
         Members members,
-        Function<ServiceName, String> dns,
+        Function<ServiceName, Sentence> dns,
         Supplier<List<String>> plainTextClients) {}

@@ -2,6 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.diagnosis;
 
+import io.roster.server.text.DiagnosisText;
+import io.roster.server.text.Template;
+import io.roster.server.text.Sentence;
+import static io.roster.server.admin.diagnosis.StoryTexts.setFault;
+import static io.roster.server.admin.diagnosis.StoryTexts.stepAt;
+import static io.roster.server.admin.diagnosis.StoryTexts.textOf;
+import static io.roster.server.admin.diagnosis.StoryTexts.withText;
 import io.roster.proto.v1.WhyRequest;
 import io.roster.proto.v1.WhyResponse;
 import io.roster.proto.v1.WhyResponse.Presence;
@@ -75,16 +82,15 @@ final class CallStory {
 
     /** Replaces the verdict by what is missing for one. */
     static WhyResponse.Builder unknown(WhyResponse.Builder story, Unknown missing) {
-        return story.clearVerdict()
-                .setUnknown(missing)
-                .setText(
+        return withText(story.clearVerdict()
+                .setUnknown(missing), 
                         switch (missing) {
                             case UNKNOWN_CONSUMER ->
-                                "The servers have no record of a subscription of this caller. It may poll, or its name or address may be mistyped.";
-                            case UNKNOWN_DELIVERY -> "The servers have no record of when the caller got its list.";
-                            case UNKNOWN_SERVER -> "The caller may have used a server that does not answer.";
-                            case UNKNOWN_FUTURE -> "That time is in the future. Check the date and the time zone.";
-                            default -> "The history does not reach back far enough, or a server has restarted since.";
+                                DiagnosisText.UNKNOWN_CONSUMER.of();
+                            case UNKNOWN_DELIVERY -> DiagnosisText.UNKNOWN_DELIVERY.of();
+                            case UNKNOWN_SERVER -> DiagnosisText.UNKNOWN_SERVER.of();
+                            case UNKNOWN_FUTURE -> DiagnosisText.UNKNOWN_FUTURE.of();
+                            default -> DiagnosisText.UNKNOWN_HISTORY.of();
                         });
     }
 
@@ -115,7 +121,7 @@ final class CallStory {
                             InstanceTimeline.isAt(address, each.key()) && each.reason() != ChangeReason.SLOW_START)
                     .min(Comparator.comparingLong(each -> Math.abs(each.atMs() - atMs)))
                     .ifPresent(each ->
-                            story.addChangesBuilder().setAtMs(each.atMs()).setText(ChangeTexts.of(each)));
+                            story.addChanges(stepAt(each.atMs(), ChangeTexts.of(each))));
         }
         return story.setService(NativeEncoder.ref(service)).setAtMs(atMs);
     }
@@ -154,8 +160,8 @@ final class CallStory {
             return unknown(story.clearPresence(), Unknown.UNKNOWN_CONSUMER);
         }
         return own.at.takesCalls()
-                ? story.setText(
-                        "The caller had no subscription; this is what a query would have returned. " + story.getText())
+                ? withText(story, 
+                        DiagnosisText.AS_QUERIED.of(textOf(story)))
                 : unknown(story, Unknown.UNKNOWN_CONSUMER);
     }
 
@@ -183,43 +189,38 @@ final class CallStory {
         WhyResponse.Builder story = WhyResponse.newBuilder();
         Listing.Entry entry = timeline.at.entry();
         if (timeline.last == null && timeline.hasInstance) {
-            story.addChangesBuilder()
-                    .setAtMs(timeline.sinceMs)
-                    .setText(
+            story.addChanges(stepAt(timeline.sinceMs, 
                             timeline.at.takesCalls()
-                                    ? "the instance has been in traffic since at least this time"
-                                    : "the instance has been out of traffic since at least this time: "
-                                            + ChangeTexts.of(entry));
+                                    ? DiagnosisText.IN_TRAFFIC_SINCE.of()
+                                    : DiagnosisText.OUT_OF_TRAFFIC_SINCE.of(ChangeTexts.of(entry))));
         }
         List<Turn> turns =
                 Stream.of(timeline.last, timeline.next).filter(Objects::nonNull).toList();
         turns.forEach(turn ->
-                story.addChangesBuilder().setAtMs(turn.after().atMs()).setText(new ChangeTexts(context).of(turn)));
+                story.addChanges(stepAt(turn.after().atMs(), new ChangeTexts(context).of(turn))));
         // Another server may know better why it has removed the instance, but not what was special for this consumer.
         story.setFirstHand(turns.stream().anyMatch(turn -> turn.cause() == null)
                 || turns.stream().noneMatch(turn -> reason(turn) == ChangeReason.REMOVED_ELSEWHERE));
         if (entry == null || !entry.takesCalls()) {
             return story.setPresence(Presence.PRESENCE_WITHHELD);
         }
-        return story.setPresence(Presence.PRESENCE_OFFERED)
-                .setVerdict(Verdict.VERDICT_LISTED)
-                .setText(
+        setFault(story, fault(entry, timeline.next));
+return withText(story.setPresence(Presence.PRESENCE_OFFERED)
+                .setVerdict(Verdict.VERDICT_LISTED), 
                         InstanceTimeline.isAt(address, entry.facts().key())
-                                ? "The instance was in the list."
-                                : "The instance was in the list, but a rule gave it the address "
-                                        + entry.facts().key().ip() + '.')
-                .setFault(fault(entry, timeline.next));
+                                ? DiagnosisText.LISTED.of()
+                                : DiagnosisText.LISTED_AT_OTHER_ADDRESS.of(entry.facts().key().ip()));
     }
 
-    private static String fault(Listing.Entry listed, @Nullable Turn next) {
+    private static Sentence fault(Listing.Entry listed, @Nullable Turn next) {
         if (listed.reason() == Listing.Reason.PROTECTED) {
-            return "It was unhealthy, but the protection threshold kept it in traffic.";
+            return DiagnosisText.KEPT_BY_THRESHOLD.of();
         }
         return switch (reason(next)) {
             case CRASHED, LOST, EXPIRED, HEARTBEATS_MISSING, CHECK_FAILED ->
-                "It may have failed already and refused the connection: the server noticed a failure later.";
-            case DEREGISTERED -> "If it refused the connection, its program stopped listening before it deregistered.";
-            default -> "";
+                DiagnosisText.FAILURE_NOTICED_LATER.of();
+            case DEREGISTERED -> DiagnosisText.DEREGISTERED_LATE.of();
+            default -> Sentence.EMPTY;
         };
     }
 
@@ -236,27 +237,25 @@ final class CallStory {
             return story;
         }
         if (period.sinceMs() != SubscriptionPeriod.NOT_YET) {
-            step(story, period.sinceMs(), period.address() + " got its first list");
+            step(story, period.sinceMs(), DiagnosisText.FIRST_LIST.of(period.address()));
         } else {
-            step(story, atMs, period.address() + " has no current list yet");
+            step(story, atMs, DiagnosisText.NO_LIST_YET.of(period.address()));
         }
         if (period.untilMs() <= atMs) {
-            step(story, period.untilMs(), period.address() + " ended its subscription");
+            step(story, period.untilMs(), DiagnosisText.UNSUBSCRIBED.of(period.address()));
         }
         if (timeline.at.takesCalls()) {
             return story;
         } else if (period.sinceMs() <= atMs
                 && period.sinceMs()
                         >= (loss == null ? timeline.sinceMs : loss.after().atMs())) {
-            return story.setVerdict(Verdict.VERDICT_OWN_CACHE)
-                    .setText(
-                            "No list of this subscription offered the instance. The caller had the address from a cache of its own.");
+            return withText(story.setVerdict(Verdict.VERDICT_OWN_CACHE), 
+                            DiagnosisText.NEVER_OFFERED.of());
         } else if (!period.contains(atMs)) {
-            return story.setVerdict(Verdict.VERDICT_NOT_SUBSCRIBED)
-                    .setText(
-                            "The instance was out of traffic, but the caller had no subscription that could bring the change. It polls, or it was disconnected.");
+            return withText(story.setVerdict(Verdict.VERDICT_NOT_SUBSCRIBED), 
+                            DiagnosisText.NOT_SUBSCRIBED.of());
         } else if (loss != null && period.isBehind() && areDeliveriesKnown(loss)) {
-            step(story, atMs, period.address() + " does not read; the new list still waits");
+            step(story, atMs, DiagnosisText.SLOW_CONSUMER.of(period.address()));
             return onItsWay(story);
         }
         return unknown(story, loss == null ? Unknown.UNKNOWN_HISTORY : Unknown.UNKNOWN_DELIVERY);
@@ -286,33 +285,27 @@ final class CallStory {
                 .filter(ms -> ms != 0)
                 .min()
                 .orElse(0);
-        step(
-                story,
-                first.sentMs(),
-                period.address() + " was sent the new list"
-                        + (first.isAwaited() && confirmedMs == 0 ? ", and has not confirmed it" : ""));
+        Template sent = first.isAwaited() && confirmedMs == 0 ? DiagnosisText.LIST_UNCONFIRMED : DiagnosisText.LIST_SENT;
+step(story, first.sentMs(), sent.of(period.address()));
         if (confirmedMs != 0) {
-            step(story, confirmedMs, period.address() + " confirmed it");
+            step(story, confirmedMs, DiagnosisText.LIST_CONFIRMED.of(period.address()));
         }
         if (confirmedMs != 0 && confirmedMs <= atMs) {
-            story.setVerdict(Verdict.VERDICT_OWN_CACHE)
-                    .setText("The caller had confirmed the new list before the call. It has used a cache of its own.");
+            withText(story.setVerdict(Verdict.VERDICT_OWN_CACHE), DiagnosisText.OWN_CACHE.of());
         } else if (confirmedMs != 0 || first.isAwaited() || first.sentMs() > atMs) {
             onItsWay(story);
         } else {
-            story.setVerdict(Verdict.VERDICT_UNCONFIRMED)
-                    .setText(
-                            "The new list was sent before the call, and the caller was not asked to confirm it. Unless it stood still, it has used a cache of its own.");
+            withText(story.setVerdict(Verdict.VERDICT_UNCONFIRMED), 
+                            DiagnosisText.PROBABLY_OWN_CACHE.of());
         }
         return true;
     }
 
     private static WhyResponse.Builder onItsWay(WhyResponse.Builder story) {
-        return story.setVerdict(Verdict.VERDICT_LIST_ON_ITS_WAY)
-                .setText("The new list was still on its way to the caller.");
+        return withText(story.setVerdict(Verdict.VERDICT_LIST_ON_ITS_WAY), DiagnosisText.LIST_ON_ITS_WAY.of());
     }
 
-    private static void step(WhyResponse.Builder story, long atMs, String text) {
-        story.addDeliveriesBuilder().setAtMs(atMs).setText(text);
+    private static void step(WhyResponse.Builder story, long atMs, Sentence text) {
+        story.addDeliveries(stepAt(atMs, text));
     }
 }

@@ -2,6 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.diagnosis;
 
+import io.roster.server.text.DiagnosisText;
+import io.roster.server.text.ListingText;
+import io.roster.server.text.CommonText;
+import io.roster.server.text.Template;
+import io.roster.server.text.Sentence;
 import io.roster.server.admin.api.AdminContext;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.core.model.Drain;
@@ -20,78 +25,72 @@ record ChangeTexts(AdminContext context) {
     /** The audit log has an operator's change within this time. */
     private static final long AUDIT_MS = 2_000;
 
-    String of(InstanceTimeline.Turn turn) {
+    Sentence of(InstanceTimeline.Turn turn) {
         InstanceTimeline.Point after = turn.after();
         FactChange.OfInstance cause = turn.cause();
         Listing.Entry entry = after.entry();
+Template direction = after.takesCalls() ? DiagnosisText.ENTERED_TRAFFIC : DiagnosisText.LEFT_TRAFFIC;
         if (cause == null || (entry != null && entry.reason() == Listing.Reason.DRAINED)) {
-            return direction(after.takesCalls()) + of(entry);
+            return direction.of(of(entry));
         }
-        return direction(after.takesCalls())
-                + of(cause.reason(), after.takesCalls(), cause.clientId(), cause.app())
-                + (cause.reason() == ChangeReason.OVERRIDDEN ? operator(turn.service(), after.atMs()) : "");
+        return direction.of(Sentence.concat(of(cause.reason(), after.takesCalls(), cause.clientId(), cause.app()), cause.reason() == ChangeReason.OVERRIDDEN ? operator(turn.service(), after.atMs()) : ""));
     }
 
     /** A change of the whole list, of which the facts are not known any more. */
-    static String of(ListChange change) {
+    static Sentence of(ListChange change) {
         ClientInfo client = change.client();
-        return (change.after() == null ? "the instance left the list: " : "the instance was listed: ")
-                + of(change.reason(), change.before() == null, change.clientId(), client == null ? "" : client.app());
+        Template direction = change.after() == null ? DiagnosisText.LEFT_LIST : DiagnosisText.ENTERED_LIST;
+return direction.of(of(change.reason(), change.before() == null, change.clientId(), client == null ? "" : client.app()));
     }
 
     /** The reason for an entry of a list, or for its absence. */
-    static String of(Listing.@Nullable Entry entry) {
+    static Sentence of(Listing.@Nullable Entry entry) {
         if (entry == null) {
-            return "it is neither registered nor inherited";
+            return ListingText.ABSENT.of();
         }
         return switch (entry.reason()) {
-            case SHADOWED -> "a nearer namespace has instances of its own";
+            case SHADOWED -> ListingText.SHADOWED.of();
             case DRAINED -> of(entry.facts().drains().get(0));
-            case DISABLED_BY_OVERRIDE -> "an override disables it";
-            case DISABLED -> "its client has registered it as disabled";
-            case RESERVE -> "it is a reserve: listed only while no other instance is healthy";
-            case OTHER_CLUSTER -> "the consumer asks for other clusters";
-            case OTHER_ZONE -> "the consumer gets only its own zone";
-            case UNHEALTHY -> "it is unhealthy, and no protection threshold applies";
-            case ZERO_WEIGHT -> "its weight is 0";
-            case PROTECTED -> "it is unhealthy, but the protection threshold applies";
-            case STARTING, IN_TRAFFIC -> "nothing keeps it from this consumer";
+            case DISABLED_BY_OVERRIDE -> ListingText.DISABLED_BY_OVERRIDE.of();
+            case DISABLED -> ListingText.REGISTERED_DISABLED.of();
+            case RESERVE -> ListingText.RESERVE.of();
+            case OTHER_CLUSTER -> ListingText.OTHER_CLUSTER.of();
+            case OTHER_ZONE -> ListingText.OTHER_ZONE.of();
+            case UNHEALTHY -> ListingText.UNPROTECTED.of();
+            case ZERO_WEIGHT -> ListingText.ZERO_WEIGHT.of();
+            case PROTECTED -> ListingText.PROTECTED.of();
+            case STARTING, IN_TRAFFIC -> ListingText.IN_TRAFFIC.of();
         };
     }
 
-    static String of(Drain drain) {
-        return "it is drained" + (drain.isSingle() ? "" : " (" + drain.selector() + ')')
-                + (drain.author().isEmpty() ? "" : ", requested by " + drain.author())
-                + (drain.sinceMs() == 0 ? "" : ", in force since " + Instant.ofEpochMilli(drain.sinceMs()))
-                + (drain.reason().isEmpty() ? "" : ": " + drain.reason());
+    static Sentence of(Drain drain) {
+        Sentence drained = Sentence.concat(drain.isSingle() ? ListingText.DRAINED : CommonText.REMARK.of(ListingText.DRAINED, drain.selector()),
+drain.author().isEmpty() ? "" : ListingText.REQUESTED_BY.of(drain.author()), drain.sinceMs() == 0 ? "" : ListingText.IN_FORCE_SINCE.of(Instant.ofEpochMilli(drain.sinceMs())));
+return drain.reason().isEmpty() ? drained : CommonText.DETAIL.of(drained, drain.reason());
     }
 
-    private static String of(ChangeReason reason, boolean isNew, String clientId, String app) {
-        String who = "client " + clientId + (ClientInfo.isAppName(app) ? " (" + app + ')' : "");
+    private static Sentence of(ChangeReason reason, boolean isNew, String clientId, String app) {
+        Sentence who = CommonText.CLIENT.of(ClientInfo.isAppName(app) ? CommonText.REMARK.of(clientId, app) : clientId);
         return switch (reason) {
-            case REGISTERED, SLOW_START -> (isNew ? "registered by " : "changed by ") + who;
-            case DEREGISTERED -> "deregistered by " + who;
-            case LOST -> who + " was lost";
-            case EXPIRED, HEARTBEATS_MISSING -> "its heartbeats were missing";
-            case CRASHED -> "its program has crashed";
-            case REPLACED -> "another client serves the address";
-            case REMOVED_ELSEWHERE -> "removed by another server";
-            case HEARTBEATS_RETURNED -> "its heartbeats have returned";
-            case CHECK_FAILED -> "its health check fails";
-            case CHECK_PASSED -> "its health check passes";
-            case OVERRIDDEN -> "changed by an operator";
+            case REGISTERED, SLOW_START -> isNew ? DiagnosisText.REGISTERED_BY.of(who) : DiagnosisText.CHANGED_BY.of(who);
+            case DEREGISTERED -> DiagnosisText.DEREGISTERED_BY.of(who);
+            case LOST -> DiagnosisText.WAS_LOST.of(who);
+            case EXPIRED, HEARTBEATS_MISSING -> DiagnosisText.HEARTBEATS_MISSING.of();
+            case CRASHED -> DiagnosisText.APPLICATION_CRASHED.of();
+            case REPLACED -> DiagnosisText.OTHER_CLIENT_SERVES.of();
+            case REMOVED_ELSEWHERE -> DiagnosisText.REMOVED_ELSEWHERE.of();
+            case HEARTBEATS_RETURNED -> DiagnosisText.HEARTBEATS_RETURNED.of();
+            case CHECK_FAILED -> DiagnosisText.CHECK_FAILED.of();
+            case CHECK_PASSED -> DiagnosisText.CHECK_PASSED.of();
+            case OVERRIDDEN -> DiagnosisText.OVERRIDDEN.of();
         };
     }
 
-    private static String direction(boolean takesCalls) {
-        return takesCalls ? "the instance came into traffic: " : "the instance left traffic: ";
-    }
-
-    private String operator(ServiceName service, long changedMs) {
+    private Sentence operator(ServiceName service, long changedMs) {
         return context.access().audit().recentOperations().stream()
                 .filter(event -> event.on().equals(service.toString()) && Math.abs(event.atMs() - changedMs) < AUDIT_MS)
                 .min(Comparator.comparingLong(event -> Math.abs(event.atMs() - changedMs)))
-                .map(event -> " (" + event.caller() + " from " + Text.host(event.from()) + ')')
-                .orElse("");
+                .map(event -> DiagnosisText.OPERATOR_FROM.of(event.caller(), Text.host(event.from())))
+                .orElse(Sentence.EMPTY);
     }
 }

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.diagnosis;
 
+import io.roster.server.admin.api.Sentences;
+import io.roster.server.text.DiagnosisText;
+import io.roster.server.text.Sentence;
 import io.roster.proto.v1.ClientVersion;
 import io.roster.proto.v1.ListClientVersionsResponse;
 import io.roster.server.client.Client;
@@ -28,32 +31,32 @@ final class ClientVersions {
     private static final Pattern OTHER = Pattern.compile("(?:roster-)?(\\S+) (\\d\\S*)");
 
     /** A fault of the Nacos client of a language. {@code fixedIn} is the first release that has the commit which mends it. */
-    private record Fault(String language, String since, String fixedIn, String text, String source) {}
+    private record Fault(String language, String since, String fixedIn, Sentence sentence, String source) {}
 
     private static final List<Fault> KNOWN = List.of(
             new Fault(
                     "Java",
                     "2.0.0",
                     "2.0.2",
-                    "after a reconnect it may register an earlier instance instead of the last one",
+                    DiagnosisText.BUG_EARLIER_INSTANCE.of(),
                     "https://github.com/alibaba/nacos/issues/5831"),
             new Fault(
                     "Java",
                     "2.0.0",
                     "2.0.3",
-                    "it does not repeat a registration that fails after a reconnect",
+                    DiagnosisText.BUG_NO_RETRY.of(),
                     "https://github.com/alibaba/nacos/pull/6156"),
             new Fault(
                     "Java",
                     "2.0.3",
                     "2.2.1",
-                    "a registration right after a deregistration can be lost",
+                    DiagnosisText.BUG_LOST_REGISTRATION.of(),
                     "https://github.com/alibaba/nacos/issues/9816"),
             new Fault(
                     "Go",
                     "2.0.0",
                     "2.3.0",
-                    "after a reconnect it does not listen to its configurations again at once",
+                    DiagnosisText.BUG_LATE_LISTENING.of(),
                     "https://github.com/nacos-group/nacos-sdk-go/pull/802"));
 
     private ClientVersions() {}
@@ -119,7 +122,7 @@ final class ClientVersions {
                             && number >= number(fault.since())
                             && number < number(fault.fixedIn()))
                     .forEach(fault -> version.addFaultsBuilder()
-                            .setText(fault.text())
+                            .setText(fault.sentence().text()).setCodedText(Sentences.encode(fault.sentence()))
                             .setFixedIn(fault.fixedIn())
                             .setSource(fault.source()));
         } else if (other.matches()) {

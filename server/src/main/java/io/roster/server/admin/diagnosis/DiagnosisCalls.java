@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.diagnosis;
 
+import io.roster.server.admin.api.Sentences;
 import io.grpc.ServerServiceDefinition;
 import io.roster.proto.v1.CheckAddressesResponse;
 import io.roster.proto.v1.DiagnosisGrpc;
@@ -75,7 +76,7 @@ public final class DiagnosisCalls {
                         .setUnreachable(each.isUnreachable())
                         .setConnectedFrom(each.connectedFrom())
                         .setLikelyIp(each.likely())
-                        .setText(each.text()));
+                        .setText(each.text()).setCodedText(Sentences.encode(each.sentence())));
         return answer.build();
     }
 }

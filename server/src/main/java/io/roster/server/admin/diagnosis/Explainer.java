@@ -2,6 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.diagnosis;
 
+import io.roster.server.admin.api.Sentences;
+import io.roster.server.text.ListingText;
+import io.roster.server.text.CommonText;
+import io.roster.server.text.Template;
+import io.roster.server.text.Sentence;
 import com.google.common.collect.Iterables;
 import io.roster.proto.v1.ExplainResponse;
 import io.roster.proto.v1.ExplainResponse.Fact;
@@ -74,16 +79,15 @@ final class Explainer {
         } else if (!source.equals(facts.service())) {
             add(
                     Topic.NAMESPACE,
-                    "the service has no enabled instance in this namespace, so it inherits those of "
-                            + source.namespace(),
+                    ListingText.INHERITED.of(source.namespace()),
                     false);
         }
     }
 
-    static Fact fact(Topic topic, String text, boolean isReason) {
+    static Fact fact(Topic topic, Sentence text, boolean isReason) {
         return Fact.newBuilder()
                 .setTopic(topic.name())
-                .setText(text)
+                .setText(text.text()).setCodedText(Sentences.encode(text))
                 .setReason(isReason)
                 .build();
     }
@@ -108,7 +112,7 @@ final class Explainer {
             health(newest, Iterables.find(checks, check -> check.instance().equals(key), null));
             traffic(entry);
             if (newest.isHeld()) {
-                add(Topic.SELF_PRESERVATION, "self-preservation holds its removal back", false);
+                add(Topic.SELF_PRESERVATION, ListingText.EVICTION_SUSPENDED.of(), false);
             }
             zone(entry.facts());
         }
@@ -123,83 +127,81 @@ final class Explainer {
         return entry != null && entry.reason() == reason;
     }
 
-    private void add(Topic topic, String text, boolean isReason) {
+    private void add(Topic topic, Sentence text, boolean isReason) {
         answer.addFacts(fact(topic, text, isReason));
     }
 
-    private String notRegistered(List<ClaimView> claims) {
+    private Sentence notRegistered(List<ClaimView> claims) {
         String elsewhere = claims.stream()
                 .map(claim -> claim.registration().instance().key())
                 .filter(other -> other.port() == key.port() && other.ip().equals(key.ip()))
                 .map(InstanceKey::cluster)
                 .findFirst()
                 .orElse("");
-        return "it is not registered" + (elsewhere.isEmpty() ? "" : " in this cluster, but in cluster " + elsewhere);
+        return elsewhere.isEmpty() ? ListingText.NOT_REGISTERED.of() : ListingText.IN_OTHER_CLUSTER.of(elsewhere);
     }
 
     private void registration(ClaimView newest, InstanceFacts facts, int others) {
         Registration claim = newest.registration();
         Client client = claim.client();
         long atMs = StampClock.wallClockMs(claim.stamp());
-        String by = claim.instance().isPersistent()
-                ? "it is a persistent instance"
-                : "client " + client.id() + " has registered it" + describe(client);
-        String at = atMs == 0
-                ? ", unchanged since the last start of the server"
-                : ", last changed at " + Instant.ofEpochMilli(atMs);
-        String older = others == 0 ? "" : "; " + others + " older registrations of other clients have no effect";
-        add(Topic.REGISTRATION, by + at + older, false);
+        Sentence by = claim.instance().isPersistent()
+                ? ListingText.PERSISTENT.of()
+                : describe(client);
+        Sentence at = atMs == 0
+                ? ListingText.UNCHANGED_SINCE_START.of()
+                : ListingText.LAST_CHANGED.of(Instant.ofEpochMilli(atMs));
+        Sentence older = others == 0 ? Sentence.EMPTY : ListingText.OLDER_REGISTRATIONS.of(others);
+        add(Topic.REGISTRATION, Sentence.concat(by, at, older), false);
         String registered = facts.registered().key().ip();
         if (!registered.equals(key.ip())) {
-            add(Topic.ADDRESS, "a rule has replaced the registered address " + registered + " by " + key.ip(), false);
+            add(Topic.ADDRESS, ListingText.ADDRESS_REPLACED.of(registered, key.ip()), false);
         }
         String origin = claim.instance().metadata().get(Copies.MARK);
         if (origin != null) {
-            add(Topic.REGISTRATION, "it is a copy of an instance of " + origin, false);
+            add(Topic.REGISTRATION, ListingText.COPIED_INSTANCE.of(origin), false);
         }
         if (Copies.isReserve(claim.instance())) {
             add(
                     Topic.REGISTRATION,
-                    "it is a reserve: listed only while no other instance is healthy",
+                    ListingText.RESERVE.of(),
                     is(Reason.RESERVE));
         }
     }
 
-    private static String describe(Client client) {
+    private static Sentence describe(Client client) {
         if (client instanceof RemoteClient remote) {
-            return " with server " + remote.home().member();
+            return ListingText.REGISTERED_WITH_SERVER.of(client.id(), remote.home().member());
         }
         String app = client.info().app();
-        return " from " + client.info().ownAddress() + (app.isEmpty() ? "" : " (" + app + ')');
+        String address = client.info().ownAddress();
+return ListingText.REGISTERED_FROM.of(client.id(), app.isEmpty() ? address : CommonText.REMARK.of(address, app));
     }
 
     private void client(ClaimView newest) {
         Registration claim = newest.registration();
         Long silenceMs = newest.silenceMs();
         if (claim.instance().isPersistent()) {
-            add(Topic.CLIENT, "it stays registered until it is deregistered", false);
+            add(Topic.CLIENT, ListingText.STAYS_REGISTERED.of(), false);
         } else if (silenceMs != null) {
             add(
                     Topic.CLIENT,
-                    "its last heartbeat came " + silenceMs + " ms ago; without one it becomes unhealthy after "
-                            + claim.limits().timeoutMs() + " ms and is removed after "
-                            + claim.limits().deleteMs() + " ms",
+                    ListingText.LAST_HEARTBEAT.of(silenceMs, claim.limits().timeoutMs(), claim.limits().deleteMs()),
                     false);
         } else if (newest.isHeld()) {
-            add(Topic.CLIENT, "its client is lost", false);
+            add(Topic.CLIENT, ListingText.CLIENT_IS_LOST.of(), false);
         } else if (claim.client().isClosed()) {
-            add(Topic.CLIENT, "its client is lost; its program may still register it again", false);
+            add(Topic.CLIENT, ListingText.CLIENT_MAY_RETURN.of(), false);
         } else if (claim.isAwaitingReturn()) {
-            add(Topic.CLIENT, "it was restored after a restart, and its client has not returned yet", false);
+            add(Topic.CLIENT, ListingText.RESTORED.of(), false);
         } else if (claim.client() instanceof ConnectionBasedClient stream && stream.disconnectedAtMs() != null) {
             long lostMs = nowMs - stream.disconnectedAtMs();
             add(
                     Topic.CLIENT,
-                    "the stream of its client broke " + lostMs + " ms ago; the client may return within "
-                            + stream.gracePeriodMs() + " ms",
+                    ListingText.STREAM_BROKEN.of(lostMs, stream.gracePeriodMs()),
                     false);
         } else {
-            add(Topic.CLIENT, "its client is connected", false);
+            add(Topic.CLIENT, ListingText.CLIENT_CONNECTED.of(), false);
         }
     }
 
@@ -209,26 +211,26 @@ final class Explainer {
                 || (listing.source().settings().protectionThreshold() == 0
                         && !consumer.view().healthyOnly());
         if (newest.isTimedOut()) {
-            add(Topic.HEALTH, "it is unhealthy: heartbeats are missing", isObstacle);
+            add(Topic.HEALTH, ListingText.UNHEALTHY_BY_HEARTBEATS.of(), isObstacle);
         }
         if (check != null) {
-            String result = check.last() == null
-                    ? "no result yet"
-                    : check.last().detail() + ", " + check.lastAgoMs() + " ms ago";
-            add(
+            Sentence result = check.last() == null
+                    ? ListingText.NO_CHECK_RESULT.of()
+                    : ListingText.CHECK_RESULT.of(check.last().detail(), check.lastAgoMs());
+            Template state = check.isHealthy() ? ListingText.CHECK_PASSING : ListingText.CHECK_FAILING;
+add(
                     Topic.HEALTH,
-                    "its health check " + check.check() + " counts as " + (check.isHealthy() ? "passing" : "failing")
-                            + ": " + (check.skipped().isEmpty() ? result : check.skipped()),
+                    state.of(check.check(), check.skipped().isEmpty() ? result : check.skipped()),
                     isObstacle && !check.isHealthy());
         } else if (newest.isFailing()) {
-            add(Topic.HEALTH, "it is unhealthy: its health check fails", isObstacle);
+            add(Topic.HEALTH, ListingText.UNHEALTHY_BY_CHECK.of(), isObstacle);
         }
         boolean isRegisteredHealthy = newest.registration().instance().isHealthy();
         if (!isRegisteredHealthy
                 && (check == null || !newest.registration().instance().isPersistent())) {
-            add(Topic.HEALTH, "it is registered as unhealthy", isObstacle);
+            add(Topic.HEALTH, ListingText.REGISTERED_UNHEALTHY.of(), isObstacle);
         } else if (check == null && isRegisteredHealthy && !newest.isFailing() && !newest.isTimedOut()) {
-            add(Topic.HEALTH, "it is healthy; it has no health check", false);
+            add(Topic.HEALTH, ListingText.HEALTHY_WITHOUT_CHECK.of(), false);
         }
     }
 
@@ -238,10 +240,10 @@ final class Explainer {
         InstanceOverride override = facts.override();
         Boolean isEnabled = override == null ? null : override.enabled();
         if (override != null && !values(override).isEmpty()) {
-            add(Topic.OVERRIDE, "an operator has set: " + values(override), isEnabled != null && !isEnabled);
+            add(Topic.OVERRIDE, ListingText.OVERRIDE.of(values(override)), isEnabled != null && !isEnabled);
         }
         if (isEnabled == null && !facts.instance().isEnabled()) {
-            add(Topic.OVERRIDE, "its client has registered it as disabled", true);
+            add(Topic.OVERRIDE, ListingText.REGISTERED_DISABLED.of(), true);
         }
         // Scripts look for a drain under this topic.
         facts.drains().forEach(drain -> add(Topic.OVERRIDE, ChangeTexts.of(drain), true));
@@ -250,7 +252,7 @@ final class Explainer {
         } else if (is(Reason.STARTING) && found.seen() != null) {
             add(
                     Topic.SLOW_START,
-                    "it starts slowly: consumers see " + found.seen().startingPercent() + " % of its weight",
+                    ListingText.SLOW_START.of(found.seen().startingPercent()),
                     false);
         }
     }
@@ -261,42 +263,33 @@ final class Explainer {
             return;
         }
         String zone = listing.source().zoneOf(facts);
-        String own = zone.isEmpty() ? "it is in no zone; " : "it is in zone " + zone + "; ";
-        String rule = consumer.zone().isEmpty()
-                ? "consumers without a zone get all instances"
-                : "zone " + Text.shown(consumer.zone()) + " has " + listing.readyInZone() + " healthy and needs "
-                        + needed
-                        + (listing.isZoneOnly()
-                                ? ", so its consumers get no others"
-                                : ", so its consumers get all instances");
-        add(Topic.ZONE, own + rule, is(Reason.OTHER_ZONE));
+        Template ofZone = listing.isZoneOnly() ? ListingText.ZONE_SUFFICES : ListingText.ZONE_TOO_SMALL;
+Sentence rule = consumer.zone().isEmpty() ? ListingText.CONSUMER_WITHOUT_ZONE.of() : ofZone.of(Text.shown(consumer.zone()), listing.readyInZone(), needed);
+add(Topic.ZONE, zone.isEmpty() ? ListingText.IN_NO_ZONE.of(rule) : ListingText.IN_ZONE.of(zone, rule), is(Reason.OTHER_ZONE));
     }
 
-    private static String values(InstanceOverride override) {
-        List<String> values = new ArrayList<>();
+    private static Sentence values(InstanceOverride override) {
+        List<Sentence> values = new ArrayList<>();
         if (override.enabled() != null) {
-            values.add(override.enabled() ? "enabled" : "disabled");
+            values.add(override.enabled() ? ListingText.ENABLED.of() : ListingText.DISABLED.of());
         }
         if (override.weight() != null) {
-            values.add("weight " + override.weight());
+            values.add(ListingText.WEIGHT.of(override.weight()));
         }
         if (override.metadata() != null) {
-            values.add("metadata " + override.metadata());
+            values.add(ListingText.METADATA.of(override.metadata()));
         }
-        return String.join(", ", values);
+        return Sentence.join(CommonText.COMMA, values);
     }
 
     private void view(View view, SelectedInstances selected) {
         if (!view.clusters().isEmpty() && !view.clusters().contains(key.cluster())) {
-            add(Topic.VIEW, "the view has only the clusters " + String.join(", ", view.clusters()), true);
+            add(Topic.VIEW, ListingText.VIEW_CLUSTERS.of(String.join(", ", view.clusters())), true);
         }
         if (view.healthyOnly() || is(Reason.PROTECTED)) {
-            add(
-                    Topic.PROTECTION_THRESHOLD,
-                    selected.healthy() + " of " + selected.total()
-                            + " instances are healthy, and the protection threshold is "
-                            + listing.source().settings().protectionThreshold() + ": unhealthy ones are "
-                            + (selected.isProtected() ? "listed, too" : "not listed"),
+            Template state = selected.isProtected() ? ListingText.THRESHOLD_APPLIES : ListingText.ABOVE_THRESHOLD;
+add(
+                    Topic.PROTECTION_THRESHOLD,state.of(selected.healthy(), selected.total(), listing.source().settings().protectionThreshold()),
                     false);
         }
     }

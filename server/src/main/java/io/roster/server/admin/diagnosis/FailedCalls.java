@@ -2,6 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.diagnosis;
 
+import io.roster.server.text.DiagnosisText;
+import io.roster.server.text.Sentence;
+import static io.roster.server.admin.diagnosis.StoryTexts.setFault;
+import static io.roster.server.admin.diagnosis.StoryTexts.faultOf;
+import static io.roster.server.admin.diagnosis.StoryTexts.textOf;
+import static io.roster.server.admin.diagnosis.StoryTexts.withText;
 import io.roster.proto.v1.DiagnosisGrpc;
 import io.roster.proto.v1.WhyRequest;
 import io.roster.proto.v1.WhyResponse;
@@ -112,8 +118,7 @@ final class FailedCalls {
             return unknown(atMs, Unknown.UNKNOWN_HISTORY);
         }
         throw RegistryException.notFound(
-                "no recent list has had " + Text.address(instance.ip(), instance.port()) + "; the history begins at "
-                        + Instant.ofEpochMilli(Math.max(horizon.startMs(), horizon.forgottenMs())));
+                DiagnosisText.IN_NO_RECENT_LIST.of(Text.address(instance.ip(), instance.port()), Instant.ofEpochMilli(Math.max(horizon.startMs(), horizon.forgottenMs()))));
     }
 
     /** A server of an older release says neither what it knows nor what it does not. */
@@ -138,7 +143,7 @@ final class FailedCalls {
                 BY_KNOWLEDGE_OF_CALLER
                         .thenComparing(each -> wasSubscribed(each) || !isOfOlderServer(each))
                         .thenComparing(CallStory.BY_VERDICT));
-        WhyResponse.Builder story = ofCaller.toBuilder().clearFault().setProblem(answers.problem());
+        WhyResponse.Builder story = ofCaller.toBuilder().clearFault().clearCodedFault().setProblem(answers.problem());
         if (!ofCaller.getFirstHand() || ofCaller.getChangesCount() == 0) {
             all.stream()
                     .filter(each -> each.getFirstHand() && each.getChangesCount() > 0)
@@ -153,15 +158,12 @@ final class FailedCalls {
             CallStory.unknown(story.clearPresence(), Unknown.UNKNOWN_HISTORY);
         } else if (ofCaller.getPresence() == Presence.PRESENCE_OFFERED) {
             Stream.concat(Stream.of(ofCaller), all.stream())
-                    .map(WhyResponse::getFault)
+                    .map(StoryTexts::faultOf)
                     .filter(fault -> !fault.isEmpty())
                     .findFirst()
-                    .ifPresent(story::setFault);
-            story.setText(story.getText()
-                    + ' '
-                    + (story.getFault().isEmpty()
-                            ? "The registry knows of no fault. Look at the instance, and at the network between both."
-                            : story.getFault()));
+                    .ifPresent(fault -> setFault(story, fault));
+            Sentence cause = story.getFault().isEmpty() ? DiagnosisText.NO_KNOWN_FAULT.of() : faultOf(story);
+withText(story, DiagnosisText.VERDICT_AND_FAULT.of(textOf(story), cause));
         }
         return story.build();
     }
@@ -207,7 +209,7 @@ final class FailedCalls {
         for (ClaimView claim : claims) {
             AddressProblem problem = health.doctor().of(claim.registration());
             if (story.getFault().isEmpty() && problem != null && problem.isUnreachable()) {
-                story.setFault("The connection was probably refused: " + problem.text() + '.');
+                setFault(story, DiagnosisText.PROBABLY_REFUSED.of(problem.sentence()));
             }
         }
         return story.build();

@@ -2,6 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.diagnosis;
 
+import java.util.Map;
+import io.roster.proto.v1.CodedText;
+import io.roster.server.admin.api.Sentences;
+import io.roster.server.text.ListingText;
+import io.roster.server.text.Sentence;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.roster.proto.v1.ExplainResponse;
 import io.roster.proto.v1.ExplainResponse.Fact;
 import io.roster.server.admin.api.AdminContext;
@@ -46,11 +52,14 @@ public final class HealthOperations {
     /** The question to the server that has the client of an instance. */
     private static final String ADDRESS_PROBLEM = "AddressProblem";
 
+/** The same question, answered with a {@link CodedText}. Older servers do not know it. */
+private static final String CODED_ADDRESS_PROBLEM = "CodedAddressProblem";
+
     private final AdminContext context;
     private final Registry registry;
     private final AccessControl access;
     private final ActiveChecks checks;
-    private final Function<ServiceName, String> dns;
+    private final Function<ServiceName, Sentence> dns;
     private final OtherServers others;
 
     public HealthOperations(AdminContext context, ActiveChecks checks) {
@@ -60,12 +69,8 @@ public final class HealthOperations {
         this.checks = checks;
         this.dns = context.server().dns();
         this.others = context.members().others();
-        others.answer(ADDRESS_PROBLEM, request -> {
-            String[] parts = new String(request, StandardCharsets.UTF_8).split("\n", 6);
-            InstanceKey key = new InstanceKey(parts[3], Integer.parseInt(parts[4]), parts[5]);
-            return addressProblem(new ServiceName(parts[0], parts[1], parts[2]), key)
-                    .thenApply(text -> text.getBytes(StandardCharsets.UTF_8));
-        });
+        others.answer(ADDRESS_PROBLEM, request -> addressProblem(request).thenApply(problem -> problem.text().getBytes(StandardCharsets.UTF_8)));
+others.answer(CODED_ADDRESS_PROBLEM, request -> addressProblem(request).thenApply(problem -> Sentences.encode(problem).toByteArray()));
     }
 
     /** Knows the registered addresses that are probably wrong. Needs no permission. */
@@ -73,19 +78,25 @@ public final class HealthOperations {
         return checks.doctor();
     }
 
+private CompletableFuture<Sentence> addressProblem(byte[] request) {
+String[] parts = new String(request, StandardCharsets.UTF_8).split("\n", 6);
+InstanceKey key = new InstanceKey(parts[3], Integer.parseInt(parts[4]), parts[5]);
+return addressProblem(new ServiceName(parts[0], parts[1], parts[2]), key);
+}
+
     /** What is probably wrong with the address of an instance of this server's clients, or empty. */
-    private CompletableFuture<String> addressProblem(ServiceName service, InstanceKey key) {
+    private CompletableFuture<Sentence> addressProblem(ServiceName service, InstanceKey key) {
         return registry.claimsAt(service, key.ip(), key.port())
                 .thenApply(claims -> claims.stream()
                         .map(claim -> doctor().of(claim.registration()))
                         .filter(problem -> problem != null && problem.instance().equals(key))
-                        .map(AddressProblem::text)
+                        .map(AddressProblem::sentence)
                         .findFirst()
-                        .orElse(""));
+                        .orElse(Sentence.EMPTY));
     }
 
     /** The same for the clients of all servers. */
-    private CompletableFuture<String> addressProblemAnywhere(ServiceName service, InstanceKey key) {
+    private CompletableFuture<Sentence> addressProblemAnywhere(ServiceName service, InstanceKey key) {
         String request = String.join(
                 "\n",
                 service.namespace(),
@@ -94,21 +105,29 @@ public final class HealthOperations {
                 key.ip(),
                 String.valueOf(key.port()),
                 key.cluster());
-        return addressProblem(service, key)
-                .thenCombine(
-                        others.call(ADDRESS_PROBLEM, request.getBytes(StandardCharsets.UTF_8)),
-                        (own, answers) -> Stream.concat(
-                                        Stream.of(own),
-                                        answers.values().stream()
-                                                .map(answer -> new String(answer, StandardCharsets.UTF_8)))
-                                .filter(text -> !text.isEmpty())
-                                .findFirst()
-                                .orElse(
-                                        answers.problem().isEmpty()
-                                                ? ""
-                                                : "what other servers know of it may be missing: "
-                                                        + answers.problem()));
-    }
+        return addressProblem(service, key).thenCombine(addressProblemElsewhere(request.getBytes(StandardCharsets.UTF_8)), (own, other) -> own.isEmpty() ? other : own);
+}
+
+private CompletableFuture<Sentence> addressProblemElsewhere(byte[] request) {
+return others.call(ADDRESS_PROBLEM, request).thenCompose(answers -> {
+for (Map.Entry<String, byte[]> answer : answers.byServer().entrySet()) {
+String english = new String(answer.getValue(), StandardCharsets.UTF_8);
+if (!english.isEmpty()) {
+return others.call(CODED_ADDRESS_PROBLEM, request).thenApply(coded -> decode(english, coded.byServer().get(answer.getKey())));
+}
+}
+Sentence silent = answers.problemSentence();
+return CompletableFuture.completedFuture(silent.isEmpty() ? silent : ListingText.FACTS_INCOMPLETE.of(silent));
+});
+}
+
+private static Sentence decode(String english, byte @Nullable [] coded) {
+try {
+return coded == null ? Sentence.of(english) : Sentences.decode(english, CodedText.parseFrom(coded));
+} catch (InvalidProtocolBufferException damaged) {
+throw new IllegalStateException("a member has sent no CodedText", damaged);
+}
+}
 
     /** The health checks of a service for which this server connects to the instances, sorted by instance. */
     CompletableFuture<List<CheckView>> checks(ServiceName service) {
@@ -125,7 +144,7 @@ public final class HealthOperations {
             Caller caller, ServiceName service, InstanceKey instance, View view, String user, String consumer) {
         access.authorize(caller, Role.OPERATE, service, "Explain");
         List<Fact> facts = new ArrayList<>(List.of(permission(caller, service, user)));
-        String dnsName = dns.apply(service);
+        Sentence dnsName = dns.apply(service);
         if (!dnsName.isEmpty()) {
             facts.add(Explainer.fact(Topic.DNS, dnsName, false));
         }
@@ -168,11 +187,11 @@ public final class HealthOperations {
 
     private Fact permission(Caller caller, ServiceName service, String user) {
         boolean isRefused = access.isOn() && !user.isEmpty() && !access.may(caller, user, Role.READ, service);
-        String text = !access.isOn()
-                ? "every client may read the service: authentication is off"
+        Sentence text = !access.isOn()
+                ? ListingText.ALL_MAY_READ.of()
                 : user.isEmpty()
-                        ? "only users with the role read see the service"
-                        : "user " + user + (isRefused ? " may not read" : " may read") + " the service";
+                        ? ListingText.READERS_ONLY.of()
+                        : isRefused ? ListingText.USER_MAY_NOT_READ.of(user) : ListingText.USER_MAY_READ.of(user);
         return Explainer.fact(Topic.PERMISSION, text, isRefused);
     }
 

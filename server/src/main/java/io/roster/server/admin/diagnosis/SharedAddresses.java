@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.diagnosis;
 
-import static io.roster.server.health.probe.AddressProblem.UNREACHABLE;
-import static io.roster.server.health.probe.AddressProblem.sharedText;
-
+import io.roster.server.admin.api.Sentences;
+import io.roster.server.text.DiagnosisText;
+import io.roster.server.text.Sentence;
 import io.roster.proto.v1.AddressProblem;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -42,11 +42,15 @@ final class SharedAddresses {
             return problems.stream();
         }
         AddressProblem.Builder shared = different.get(0).toBuilder().setSharedBy(different.size());
-        shared.setText(sharedText(different.size(), shared.getConnectedFrom()));
+        withText(shared, DiagnosisText.ADDRESS_SHARED.of(different.size(), shared.getConnectedFrom()));
         Stream<AddressProblem.Builder> unreachable = problems.stream()
                 .filter(AddressProblem::getUnreachable)
-                .map(each -> each.toBuilder().setText(UNREACHABLE));
+                .map(each -> withText(each.toBuilder(), DiagnosisText.ADDRESS_UNREACHABLE.of()));
         return Stream.concat(unreachable, Stream.of(shared))
                 .map(each -> each.clearLikelyIp().build());
     }
+
+private static AddressProblem.Builder withText(AddressProblem.Builder problem, Sentence text) {
+return problem.setText(text.text()).setCodedText(Sentences.encode(text));
+}
 }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.health.probe;
 
+import io.roster.server.text.DiagnosisText;
+import io.roster.server.text.Sentence;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.text.Text;
@@ -16,23 +18,16 @@ import io.roster.server.text.Text;
 public record AddressProblem(
         ServiceName service, InstanceKey instance, boolean isUnreachable, String connectedFrom, String likely) {
 
-    public static final String UNREACHABLE = "it accepts no connection";
-
-    /** The sentence for an address from which the clients of several hosts connect. */
-    public static String sharedText(int instances, String connectedFrom) {
-        return instances + " instances are registered through " + connectedFrom
-                + ", probably a proxy or NAT; they need no correction if consumers can reach them";
-    }
-
     /** A sentence for people. */
     public String text() {
+return sentence().text();
+}
+
+/** The {@link #text} for translation. */
+public Sentence sentence() {
         if (!isUnreachable) {
-            return "its client connects from " + connectedFrom + "; if callers cannot reach " + instance.ip()
-                    + ", that is the likely address";
+            return DiagnosisText.ADDRESS_DIFFERS.of(connectedFrom, instance.ip());
         }
-        return UNREACHABLE
-                + (likely.isEmpty()
-                        ? ""
-                        : ", but " + Text.address(likely, instance.port()) + " does, from where its client connects");
+        return likely.isEmpty() ? DiagnosisText.ADDRESS_UNREACHABLE.of() : DiagnosisText.REACHABLE_AT_CLIENT.of(Text.address(likely, instance.port()));
     }
 }

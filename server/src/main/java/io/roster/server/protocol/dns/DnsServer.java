@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.dns;
 
+import io.roster.server.text.ListingText;
+import io.roster.server.text.Sentence;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
@@ -82,12 +84,12 @@ public final class DnsServer implements DnsHandler {
     }
 
     /** Says by which DNS name a service is found. */
-    public String describe(ServiceName service) {
+    public Sentence describe(ServiceName service) {
         String name = zones.nameOf(service);
         if (settings.hiddenNamespaces().contains(service.namespace())) {
-            return "its namespace is hidden from DNS";
+            return ListingText.HIDDEN_FROM_DNS.of();
         }
-        return name == null ? "the name of its service is too long for DNS" : "the DNS name of its service is " + name;
+        return name == null ? ListingText.TOO_LONG_FOR_DNS.of() : ListingText.DNS_NAME.of(name);
     }
 
     @Override
