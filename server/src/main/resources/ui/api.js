@@ -3,6 +3,7 @@
 
 // The calls of the gRPC API over HTTP, and the events that say when to call again.
 import { useEffect, useState } from './preact.js';
+import { t } from './text.js';
 
 /** The sub-path of the server behind a proxy, such as /registry; else empty. */
 export const root = new URL('..', location.href).pathname.replace(/\/+/g, '/').slice(0, -1);
@@ -27,9 +28,10 @@ export function forgetCalls() {
 }
 
 export class CallError extends Error {
-  constructor(code, message) {
+  constructor(code, message, coded = undefined) {
     super(message);
     this.code = code;
+    this.coded = coded;
   }
 }
 
@@ -62,16 +64,16 @@ export async function call(method, request = {}) {
 async function send(path, headers, body) {
   let response;
   try {
-    response = await fetch(root + path, { method: body === undefined ? 'GET' : 'POST', headers, body });
+    response = await fetch(root + path, { method: body === undefined ? 'GET' : 'POST', headers: { ...headers, 'Roster-Coded-Errors': 'true' }, body });
   } catch {
-    throw new CallError('unavailable', 'the server cannot be reached');
+    throw new CallError('unavailable', t('the server cannot be reached'));
   }
   const answer = await response.json().catch(() => ({}));
   // A wrong password does not end the session.
   if (response.status === 401 && !path.startsWith('/roster.v1.Auth/')) publish('unauthenticated');
   // Errors without a message come from a proxy.
-  if (!answer.message && [502, 503, 504].includes(response.status)) throw new CallError('unavailable', 'the server cannot be reached');
-  if (!response.ok) throw new CallError(answer.code ?? String(response.status), answer.message ?? `HTTP ${response.status} ${response.statusText}`);
+  if (!answer.message && [502, 503, 504].includes(response.status)) throw new CallError('unavailable', t('the server cannot be reached'));
+  if (!response.ok) throw new CallError(answer.code ?? String(response.status), answer.message ?? `HTTP ${response.status} ${response.statusText}`, answer.coded);
   return answer;
 }
 
@@ -216,4 +218,7 @@ export function useCall(method, request = {}, when = 'change') {
 }
 
 /** An error to show beside a response that names silent servers. */
-export const incomplete = (data) => data?.problem && { message: data.problem };
+export const incomplete = (data) => data?.problem && {
+  message: data.silentMembers ? t('no answer from {0}', data.silentMembers.join(', ')) : data.problem,
+  coded: data.codedProblem,
+};

@@ -5,11 +5,11 @@
 import { html } from './preact.js';
 import { incomplete, useCall } from './api.js';
 import { Failure, Pages, Scope, Table, useFilter } from './parts.js';
-import { clock, fromServer, t } from './text.js';
+import { auditName, clock, fromServer, t } from './text.js';
 
 /**
  * @typedef {{id: string, atMs: string, caller: string, action: string, outcome: string, target?: string,
- *   address?: string, detail?: string, server?: string, refused?: boolean}} AuditEvent
+ *   address?: string, detail?: string, server?: string, refused?: boolean, codedOutcome?: object}} AuditEvent
  * @typedef {import('./table.js').Column<AuditEvent>} Column
  */
 
@@ -21,14 +21,21 @@ const PAGE = 50;
  */
 const epochMs = (time) => Math.max(1, new Date(time).getTime()) || 0;
 
+/** Only reserved names are translated: a user may be called "login". */
+const RESERVED = ['anybody', 'the server', 'the cluster', 'the users file'];
+const subject = (name = '') => (RESERVED.includes(name) ? auditName(name) : name);
+
+/** @param {AuditEvent} event */
+const outcome = (event) => fromServer(auditName(event.outcome), event.codedOutcome);
+
 /** @returns {Column[]} */
 const columns = () => [
   [t('Time'), (event) => html`${clock(event.atMs)}<div class="soft">${event.server}</div>`, '', (event) => event.atMs],
-  [t('Who'), (event) => fromServer(event.caller ?? '')],
+  [t('Who'), (event) => subject(event.caller)],
   [t('From'), (event) => html`<span class="mono">${event.address}</span>`],
-  [t('Action'), (event) => fromServer(event.action)],
-  [t('Target'), (event) => html`${fromServer(event.target ?? '')}<div class="soft mono">${event.detail}</div>`],
-  [t('Outcome'), (event) => html`<span class=${event.refused ? 'bad' : ''}>${fromServer(event.outcome)}</span>`],
+  [t('Action'), (event) => auditName(event.action)],
+  [t('Target'), (event) => html`${subject(event.target)}<div class="soft mono">${event.detail}</div>`],
+  [t('Outcome'), (event) => html`<span class=${event.refused ? 'bad' : ''}>${outcome(event)}</span>`],
 ];
 
 /** @returns {unknown} the page */

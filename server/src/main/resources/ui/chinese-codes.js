@@ -7,6 +7,8 @@ import error from './chinese-error.js';
 import listing from './chinese-listing.js';
 import diagnosis from './chinese-diagnosis.js';
 
+export { default as auditNames } from './chinese-audit.js';
+
 export const codes = {
   ...common,
   ...error,

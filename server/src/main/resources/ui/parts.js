@@ -110,7 +110,7 @@ export function useNamespaces() {
 }
 
 export function Failure({ error }) {
-  return error ? html`<div class="notice error" role="alert">${fromServer(error.message)}</div>` : null;
+  return error ? html`<div class="notice error" role="alert">${fromServer(error.message, error.coded)}</div>` : null;
 }
 
 /**
@@ -134,7 +134,7 @@ export function Action({ run, question, namespace, main, disabled, label, childr
       aria-disabled=${isRunning} onClick=${isRunning ? null : onClick}>${children}</button>
     ${asked && html`<${Dialog} title=${asked.label ?? asked.children} namespace=${asked.namespace} onClose=${() => setState({})}>
       <p>${asked.question}</p><button type="button" class="main" onClick=${() => act(asked.run)}>${asked.children}</button><//>`}
-    ${error && html` <span class="bad" role="alert">${fromServer(error.message)}</span>`}`;
+    ${error && html` <span class="bad" role="alert">${fromServer(error.message, error.coded)}</span>`}`;
 }
 
 /** A dialog over the page that names its namespace, as Scope does. Escape and the button close it. */

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server;
 
-import io.roster.server.text.Sentence;
 import com.google.common.collect.Streams;
 import io.roster.server.admin.api.ServerIdentity;
 import io.roster.server.admin.api.ServerInfo;
@@ -15,6 +14,7 @@ import io.roster.server.settings.BindFailedException;
 import io.roster.server.settings.ResourceLimits;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;
+import io.roster.server.text.Sentence;
 import io.roster.server.transport.PlainTextClients;
 import io.roster.server.transport.PortConfig;
 import io.roster.server.transport.UnreadResponses;

@@ -30,7 +30,8 @@ public enum DiagnosisText implements Template {
     LIST_SENT("{0} was sent the new list"),
     LIST_UNCONFIRMED("{0} was sent the new list, and has not confirmed it"),
     LIST_CONFIRMED("{0} confirmed it"),
-    UNKNOWN_CONSUMER("The servers have no record of a subscription of this caller. It may poll, or its name or address may be mistyped."),
+    UNKNOWN_CONSUMER(
+            "The servers have no record of a subscription of this caller. It may poll, or its name or address may be mistyped."),
     UNKNOWN_DELIVERY("The servers have no record of when the caller got its list."),
     UNKNOWN_SERVER("The caller may have used a server that does not answer."),
     UNKNOWN_FUTURE("That time is in the future. Check the date and the time zone."),
@@ -39,10 +40,13 @@ public enum DiagnosisText implements Template {
     AS_QUERIED("The caller had no subscription; this is what a query would have returned. {0}"),
     LISTED("The instance was in the list."),
     LISTED_AT_OTHER_ADDRESS("The instance was in the list, but a rule gave it the address {0}."),
-    NEVER_OFFERED("No list of this subscription offered the instance. The caller had the address from a cache of its own."),
-    NOT_SUBSCRIBED("The instance was out of traffic, but the caller had no subscription that could bring the change. It polls, or it was disconnected."),
+    NEVER_OFFERED(
+            "No list of this subscription offered the instance. The caller had the address from a cache of its own."),
+    NOT_SUBSCRIBED(
+            "The instance was out of traffic, but the caller had no subscription that could bring the change. It polls, or it was disconnected."),
     OWN_CACHE("The caller had confirmed the new list before the call. It has used a cache of its own."),
-    PROBABLY_OWN_CACHE("The new list was sent before the call, and the caller was not asked to confirm it. Unless it stood still, it has used a cache of its own."),
+    PROBABLY_OWN_CACHE(
+            "The new list was sent before the call, and the caller was not asked to confirm it. Unless it stood still, it has used a cache of its own."),
     LIST_ON_ITS_WAY("The new list was still on its way to the caller."),
     VERDICT_AND_FAULT("{0} {1}"),
     KEPT_BY_THRESHOLD("It was unhealthy, but the protection threshold kept it in traffic."),
@@ -53,7 +57,8 @@ public enum DiagnosisText implements Template {
     ADDRESS_UNREACHABLE("it accepts no connection"),
     REACHABLE_AT_CLIENT("it accepts no connection, but {0} does, from where its client connects"),
     ADDRESS_DIFFERS("its client connects from {0}; if callers cannot reach {1}, that is the likely address"),
-    ADDRESS_SHARED("{0} instances are registered through {1}, probably a proxy or NAT; they need no correction if consumers can reach them"),
+    ADDRESS_SHARED(
+            "{0} instances are registered through {1}, probably a proxy or NAT; they need no correction if consumers can reach them"),
     BUG_EARLIER_INSTANCE("after a reconnect it may register an earlier instance instead of the last one"),
     BUG_NO_RETRY("it does not repeat a registration that fails after a reconnect"),
     BUG_LOST_REGISTRATION("a registration right after a deregistration can be lost"),

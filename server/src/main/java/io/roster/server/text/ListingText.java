@@ -17,7 +17,8 @@ public enum ListingText implements Template {
     COPIED_INSTANCE("it is a copy of an instance of {0}"),
     RESERVE("it is a reserve: listed only while no other instance is healthy"),
     STAYS_REGISTERED("it stays registered until it is deregistered"),
-    LAST_HEARTBEAT("its last heartbeat came {0} ms ago; without one it becomes unhealthy after {1} ms and is removed after {2} ms"),
+    LAST_HEARTBEAT(
+            "its last heartbeat came {0} ms ago; without one it becomes unhealthy after {1} ms and is removed after {2} ms"),
     CLIENT_IS_LOST("its client is lost"),
     CLIENT_MAY_RETURN("its client is lost; its program may still register it again"),
     RESTORED("it was restored after a restart, and its client has not returned yet"),
@@ -45,8 +46,10 @@ public enum ListingText implements Template {
     ZONE_SUFFICES("zone {0} has {1} healthy and needs {2}, so its consumers get no others"),
     ZONE_TOO_SMALL("zone {0} has {1} healthy and needs {2}, so its consumers get all instances"),
     VIEW_CLUSTERS("the view has only the clusters {0}"),
-    THRESHOLD_APPLIES("{0} of {1} instances are healthy, and the protection threshold is {2}: unhealthy ones are listed, too"),
-    ABOVE_THRESHOLD("{0} of {1} instances are healthy, and the protection threshold is {2}: unhealthy ones are not listed"),
+    THRESHOLD_APPLIES(
+            "{0} of {1} instances are healthy, and the protection threshold is {2}: unhealthy ones are listed, too"),
+    ABOVE_THRESHOLD(
+            "{0} of {1} instances are healthy, and the protection threshold is {2}: unhealthy ones are not listed"),
     ALL_MAY_READ("every client may read the service: authentication is off"),
     READERS_ONLY("only users with the role read see the service"),
     USER_MAY_READ("user {0} may read the service"),

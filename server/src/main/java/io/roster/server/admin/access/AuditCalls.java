@@ -13,6 +13,7 @@ import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.PageSize;
 import io.roster.server.admin.api.Question;
+import io.roster.server.admin.api.Sentences;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.cluster.member.Answers;
 import io.roster.server.cluster.member.MemberView;
@@ -23,12 +24,14 @@ import io.roster.server.security.audit.AuditEvent.Position;
 import io.roster.server.security.audit.AuditKind;
 import io.roster.server.security.audit.AuditSearch;
 import io.roster.server.security.audit.AuditStore;
+import io.roster.server.text.CommonText;
 import io.roster.server.text.ErrorText;
+import io.roster.server.text.Sentence;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -100,8 +103,12 @@ public final class AuditCalls {
                 .setProblem(changes.problem().isEmpty() ? denials.problem() : changes.problem());
         Stream.concat(messages(changes), messages(denials))
                 .sorted(NEWEST_FIRST)
-                .forEach(event -> response.addEvents(
-                        event.toBuilder().clearId().clearKind().clearDetail().clearServer()));
+                .forEach(event -> response.addEvents(event.toBuilder()
+                        .clearId()
+                        .clearKind()
+                        .clearDetail()
+                        .clearServer()
+                        .clearCodedOutcome()));
         return response.build();
     }
 
@@ -167,6 +174,7 @@ public final class AuditCalls {
                         .setTarget(event.on())
                         .setDetail(event.detail())
                         .setOutcome(event.outcome())
+                        .setCodedOutcome(Sentences.encode(ErrorText.find(event.outcome())))
                         .setRefused(event.kind() == AuditKind.DENIED)
                         .build());
     }
@@ -175,9 +183,10 @@ public final class AuditCalls {
     private static ListAuditEventsResponse merge(Answers<ListAuditEventsResponse> answers, int size) {
         // A member whose directory was copied has the same events as another.
         Set<AuditEvent> events = new TreeSet<>(NEWEST_FIRST);
-        StringJoiner problems = new StringJoiner("; ");
+        List<CharSequence> problems = new ArrayList<>();
         if (!answers.problem().isEmpty()) {
-            problems.add(answers.problem() + (answers.failed().isEmpty() ? "" : " (busy, or an older version)"));
+            problems.add(Sentence.concat(
+                    answers.problemSentence(), answers.failed().isEmpty() ? "" : " (busy, or an older version)"));
         }
         answers.byServer().forEach((member, answer) -> {
             events.addAll(answer.getEventsList());
@@ -187,9 +196,12 @@ public final class AuditCalls {
         });
         boolean hasMore = answers.values().stream()
                 .anyMatch(answer -> !answer.getNextPageToken().isEmpty());
-        return page(List.copyOf(events), size, hasMore)
-                .setProblem(problems.toString())
-                .build();
+        ListAuditEventsResponse.Builder page = page(List.copyOf(events), size, hasMore);
+        if (!problems.isEmpty()) {
+            Sentence problem = Sentence.join(CommonText.SEMICOLON, problems);
+            page.setProblem(problem.text()).setCodedProblem(Sentences.encode(problem));
+        }
+        return page.build();
     }
 
     private static ListAuditEventsResponse.Builder page(List<AuditEvent> events, int size, boolean hasMore) {

@@ -2,12 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.api;
 
-import io.roster.server.text.Sentence;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.durable.DurableLogView;
 import io.roster.server.outcome.Problem;
+import io.roster.server.text.Sentence;
 import io.roster.server.transport.PortLimits;
 import io.roster.server.transport.UnreadResponses;
 import io.roster.server.transport.grpc.StreamLimits;

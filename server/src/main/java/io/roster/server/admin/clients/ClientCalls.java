@@ -150,6 +150,7 @@ public final class ClientCalls {
         all.sort(Comparator.comparing(ClientSummary::getClientId));
         ListClientsResponse.Builder merged = ListClientsResponse.newBuilder()
                 .setProblem(pages.problem())
+                .addAllSilentMembers(pages.silent())
                 .setFiltered(pages.values().stream().allMatch(ListClientsResponse::getFiltered));
         if (all.size() > size
                 || pages.values().stream()

@@ -2,13 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.diagnosis;
 
-import io.roster.server.text.DiagnosisText;
-import io.roster.server.text.Template;
-import io.roster.server.text.Sentence;
 import static io.roster.server.admin.diagnosis.StoryTexts.setFault;
 import static io.roster.server.admin.diagnosis.StoryTexts.stepAt;
 import static io.roster.server.admin.diagnosis.StoryTexts.textOf;
 import static io.roster.server.admin.diagnosis.StoryTexts.withText;
+
 import io.roster.proto.v1.WhyRequest;
 import io.roster.proto.v1.WhyResponse;
 import io.roster.proto.v1.WhyResponse.Presence;
@@ -29,6 +27,9 @@ import io.roster.server.core.state.ServiceHistory;
 import io.roster.server.core.state.ServicePast;
 import io.roster.server.push.Deliveries;
 import io.roster.server.push.SubscriptionPeriod;
+import io.roster.server.text.DiagnosisText;
+import io.roster.server.text.Sentence;
+import io.roster.server.text.Template;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -82,16 +83,15 @@ final class CallStory {
 
     /** Replaces the verdict by what is missing for one. */
     static WhyResponse.Builder unknown(WhyResponse.Builder story, Unknown missing) {
-        return withText(story.clearVerdict()
-                .setUnknown(missing), 
-                        switch (missing) {
-                            case UNKNOWN_CONSUMER ->
-                                DiagnosisText.UNKNOWN_CONSUMER.of();
-                            case UNKNOWN_DELIVERY -> DiagnosisText.UNKNOWN_DELIVERY.of();
-                            case UNKNOWN_SERVER -> DiagnosisText.UNKNOWN_SERVER.of();
-                            case UNKNOWN_FUTURE -> DiagnosisText.UNKNOWN_FUTURE.of();
-                            default -> DiagnosisText.UNKNOWN_HISTORY.of();
-                        });
+        return withText(
+                story.clearVerdict().setUnknown(missing),
+                switch (missing) {
+                    case UNKNOWN_CONSUMER -> DiagnosisText.UNKNOWN_CONSUMER.of();
+                    case UNKNOWN_DELIVERY -> DiagnosisText.UNKNOWN_DELIVERY.of();
+                    case UNKNOWN_SERVER -> DiagnosisText.UNKNOWN_SERVER.of();
+                    case UNKNOWN_FUTURE -> DiagnosisText.UNKNOWN_FUTURE.of();
+                    default -> DiagnosisText.UNKNOWN_HISTORY.of();
+                });
     }
 
     /** The service in the caller's namespace. */
@@ -120,8 +120,7 @@ final class CallStory {
                     .filter(each ->
                             InstanceTimeline.isAt(address, each.key()) && each.reason() != ChangeReason.SLOW_START)
                     .min(Comparator.comparingLong(each -> Math.abs(each.atMs() - atMs)))
-                    .ifPresent(each ->
-                            story.addChanges(stepAt(each.atMs(), ChangeTexts.of(each))));
+                    .ifPresent(each -> story.addChanges(stepAt(each.atMs(), ChangeTexts.of(each))));
         }
         return story.setService(NativeEncoder.ref(service)).setAtMs(atMs);
     }
@@ -160,8 +159,7 @@ final class CallStory {
             return unknown(story.clearPresence(), Unknown.UNKNOWN_CONSUMER);
         }
         return own.at.takesCalls()
-                ? withText(story, 
-                        DiagnosisText.AS_QUERIED.of(textOf(story)))
+                ? withText(story, DiagnosisText.AS_QUERIED.of(textOf(story)))
                 : unknown(story, Unknown.UNKNOWN_CONSUMER);
     }
 
@@ -189,15 +187,15 @@ final class CallStory {
         WhyResponse.Builder story = WhyResponse.newBuilder();
         Listing.Entry entry = timeline.at.entry();
         if (timeline.last == null && timeline.hasInstance) {
-            story.addChanges(stepAt(timeline.sinceMs, 
-                            timeline.at.takesCalls()
-                                    ? DiagnosisText.IN_TRAFFIC_SINCE.of()
-                                    : DiagnosisText.OUT_OF_TRAFFIC_SINCE.of(ChangeTexts.of(entry))));
+            story.addChanges(stepAt(
+                    timeline.sinceMs,
+                    timeline.at.takesCalls()
+                            ? DiagnosisText.IN_TRAFFIC_SINCE.of()
+                            : DiagnosisText.OUT_OF_TRAFFIC_SINCE.of(ChangeTexts.of(entry))));
         }
         List<Turn> turns =
                 Stream.of(timeline.last, timeline.next).filter(Objects::nonNull).toList();
-        turns.forEach(turn ->
-                story.addChanges(stepAt(turn.after().atMs(), new ChangeTexts(context).of(turn))));
+        turns.forEach(turn -> story.addChanges(stepAt(turn.after().atMs(), new ChangeTexts(context).of(turn))));
         // Another server may know better why it has removed the instance, but not what was special for this consumer.
         story.setFirstHand(turns.stream().anyMatch(turn -> turn.cause() == null)
                 || turns.stream().noneMatch(turn -> reason(turn) == ChangeReason.REMOVED_ELSEWHERE));
@@ -205,11 +203,12 @@ final class CallStory {
             return story.setPresence(Presence.PRESENCE_WITHHELD);
         }
         setFault(story, fault(entry, timeline.next));
-return withText(story.setPresence(Presence.PRESENCE_OFFERED)
-                .setVerdict(Verdict.VERDICT_LISTED), 
-                        InstanceTimeline.isAt(address, entry.facts().key())
-                                ? DiagnosisText.LISTED.of()
-                                : DiagnosisText.LISTED_AT_OTHER_ADDRESS.of(entry.facts().key().ip()));
+        return withText(
+                story.setPresence(Presence.PRESENCE_OFFERED).setVerdict(Verdict.VERDICT_LISTED),
+                InstanceTimeline.isAt(address, entry.facts().key())
+                        ? DiagnosisText.LISTED.of()
+                        : DiagnosisText.LISTED_AT_OTHER_ADDRESS.of(
+                                entry.facts().key().ip()));
     }
 
     private static Sentence fault(Listing.Entry listed, @Nullable Turn next) {
@@ -217,8 +216,7 @@ return withText(story.setPresence(Presence.PRESENCE_OFFERED)
             return DiagnosisText.KEPT_BY_THRESHOLD.of();
         }
         return switch (reason(next)) {
-            case CRASHED, LOST, EXPIRED, HEARTBEATS_MISSING, CHECK_FAILED ->
-                DiagnosisText.FAILURE_NOTICED_LATER.of();
+            case CRASHED, LOST, EXPIRED, HEARTBEATS_MISSING, CHECK_FAILED -> DiagnosisText.FAILURE_NOTICED_LATER.of();
             case DEREGISTERED -> DiagnosisText.DEREGISTERED_LATE.of();
             default -> Sentence.EMPTY;
         };
@@ -249,11 +247,9 @@ return withText(story.setPresence(Presence.PRESENCE_OFFERED)
         } else if (period.sinceMs() <= atMs
                 && period.sinceMs()
                         >= (loss == null ? timeline.sinceMs : loss.after().atMs())) {
-            return withText(story.setVerdict(Verdict.VERDICT_OWN_CACHE), 
-                            DiagnosisText.NEVER_OFFERED.of());
+            return withText(story.setVerdict(Verdict.VERDICT_OWN_CACHE), DiagnosisText.NEVER_OFFERED.of());
         } else if (!period.contains(atMs)) {
-            return withText(story.setVerdict(Verdict.VERDICT_NOT_SUBSCRIBED), 
-                            DiagnosisText.NOT_SUBSCRIBED.of());
+            return withText(story.setVerdict(Verdict.VERDICT_NOT_SUBSCRIBED), DiagnosisText.NOT_SUBSCRIBED.of());
         } else if (loss != null && period.isBehind() && areDeliveriesKnown(loss)) {
             step(story, atMs, DiagnosisText.SLOW_CONSUMER.of(period.address()));
             return onItsWay(story);
@@ -285,8 +281,9 @@ return withText(story.setPresence(Presence.PRESENCE_OFFERED)
                 .filter(ms -> ms != 0)
                 .min()
                 .orElse(0);
-        Template sent = first.isAwaited() && confirmedMs == 0 ? DiagnosisText.LIST_UNCONFIRMED : DiagnosisText.LIST_SENT;
-step(story, first.sentMs(), sent.of(period.address()));
+        Template sent =
+                first.isAwaited() && confirmedMs == 0 ? DiagnosisText.LIST_UNCONFIRMED : DiagnosisText.LIST_SENT;
+        step(story, first.sentMs(), sent.of(period.address()));
         if (confirmedMs != 0) {
             step(story, confirmedMs, DiagnosisText.LIST_CONFIRMED.of(period.address()));
         }
@@ -295,8 +292,7 @@ step(story, first.sentMs(), sent.of(period.address()));
         } else if (confirmedMs != 0 || first.isAwaited() || first.sentMs() > atMs) {
             onItsWay(story);
         } else {
-            withText(story.setVerdict(Verdict.VERDICT_UNCONFIRMED), 
-                            DiagnosisText.PROBABLY_OWN_CACHE.of());
+            withText(story.setVerdict(Verdict.VERDICT_UNCONFIRMED), DiagnosisText.PROBABLY_OWN_CACHE.of());
         }
         return true;
     }

@@ -2,11 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.diagnosis;
 
-import io.roster.server.text.DiagnosisText;
-import io.roster.server.text.ListingText;
-import io.roster.server.text.CommonText;
-import io.roster.server.text.Template;
-import io.roster.server.text.Sentence;
 import io.roster.server.admin.api.AdminContext;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.core.model.Drain;
@@ -15,6 +10,11 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.ChangeReason;
 import io.roster.server.core.state.FactChange;
 import io.roster.server.core.state.ListChange;
+import io.roster.server.text.CommonText;
+import io.roster.server.text.DiagnosisText;
+import io.roster.server.text.ListingText;
+import io.roster.server.text.Sentence;
+import io.roster.server.text.Template;
 import io.roster.server.text.Text;
 import java.time.Instant;
 import java.util.Comparator;
@@ -29,18 +29,21 @@ record ChangeTexts(AdminContext context) {
         InstanceTimeline.Point after = turn.after();
         FactChange.OfInstance cause = turn.cause();
         Listing.Entry entry = after.entry();
-Template direction = after.takesCalls() ? DiagnosisText.ENTERED_TRAFFIC : DiagnosisText.LEFT_TRAFFIC;
+        Template direction = after.takesCalls() ? DiagnosisText.ENTERED_TRAFFIC : DiagnosisText.LEFT_TRAFFIC;
         if (cause == null || (entry != null && entry.reason() == Listing.Reason.DRAINED)) {
             return direction.of(of(entry));
         }
-        return direction.of(Sentence.concat(of(cause.reason(), after.takesCalls(), cause.clientId(), cause.app()), cause.reason() == ChangeReason.OVERRIDDEN ? operator(turn.service(), after.atMs()) : ""));
+        return direction.of(Sentence.concat(
+                of(cause.reason(), after.takesCalls(), cause.clientId(), cause.app()),
+                cause.reason() == ChangeReason.OVERRIDDEN ? operator(turn.service(), after.atMs()) : ""));
     }
 
     /** A change of the whole list, of which the facts are not known any more. */
     static Sentence of(ListChange change) {
         ClientInfo client = change.client();
         Template direction = change.after() == null ? DiagnosisText.LEFT_LIST : DiagnosisText.ENTERED_LIST;
-return direction.of(of(change.reason(), change.before() == null, change.clientId(), client == null ? "" : client.app()));
+        return direction.of(
+                of(change.reason(), change.before() == null, change.clientId(), client == null ? "" : client.app()));
     }
 
     /** The reason for an entry of a list, or for its absence. */
@@ -64,15 +67,18 @@ return direction.of(of(change.reason(), change.before() == null, change.clientId
     }
 
     static Sentence of(Drain drain) {
-        Sentence drained = Sentence.concat(drain.isSingle() ? ListingText.DRAINED : CommonText.REMARK.of(ListingText.DRAINED, drain.selector()),
-drain.author().isEmpty() ? "" : ListingText.REQUESTED_BY.of(drain.author()), drain.sinceMs() == 0 ? "" : ListingText.IN_FORCE_SINCE.of(Instant.ofEpochMilli(drain.sinceMs())));
-return drain.reason().isEmpty() ? drained : CommonText.DETAIL.of(drained, drain.reason());
+        Sentence drained = Sentence.concat(
+                drain.isSingle() ? ListingText.DRAINED : CommonText.REMARK.of(ListingText.DRAINED, drain.selector()),
+                drain.author().isEmpty() ? "" : ListingText.REQUESTED_BY.of(drain.author()),
+                drain.sinceMs() == 0 ? "" : ListingText.IN_FORCE_SINCE.of(Instant.ofEpochMilli(drain.sinceMs())));
+        return drain.reason().isEmpty() ? drained : CommonText.DETAIL.of(drained, drain.reason());
     }
 
     private static Sentence of(ChangeReason reason, boolean isNew, String clientId, String app) {
         Sentence who = CommonText.CLIENT.of(ClientInfo.isAppName(app) ? CommonText.REMARK.of(clientId, app) : clientId);
         return switch (reason) {
-            case REGISTERED, SLOW_START -> isNew ? DiagnosisText.REGISTERED_BY.of(who) : DiagnosisText.CHANGED_BY.of(who);
+            case REGISTERED, SLOW_START ->
+                isNew ? DiagnosisText.REGISTERED_BY.of(who) : DiagnosisText.CHANGED_BY.of(who);
             case DEREGISTERED -> DiagnosisText.DEREGISTERED_BY.of(who);
             case LOST -> DiagnosisText.WAS_LOST.of(who);
             case EXPIRED, HEARTBEATS_MISSING -> DiagnosisText.HEARTBEATS_MISSING.of();

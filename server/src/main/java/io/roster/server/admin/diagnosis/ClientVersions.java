@@ -2,14 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.diagnosis;
 
-import io.roster.server.admin.api.Sentences;
-import io.roster.server.text.DiagnosisText;
-import io.roster.server.text.Sentence;
 import io.roster.proto.v1.ClientVersion;
 import io.roster.proto.v1.ListClientVersionsResponse;
+import io.roster.server.admin.api.Sentences;
 import io.roster.server.client.Client;
 import io.roster.server.client.IpPortBasedClient;
 import io.roster.server.cluster.member.Answers;
+import io.roster.server.text.DiagnosisText;
+import io.roster.server.text.Sentence;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -122,7 +122,8 @@ final class ClientVersions {
                             && number >= number(fault.since())
                             && number < number(fault.fixedIn()))
                     .forEach(fault -> version.addFaultsBuilder()
-                            .setText(fault.sentence().text()).setCodedText(Sentences.encode(fault.sentence()))
+                            .setText(fault.sentence().text())
+                            .setCodedText(Sentences.encode(fault.sentence()))
                             .setFixedIn(fault.fixedIn())
                             .setSource(fault.source()));
         } else if (other.matches()) {

@@ -2,13 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.diagnosis;
 
-import io.roster.server.admin.api.Sentences;
 import io.grpc.ServerServiceDefinition;
 import io.roster.proto.v1.CheckAddressesResponse;
 import io.roster.proto.v1.DiagnosisGrpc;
 import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.NativeEncoder;
 import io.roster.server.admin.api.Question;
+import io.roster.server.admin.api.Sentences;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.health.probe.AddressProblem;
@@ -76,7 +76,8 @@ public final class DiagnosisCalls {
                         .setUnreachable(each.isUnreachable())
                         .setConnectedFrom(each.connectedFrom())
                         .setLikelyIp(each.likely())
-                        .setText(each.text()).setCodedText(Sentences.encode(each.sentence())));
+                        .setText(each.text())
+                        .setCodedText(Sentences.encode(each.sentence())));
         return answer.build();
     }
 }

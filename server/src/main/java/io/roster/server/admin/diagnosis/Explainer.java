@@ -2,14 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.diagnosis;
 
-import io.roster.server.admin.api.Sentences;
-import io.roster.server.text.ListingText;
-import io.roster.server.text.CommonText;
-import io.roster.server.text.Template;
-import io.roster.server.text.Sentence;
 import com.google.common.collect.Iterables;
 import io.roster.proto.v1.ExplainResponse;
 import io.roster.proto.v1.ExplainResponse.Fact;
+import io.roster.server.admin.api.Sentences;
 import io.roster.server.client.Client;
 import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.RemoteClient;
@@ -29,6 +25,10 @@ import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
 import io.roster.server.health.probe.CheckView;
+import io.roster.server.text.CommonText;
+import io.roster.server.text.ListingText;
+import io.roster.server.text.Sentence;
+import io.roster.server.text.Template;
 import io.roster.server.text.Text;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -77,17 +77,15 @@ final class Explainer {
         if (is(Reason.SHADOWED)) {
             add(Topic.NAMESPACE, ChangeTexts.of(entry), true);
         } else if (!source.equals(facts.service())) {
-            add(
-                    Topic.NAMESPACE,
-                    ListingText.INHERITED.of(source.namespace()),
-                    false);
+            add(Topic.NAMESPACE, ListingText.INHERITED.of(source.namespace()), false);
         }
     }
 
     static Fact fact(Topic topic, Sentence text, boolean isReason) {
         return Fact.newBuilder()
                 .setTopic(topic.name())
-                .setText(text.text()).setCodedText(Sentences.encode(text))
+                .setText(text.text())
+                .setCodedText(Sentences.encode(text))
                 .setReason(isReason)
                 .build();
     }
@@ -145,9 +143,7 @@ final class Explainer {
         Registration claim = newest.registration();
         Client client = claim.client();
         long atMs = StampClock.wallClockMs(claim.stamp());
-        Sentence by = claim.instance().isPersistent()
-                ? ListingText.PERSISTENT.of()
-                : describe(client);
+        Sentence by = claim.instance().isPersistent() ? ListingText.PERSISTENT.of() : describe(client);
         Sentence at = atMs == 0
                 ? ListingText.UNCHANGED_SINCE_START.of()
                 : ListingText.LAST_CHANGED.of(Instant.ofEpochMilli(atMs));
@@ -162,20 +158,19 @@ final class Explainer {
             add(Topic.REGISTRATION, ListingText.COPIED_INSTANCE.of(origin), false);
         }
         if (Copies.isReserve(claim.instance())) {
-            add(
-                    Topic.REGISTRATION,
-                    ListingText.RESERVE.of(),
-                    is(Reason.RESERVE));
+            add(Topic.REGISTRATION, ListingText.RESERVE.of(), is(Reason.RESERVE));
         }
     }
 
     private static Sentence describe(Client client) {
         if (client instanceof RemoteClient remote) {
-            return ListingText.REGISTERED_WITH_SERVER.of(client.id(), remote.home().member());
+            return ListingText.REGISTERED_WITH_SERVER.of(
+                    client.id(), remote.home().member());
         }
         String app = client.info().app();
         String address = client.info().ownAddress();
-return ListingText.REGISTERED_FROM.of(client.id(), app.isEmpty() ? address : CommonText.REMARK.of(address, app));
+        return ListingText.REGISTERED_FROM.of(
+                client.id(), app.isEmpty() ? address : CommonText.REMARK.of(address, app));
     }
 
     private void client(ClaimView newest) {
@@ -186,7 +181,10 @@ return ListingText.REGISTERED_FROM.of(client.id(), app.isEmpty() ? address : Com
         } else if (silenceMs != null) {
             add(
                     Topic.CLIENT,
-                    ListingText.LAST_HEARTBEAT.of(silenceMs, claim.limits().timeoutMs(), claim.limits().deleteMs()),
+                    ListingText.LAST_HEARTBEAT.of(
+                            silenceMs,
+                            claim.limits().timeoutMs(),
+                            claim.limits().deleteMs()),
                     false);
         } else if (newest.isHeld()) {
             add(Topic.CLIENT, ListingText.CLIENT_IS_LOST.of(), false);
@@ -196,10 +194,7 @@ return ListingText.REGISTERED_FROM.of(client.id(), app.isEmpty() ? address : Com
             add(Topic.CLIENT, ListingText.RESTORED.of(), false);
         } else if (claim.client() instanceof ConnectionBasedClient stream && stream.disconnectedAtMs() != null) {
             long lostMs = nowMs - stream.disconnectedAtMs();
-            add(
-                    Topic.CLIENT,
-                    ListingText.STREAM_BROKEN.of(lostMs, stream.gracePeriodMs()),
-                    false);
+            add(Topic.CLIENT, ListingText.STREAM_BROKEN.of(lostMs, stream.gracePeriodMs()), false);
         } else {
             add(Topic.CLIENT, ListingText.CLIENT_CONNECTED.of(), false);
         }
@@ -218,7 +213,7 @@ return ListingText.REGISTERED_FROM.of(client.id(), app.isEmpty() ? address : Com
                     ? ListingText.NO_CHECK_RESULT.of()
                     : ListingText.CHECK_RESULT.of(check.last().detail(), check.lastAgoMs());
             Template state = check.isHealthy() ? ListingText.CHECK_PASSING : ListingText.CHECK_FAILING;
-add(
+            add(
                     Topic.HEALTH,
                     state.of(check.check(), check.skipped().isEmpty() ? result : check.skipped()),
                     isObstacle && !check.isHealthy());
@@ -250,10 +245,7 @@ add(
         if (is(Reason.ZERO_WEIGHT)) {
             add(Topic.OVERRIDE, ChangeTexts.of(found), true);
         } else if (is(Reason.STARTING) && found.seen() != null) {
-            add(
-                    Topic.SLOW_START,
-                    ListingText.SLOW_START.of(found.seen().startingPercent()),
-                    false);
+            add(Topic.SLOW_START, ListingText.SLOW_START.of(found.seen().startingPercent()), false);
         }
     }
 
@@ -264,8 +256,13 @@ add(
         }
         String zone = listing.source().zoneOf(facts);
         Template ofZone = listing.isZoneOnly() ? ListingText.ZONE_SUFFICES : ListingText.ZONE_TOO_SMALL;
-Sentence rule = consumer.zone().isEmpty() ? ListingText.CONSUMER_WITHOUT_ZONE.of() : ofZone.of(Text.shown(consumer.zone()), listing.readyInZone(), needed);
-add(Topic.ZONE, zone.isEmpty() ? ListingText.IN_NO_ZONE.of(rule) : ListingText.IN_ZONE.of(zone, rule), is(Reason.OTHER_ZONE));
+        Sentence rule = consumer.zone().isEmpty()
+                ? ListingText.CONSUMER_WITHOUT_ZONE.of()
+                : ofZone.of(Text.shown(consumer.zone()), listing.readyInZone(), needed);
+        add(
+                Topic.ZONE,
+                zone.isEmpty() ? ListingText.IN_NO_ZONE.of(rule) : ListingText.IN_ZONE.of(zone, rule),
+                is(Reason.OTHER_ZONE));
     }
 
     private static Sentence values(InstanceOverride override) {
@@ -288,8 +285,12 @@ add(Topic.ZONE, zone.isEmpty() ? ListingText.IN_NO_ZONE.of(rule) : ListingText.I
         }
         if (view.healthyOnly() || is(Reason.PROTECTED)) {
             Template state = selected.isProtected() ? ListingText.THRESHOLD_APPLIES : ListingText.ABOVE_THRESHOLD;
-add(
-                    Topic.PROTECTION_THRESHOLD,state.of(selected.healthy(), selected.total(), listing.source().settings().protectionThreshold()),
+            add(
+                    Topic.PROTECTION_THRESHOLD,
+                    state.of(
+                            selected.healthy(),
+                            selected.total(),
+                            listing.source().settings().protectionThreshold()),
                     false);
         }
     }

@@ -2,12 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.diagnosis;
 
-import io.roster.server.text.DiagnosisText;
-import io.roster.server.text.Sentence;
-import static io.roster.server.admin.diagnosis.StoryTexts.setFault;
 import static io.roster.server.admin.diagnosis.StoryTexts.faultOf;
+import static io.roster.server.admin.diagnosis.StoryTexts.setFault;
 import static io.roster.server.admin.diagnosis.StoryTexts.textOf;
 import static io.roster.server.admin.diagnosis.StoryTexts.withText;
+
 import io.roster.proto.v1.DiagnosisGrpc;
 import io.roster.proto.v1.WhyRequest;
 import io.roster.proto.v1.WhyResponse;
@@ -30,7 +29,9 @@ import io.roster.server.health.probe.AddressProblem;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.DiagnosisText;
 import io.roster.server.text.ErrorText;
+import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 import java.time.Instant;
 import java.util.Collection;
@@ -117,8 +118,9 @@ final class FailedCalls {
         if (atMs < horizon.startMs() || atMs < horizon.forgottenMs() + RECENT_MS) {
             return unknown(atMs, Unknown.UNKNOWN_HISTORY);
         }
-        throw RegistryException.notFound(
-                DiagnosisText.IN_NO_RECENT_LIST.of(Text.address(instance.ip(), instance.port()), Instant.ofEpochMilli(Math.max(horizon.startMs(), horizon.forgottenMs()))));
+        throw RegistryException.notFound(DiagnosisText.IN_NO_RECENT_LIST.of(
+                Text.address(instance.ip(), instance.port()),
+                Instant.ofEpochMilli(Math.max(horizon.startMs(), horizon.forgottenMs()))));
     }
 
     /** A server of an older release says neither what it knows nor what it does not. */
@@ -143,7 +145,8 @@ final class FailedCalls {
                 BY_KNOWLEDGE_OF_CALLER
                         .thenComparing(each -> wasSubscribed(each) || !isOfOlderServer(each))
                         .thenComparing(CallStory.BY_VERDICT));
-        WhyResponse.Builder story = ofCaller.toBuilder().clearFault().clearCodedFault().setProblem(answers.problem());
+        WhyResponse.Builder story =
+                ofCaller.toBuilder().clearFault().clearCodedFault().setProblem(answers.problem());
         if (!ofCaller.getFirstHand() || ofCaller.getChangesCount() == 0) {
             all.stream()
                     .filter(each -> each.getFirstHand() && each.getChangesCount() > 0)
@@ -163,7 +166,7 @@ final class FailedCalls {
                     .findFirst()
                     .ifPresent(fault -> setFault(story, fault));
             Sentence cause = story.getFault().isEmpty() ? DiagnosisText.NO_KNOWN_FAULT.of() : faultOf(story);
-withText(story, DiagnosisText.VERDICT_AND_FAULT.of(textOf(story), cause));
+            withText(story, DiagnosisText.VERDICT_AND_FAULT.of(textOf(story), cause));
         }
         return story.build();
     }

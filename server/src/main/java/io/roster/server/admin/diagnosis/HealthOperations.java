@@ -2,15 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.diagnosis;
 
-import java.util.Map;
-import io.roster.proto.v1.CodedText;
-import io.roster.server.admin.api.Sentences;
-import io.roster.server.text.ListingText;
-import io.roster.server.text.Sentence;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.roster.proto.v1.CodedText;
 import io.roster.proto.v1.ExplainResponse;
 import io.roster.proto.v1.ExplainResponse.Fact;
 import io.roster.server.admin.api.AdminContext;
+import io.roster.server.admin.api.Sentences;
 import io.roster.server.admin.diagnosis.Explainer.Topic;
 import io.roster.server.cluster.member.OtherServers;
 import io.roster.server.core.command.DurableCommand.SetHealth;
@@ -34,13 +31,15 @@ import io.roster.server.security.AccessControl;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
 import io.roster.server.text.ErrorText;
+import io.roster.server.text.ListingText;
+import io.roster.server.text.Sentence;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,8 +51,8 @@ public final class HealthOperations {
     /** The question to the server that has the client of an instance. */
     private static final String ADDRESS_PROBLEM = "AddressProblem";
 
-/** The same question, answered with a {@link CodedText}. Older servers do not know it. */
-private static final String CODED_ADDRESS_PROBLEM = "CodedAddressProblem";
+    /** The same question, answered with a {@link CodedText}. Older servers do not know it. */
+    private static final String CODED_ADDRESS_PROBLEM = "CodedAddressProblem";
 
     private final AdminContext context;
     private final Registry registry;
@@ -69,8 +68,14 @@ private static final String CODED_ADDRESS_PROBLEM = "CodedAddressProblem";
         this.checks = checks;
         this.dns = context.server().dns();
         this.others = context.members().others();
-        others.answer(ADDRESS_PROBLEM, request -> addressProblem(request).thenApply(problem -> problem.text().getBytes(StandardCharsets.UTF_8)));
-others.answer(CODED_ADDRESS_PROBLEM, request -> addressProblem(request).thenApply(problem -> Sentences.encode(problem).toByteArray()));
+        others.answer(
+                ADDRESS_PROBLEM,
+                request -> addressProblem(request)
+                        .thenApply(problem -> problem.text().getBytes(StandardCharsets.UTF_8)));
+        others.answer(
+                CODED_ADDRESS_PROBLEM,
+                request -> addressProblem(request)
+                        .thenApply(problem -> Sentences.encode(problem).toByteArray()));
     }
 
     /** Knows the registered addresses that are probably wrong. Needs no permission. */
@@ -78,11 +83,11 @@ others.answer(CODED_ADDRESS_PROBLEM, request -> addressProblem(request).thenAppl
         return checks.doctor();
     }
 
-private CompletableFuture<Sentence> addressProblem(byte[] request) {
-String[] parts = new String(request, StandardCharsets.UTF_8).split("\n", 6);
-InstanceKey key = new InstanceKey(parts[3], Integer.parseInt(parts[4]), parts[5]);
-return addressProblem(new ServiceName(parts[0], parts[1], parts[2]), key);
-}
+    private CompletableFuture<Sentence> addressProblem(byte[] request) {
+        String[] parts = new String(request, StandardCharsets.UTF_8).split("\n", 6);
+        InstanceKey key = new InstanceKey(parts[3], Integer.parseInt(parts[4]), parts[5]);
+        return addressProblem(new ServiceName(parts[0], parts[1], parts[2]), key);
+    }
 
     /** What is probably wrong with the address of an instance of this server's clients, or empty. */
     private CompletableFuture<Sentence> addressProblem(ServiceName service, InstanceKey key) {
@@ -105,29 +110,34 @@ return addressProblem(new ServiceName(parts[0], parts[1], parts[2]), key);
                 key.ip(),
                 String.valueOf(key.port()),
                 key.cluster());
-        return addressProblem(service, key).thenCombine(addressProblemElsewhere(request.getBytes(StandardCharsets.UTF_8)), (own, other) -> own.isEmpty() ? other : own);
-}
+        return addressProblem(service, key)
+                .thenCombine(
+                        addressProblemElsewhere(request.getBytes(StandardCharsets.UTF_8)),
+                        (own, other) -> own.isEmpty() ? other : own);
+    }
 
-private CompletableFuture<Sentence> addressProblemElsewhere(byte[] request) {
-return others.call(ADDRESS_PROBLEM, request).thenCompose(answers -> {
-for (Map.Entry<String, byte[]> answer : answers.byServer().entrySet()) {
-String english = new String(answer.getValue(), StandardCharsets.UTF_8);
-if (!english.isEmpty()) {
-return others.call(CODED_ADDRESS_PROBLEM, request).thenApply(coded -> decode(english, coded.byServer().get(answer.getKey())));
-}
-}
-Sentence silent = answers.problemSentence();
-return CompletableFuture.completedFuture(silent.isEmpty() ? silent : ListingText.FACTS_INCOMPLETE.of(silent));
-});
-}
+    private CompletableFuture<Sentence> addressProblemElsewhere(byte[] request) {
+        return others.call(ADDRESS_PROBLEM, request).thenCompose(answers -> {
+            for (Map.Entry<String, byte[]> answer : answers.byServer().entrySet()) {
+                String english = new String(answer.getValue(), StandardCharsets.UTF_8);
+                if (!english.isEmpty()) {
+                    return others.call(CODED_ADDRESS_PROBLEM, request)
+                            .thenApply(coded -> decode(english, coded.byServer().get(answer.getKey())));
+                }
+            }
+            Sentence silent = answers.problemSentence();
+            return CompletableFuture.completedFuture(
+                    silent.isEmpty() ? silent : ListingText.FACTS_INCOMPLETE.of(silent));
+        });
+    }
 
-private static Sentence decode(String english, byte @Nullable [] coded) {
-try {
-return coded == null ? Sentence.of(english) : Sentences.decode(english, CodedText.parseFrom(coded));
-} catch (InvalidProtocolBufferException damaged) {
-throw new IllegalStateException("a member has sent no CodedText", damaged);
-}
-}
+    private static Sentence decode(String english, byte @Nullable [] coded) {
+        try {
+            return coded == null ? Sentence.of(english) : Sentences.decode(english, CodedText.parseFrom(coded));
+        } catch (InvalidProtocolBufferException damaged) {
+            throw new IllegalStateException("a member has sent no CodedText", damaged);
+        }
+    }
 
     /** The health checks of a service for which this server connects to the instances, sorted by instance. */
     CompletableFuture<List<CheckView>> checks(ServiceName service) {

@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.diagnosis;
 
+import io.roster.proto.v1.AddressProblem;
 import io.roster.server.admin.api.Sentences;
 import io.roster.server.text.DiagnosisText;
 import io.roster.server.text.Sentence;
-import io.roster.proto.v1.AddressProblem;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,7 +50,7 @@ final class SharedAddresses {
                 .map(each -> each.clearLikelyIp().build());
     }
 
-private static AddressProblem.Builder withText(AddressProblem.Builder problem, Sentence text) {
-return problem.setText(text.text()).setCodedText(Sentences.encode(text));
-}
+    private static AddressProblem.Builder withText(AddressProblem.Builder problem, Sentence text) {
+        return problem.setText(text.text()).setCodedText(Sentences.encode(text));
+    }
 }

@@ -57,7 +57,9 @@ final class NamespaceClients {
         return question.askAll(
                         GetNamespaceUseRequest.newBuilder().setId(namespace).build())
                 .thenApply(answers -> {
-                    NamespaceUse.Builder all = NamespaceUse.newBuilder().setProblem(answers.problem());
+                    NamespaceUse.Builder all = NamespaceUse.newBuilder()
+                            .setProblem(answers.problem())
+                            .addAllSilentMembers(answers.silent());
                     answers.byServer().forEach((server, use) -> {
                         use.getClientsList()
                                 .forEach(client ->

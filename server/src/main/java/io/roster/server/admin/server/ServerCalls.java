@@ -75,7 +75,8 @@ public final class ServerCalls {
     /** The sum over this server and others. What all of them hold back of a lost member counts once. */
     private static CompletableFuture<ServerSummary> total(
             AdminContext context, ServerOperations control, Answers<ServerSummary> others) {
-        ServerSummary.Builder total = control.summary(others.values()).setProblem(others.problem());
+        ServerSummary.Builder total =
+                control.summary(others.values()).setProblem(others.problem()).addAllSilentMembers(others.silent());
         if (total.getHeldRemovals() == 0) {
             return CompletableFuture.completedFuture(total.build());
         }

@@ -92,6 +92,7 @@ public final class EvictionCalls {
         return largest(byService.values())
                 .setTotal(Math.max(total, byService.size()))
                 .setProblem(answers.problem())
+                .addAllSilentMembers(answers.silent())
                 .build();
     }
 

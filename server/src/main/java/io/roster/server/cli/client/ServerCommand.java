@@ -132,7 +132,8 @@ abstract class ServerCommand {
     static String json(MessageOrBuilder message, boolean isOneLine) {
         try {
             JsonFormat.Printer printer = JsonFormat.printer();
-            return escaped((isOneLine ? printer.omittingInsignificantWhitespace() : printer).print(CodedFields.without(message)));
+            return escaped((isOneLine ? printer.omittingInsignificantWhitespace() : printer)
+                    .print(CodedFields.without(message)));
         } catch (InvalidProtocolBufferException impossible) {
             throw new IllegalStateException(impossible);
         }

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -33,6 +32,11 @@ public record Answers<A>(Map<String, A> byServer, List<String> failed, List<Stri
         return byServer.values();
     }
 
+    /** The members without an answer, sorted. */
+    public List<String> silent() {
+        return Stream.concat(failed.stream(), disconnected.stream()).sorted().toList();
+    }
+
     /** Names the silent members; empty if all have answered. */
     public String problem() {
         return problemSentence().text();
@@ -40,8 +44,7 @@ public record Answers<A>(Map<String, A> byServer, List<String> failed, List<Stri
 
     /** The {@link #problem} for translation. */
     public Sentence problemSentence() {
-        String silent =
-                Stream.concat(failed.stream(), disconnected.stream()).sorted().collect(Collectors.joining(", "));
+        String silent = String.join(", ", silent());
         return silent.isEmpty() ? Sentence.EMPTY : CommonText.NO_ANSWER.of(silent);
     }
 

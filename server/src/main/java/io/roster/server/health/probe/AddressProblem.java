@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.health.probe;
 
-import io.roster.server.text.DiagnosisText;
-import io.roster.server.text.Sentence;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.text.DiagnosisText;
+import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 
 /**
@@ -20,14 +20,16 @@ public record AddressProblem(
 
     /** A sentence for people. */
     public String text() {
-return sentence().text();
-}
+        return sentence().text();
+    }
 
-/** The {@link #text} for translation. */
-public Sentence sentence() {
+    /** The {@link #text} for translation. */
+    public Sentence sentence() {
         if (!isUnreachable) {
             return DiagnosisText.ADDRESS_DIFFERS.of(connectedFrom, instance.ip());
         }
-        return likely.isEmpty() ? DiagnosisText.ADDRESS_UNREACHABLE.of() : DiagnosisText.REACHABLE_AT_CLIENT.of(Text.address(likely, instance.port()));
+        return likely.isEmpty()
+                ? DiagnosisText.ADDRESS_UNREACHABLE.of()
+                : DiagnosisText.REACHABLE_AT_CLIENT.of(Text.address(likely, instance.port()));
     }
 }

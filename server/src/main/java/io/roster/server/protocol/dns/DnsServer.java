@@ -2,12 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.dns;
 
-import io.roster.server.text.ListingText;
-import io.roster.server.text.Sentence;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
 import io.roster.server.core.state.Registry;
+import io.roster.server.text.ListingText;
+import io.roster.server.text.Sentence;
 import io.roster.server.transport.dns.DnsHandler;
 import java.net.InetAddress;
 import java.util.List;
