@@ -1,151 +1,163 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Pages about configurations.
-import { html, useState } from './preact.js';
+// The list of configurations.
+import { html, useEffect, useState } from './preact.js';
 import { call, useCall } from './api.js';
-import { Checked, Warnings } from './config-check.js';
-import { Action, Dialog, Failure, Form, NamespaceField, Pages, Table, useFilter } from './parts.js';
+import { Batch } from './config-batch.js';
+import { CopySelected } from './config-compare.js';
+import { Export, ExportSelected } from './config-export.js';
+import { Import } from './config-import.js';
+import { explained, namespacesOf, Outcome, SelectedNamespace } from './config-parts.js';
+import { planDeletion } from './config-plans.js';
+import { Action, Dialog, Failure, Form, Pages, Table, useFilter } from './parts.js';
 import { RunningRollouts } from './rollout.js';
-import { clock, fromServer, t } from './text.js';
+import { configHref, namespace } from './route.js';
+import { clock, count, number, t } from './text.js';
 
 export { Config, keepDraftsOf } from './config.js';
 
+/** Config.Export takes no more names than this. */
 const PAGE = 100;
-
-const pathOf = ({ namespace, group, dataId }) => `#/config/${[namespace, group, dataId].map(encodeURIComponent).join('/')}`;
 
 /** Asks for the name of a configuration and opens its page, where it can be published. */
 function NewConfig({ onClose }) {
   const submit = async (key) => {
-    location.hash = pathOf(key);
+    location.hash = configHref(key);
   };
   return html`<${Dialog} title=${t('New configuration')} onClose=${onClose}>
     <${Form} submit=${submit} button=${t('Continue')}>
       <label>${t('Name')}<input name="dataId" placeholder="orders.yaml" required /></label>
       <label>${t('Group')}<input name="group" defaultValue="DEFAULT_GROUP" required /></label>
-      <${NamespaceField} />
+      <${SelectedNamespace} />
     <//><//>`;
 }
 
-const effects = {
-  EFFECT_ADDED: t('added'),
-  EFFECT_REPLACED: t('replaced'),
-  EFFECT_SKIPPED: t('exists already, skipped'),
-  EFFECT_UNCHANGED: t('unchanged'),
-};
-
-/** The content of a file in base64. */
-const read = (file) => new Promise((resolve, reject) => {
-  const reader = new FileReader();
-  reader.onload = () => resolve(reader.result.slice(reader.result.indexOf(',') + 1));
-  reader.onerror = () => reject(reader.error);
-  reader.readAsDataURL(file);
-});
-
-function Import({ onClose }) {
-  const [preview, setPreview] = useState(null);
-  const submit = async ({ file, ...fields }) => {
-    const request = { archive: await read(file), ...fields, strict: true };
-    setPreview({ request, result: await call('Config/Import', { ...request, checkOnly: true }) });
-  };
-  const force = preview?.result.configs.some((each) => each.problem);
-  const publish = async () => {
-    await call('Config/Import', { ...preview.request, force });
-    onClose();
-  };
-  const rows = (preview?.result.configs ?? []).map((each) => ({ ...each, key: each.key.dataId, group: each.key.group }));
-  return html`<${Dialog} title=${t('Import configurations')} onClose=${onClose}>
-    <p class="soft">${t('The file is an export of this console or of Nacos, or a MySQL dump of Nacos. All its configurations are published together, or none.')}</p>
-    <div onInput=${() => setPreview(null)}><${Form} submit=${submit} button=${t('Preview')}>
-      <label>${t('File')}<input name="file" type="file" accept=".zip,.sql" required /></label>
-      <${NamespaceField} />
-      <label>${t('Group')}<input name="group" placeholder=${t('automatic')} /></label>
-      <label>${t('Source namespace of a dump')}<input name="sourceNamespace" placeholder=${t('automatic')} /></label>
-      <label>${t('Existing configurations')}<select name="existing">
-        <option value="EXISTING_CONFIGS_REFUSE">${t('reject the import')}</option>
-        <option value="EXISTING_CONFIGS_SKIP">${t('skip them')}</option>
-        <option value="EXISTING_CONFIGS_REPLACE">${t('replace them')}</option></select></label>
-    <//></div>
-    ${preview && html`<${Table} caption=${t('Preview')} rows=${rows} empty="" columns=${[
-      [t('Configuration'), (row) => row.key],
-      [t('Group'), (row) => row.group],
-      [t('Effect'), (row) => effects[row.effect]],
-      [t('Problem'), (row) => html`<span class="bad">${row.problem && fromServer(row.problem)}</span><${Checked} check=${row.check} />`],
-    ]} />
-      <${Warnings} warnings=${preview.result.warnings} />
-      ${(preview.result.leftOut ?? []).map((entry) => html`<p class="soft">${t('Left out: {0}', entry)}</p>`)}
-      ${preview.result.refused
-        ? html`<p class="bad" role="status">${t('Some exist already, so nothing would be published.')}</p>`
-        : html`<${Action} main=${!force} run=${publish}>${force ? t('Publish anyway') : t('Import')}<//>`}`}
+function DeleteSelected({ configs, onClose }) {
+  const tasks = configs.map((config) => ({ key: config.key, plan: () => planDeletion(config) }));
+  const namespaces = namespacesOf(configs).join(', ');
+  return html`<${Dialog} title=${t('Delete configurations')} namespace=${namespaces} onClose=${onClose}>
+    <p>${t('Listeners are notified of the deletion. The history is kept for a while.')}</p>
+    <${Batch} tasks=${tasks} button=${(changes) => t('Delete {0}', changes)} done=${t('deleted')} />
   <//>`;
 }
 
-/** Lets the browser save a file. */
-function save(base64, name) {
-  const bytes = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
-  const link = document.createElement('a');
-  link.href = URL.createObjectURL(new Blob([bytes], { type: 'application/zip' }));
-  link.download = name;
-  link.click();
-  URL.revokeObjectURL(link.href);
+function Restore({ config: { key }, lastRevision, onDone }) {
+  const restore = async () => {
+    await call('Config/Rollback', { key, toRevision: lastRevision, expectedRevision: 0 });
+    onDone(t('Restored {0} in {1}.', key.dataId, key.namespace));
+  };
+  if (!lastRevision) return t('content expired');
+  return html`<${Action} label=${t('Restore {0}', key.dataId)} namespace=${key.namespace} run=${restore}
+    question=${t('Listeners get its last content again.')}>${t('Restore')}<//>`;
 }
 
-function ExistingConfigs({ request, pages }) {
-  const { data, error } = useCall('Config/List', request, 'tick');
-  const rows = (data?.configs ?? []).map((each) => ({ ...each, id: each.key, key: pathOf(each.key) }));
-  return html`<${Failure} error=${error} />
-    ${data && html`<${Table} caption=${t('Configurations')} rows=${rows} empty=${t('There is no such configuration.')} columns=${[
-      [t('Configuration'), (row) => html`<a href=${row.key}>${row.id.dataId}</a><span class="meta">${row.description}</span>`],
-      [t('Group'), (row) => row.id.group],
-      [t('Namespace'), (row) => row.id.namespace],
-      [t('Type'), (row) => row.type],
-      [t('Changed'), (row) => clock(row.changedAtMs)],
-      [t('Who'), (row) => row.author || row.address],
-    ]} />`}
-    <${Pages} ...${pages(data?.nextPageToken)} />`;
+/** Marks the first match, which ignores the case of ASCII letters as the server does. */
+function marked(line, search) {
+  const fold = (text) => text.replace(/[A-Z]/g, (letter) => letter.toLowerCase());
+  const start = fold(line).indexOf(fold(search));
+  const end = start + search.length;
+  return start < 0 ? line : html`${line.slice(0, start)}<mark>${line.slice(start, end)}</mark>${line.slice(end)}`;
 }
 
-function DeletedConfigs({ request, pages }) {
-  const { data, error, reload } = useCall('Config/ListDeleted', request, 'tick');
-  const restore = (row) => () => call('Config/Rollback', { key: row.id, toRevision: row.lastRevision, expectedRevision: 0 }).then(reload);
-  const rows = (data?.configs ?? []).map(({ deletion, lastRevision }) => ({ ...deletion, lastRevision, id: deletion.key, key: pathOf(deletion.key) }));
-  return html`<${Failure} error=${error} />
-    ${data && html`<${Table} caption=${t('Configurations')} rows=${rows} empty=${t('There is no such configuration.')} columns=${[
-      [t('Configuration'), (row) => html`<a href=${row.key}>${row.id.dataId}</a><span class="meta">${row.message}</span>`],
-      [t('Group'), (row) => row.id.group],
-      [t('Namespace'), (row) => row.id.namespace],
-      [t('Deleted'), (row) => clock(row.changedAtMs)],
-      [t('Who'), (row) => row.author || row.address],
-      ['', (row) => (row.lastRevision
-        ? html`<${Action} label=${t('Restore {0}', row.id.dataId)} question=${t('Listeners get its last content again.')} run=${restore(row)}>${t('Restore')}<//>`
-        : t('content expired')), 'actions'],
-    ]} />`}
-    <${Pages} ...${pages(data?.nextPageToken)} />`;
+const columnsOf = ({ text, deleted, namesOnly }, onDone) => [
+  [t('Configuration'), ({ key, config }) => html`<a href=${key}>${config.key.dataId}</a>
+    <span class="meta">${deleted ? config.message : config.description}</span>`],
+  text && !namesOnly && [t('Matching line'), ({ line = '', lineNumber }) => lineNumber
+    && html`<code class="config-line"><span class="soft">${lineNumber}:</span> ${marked(line, text)}</code>`],
+  [t('Group'), ({ config }) => config.key.group],
+  !namespace() && [t('Namespace'), ({ config }) => config.key.namespace],
+  !deleted && [t('Type'), ({ config }) => config.type],
+  [deleted ? t('Deleted') : t('Changed'), ({ config }) => clock(config.changedAtMs), '',
+    ({ config }) => number(config.changedAtMs)],
+  [t('Who'), ({ config }) => config.author || config.address],
+  deleted && ['', (row) => html`<${Restore} ...${row} onDone=${onDone} />`, 'actions'],
+].filter(Boolean);
+
+/** One page. A search reads many contents, so it is repeated only when `refresh` changes. */
+function List({ query, pages, refresh, openDialog, onDone }) {
+  const { scope, text, deleted } = query;
+  const { data, error, reload } = useCall(...(text
+    ? ['Config/Search', query, 'never']
+    : [deleted ? 'Config/ListDeleted' : 'Config/List', scope, 'tick']));
+  useEffect(() => {
+    reload();
+  }, [refresh]);
+  const found = data?.matches
+    ?? (data?.configs ?? []).map((each) => ({ config: each.deletion ?? each, lastRevision: each.lastRevision }));
+  const rows = found.map((each) => ({ ...each, key: configHref(each.config.key) }));
+  // A disabled button would lose the keyboard focus when the deleted rows disappear.
+  const toolbar = (selected) => [
+    [t('Export selected'), ExportSelected],
+    [t('Copy selected'), CopySelected],
+    [t('Delete selected'), DeleteSelected],
+  ].map(([label, Content]) => html`<button type="button" class="config-tool" aria-disabled=${!selected.length}
+    onClick=${() => selected.length && openDialog({ Content, configs: selected.map((row) => row.config) })}>
+    ${label}</button>`);
+  const next = data?.nextPageToken;
+  const isPaged = Boolean(next || scope.pageToken);
+  return html`<${Failure} error=${error && explained(error)} />
+    ${data && html`<${Table} caption=${t('Configurations')} rows=${rows} columns=${columnsOf(query, onDone)}
+      empty=${isPaged ? t('This page has no match.') : t('There is no such configuration.')}
+      filter=${false} paged=${isPaged} selection=${deleted ? undefined : toolbar} />`}
+    ${data?.skippedContents && html`<p class="soft">
+      ${t('Encrypted or expired contents that were not searched: {0}', count(data.skippedContents))}</p>`}
+    ${text && next && html`<p role="status">${t('The search continues on the next page.')}</p>`}
+    ${isPaged && html`<${Pages} ...${pages(next)} />`}`;
+}
+
+function Filters({ filter, onSearch }) {
+  const search = filter.get('search');
+  const [typed, setTyped] = useState(search);
+  useEffect(() => setTyped(search), [search]);
+  const onInput = (event) => {
+    setTyped(event.target.value);
+    if (!event.target.value) filter.set('search')(event);
+  };
+  const onSubmit = (event) => {
+    event.preventDefault();
+    filter.set('search')({ target: event.target.elements.search });
+    if (typed === search) onSearch();
+  };
+  const field = (name) => ({ value: filter.get(name), onInput: filter.set(name) });
+  const checkBox = (name, label) => html`<label class="inline">
+    <input type="checkbox" checked=${filter.get(name) !== ''} onChange=${filter.set(name)} />${label}</label>`;
+  return html`<form class="config-form" role="search" onSubmit=${onSubmit}>
+    <label class="config-search">${t('Part of a name or content')}
+      <input name="search" type="search" maxlength="256" value=${typed} onInput=${onInput} /></label>
+    <button>${t('Search')}</button>
+    <label>${t('Group')}<input size="12" placeholder=${t('all')} ...${field('group')} /></label>
+    <label>${t('Name prefix')}<input size="12" ...${field('name')} /></label>
+    ${checkBox('namesOnly', t('Only names'))}${checkBox('deleted', t('Only deleted'))}
+  </form>`;
 }
 
 export function Configs() {
   const filter = useFilter();
-  const selection = { namespace: filter.get('namespace'), group: filter.get('group'), dataIdPrefix: filter.get('name') };
   const [dialog, setDialog] = useState(null);
-  const download = async () => {
-    const { archive } = await call('Config/Export', selection);
-    if (!archive) throw new Error(t('There is no such configuration.'));
-    save(archive, `roster-configs-${selection.namespace || 'public'}.zip`);
+  const [lastAction, setLastAction] = useState({});
+  const names = { group: filter.get('group'), dataIdPrefix: filter.get('name') };
+  const query = {
+    scope: { namespace: namespace(), ...names, pageSize: PAGE, pageToken: filter.after },
+    text: filter.get('search'),
+    namesOnly: filter.get('namesOnly') !== '',
+    deleted: filter.get('deleted') !== '',
   };
+  const onDone = (note) => {
+    setDialog(null);
+    setLastAction({ note });
+  };
+  const opening = (Content) => () => setDialog({ Content, ...names });
   return html`<div class="head"><h1>${t('Configurations')}</h1>
-      <div class="row"><button type="button" class="main" onClick=${() => setDialog({ Content: NewConfig })}>${t('New configuration')}</button>
-        <button type="button" onClick=${() => setDialog({ Content: Import })}>${t('Import')}</button>
-        <${Action} run=${download}>${t('Export')}<//></div></div>
-    <${RunningRollouts} namespace=${selection.namespace} pathOf=${pathOf} />
-    <section class="card">
+      ${lastAction.note && html`<${Outcome} key=${lastAction.note}><span class="good">${lastAction.note}</span><//>`}
       <div class="row">
-        <label>${t('Name prefix')}<input type="search" value=${selection.dataIdPrefix} onInput=${filter.set('name')} /></label>
-        <${NamespaceField} value=${selection.namespace} onChange=${filter.set('namespace')} />
-        <label>${t('Group')}<input value=${selection.group} placeholder=${t('all')} onInput=${filter.set('group')} /></label>
-        <label class="inline"><input type="checkbox" checked=${filter.get('deleted') !== ''} onChange=${filter.set('deleted')} />${t('Only deleted')}</label>
-      </div>
-      <${filter.get('deleted') ? DeletedConfigs : ExistingConfigs} request=${{ ...selection, pageSize: PAGE, pageToken: filter.after }} pages=${filter.pages} />
+        <button type="button" class="main" onClick=${opening(NewConfig)}>${t('New configuration')}</button>
+        <button type="button" onClick=${opening(Import)}>${t('Import')}</button>
+        <button type="button" onClick=${opening(Export)}>${t('Export')}</button></div></div>
+    <${RunningRollouts} namespace=${namespace()} />
+    <section class="card">
+      <${Filters} filter=${filter} onSearch=${onDone} />
+      <${List} query=${query} pages=${filter.pages} refresh=${lastAction} openDialog=${setDialog} onDone=${onDone} />
     </section>
-    ${dialog && html`<${dialog.Content} onClose=${() => setDialog(null)} />`}`;
+    ${dialog && html`<${dialog.Content} ...${dialog} onClose=${() => onDone()} onDone=${onDone} />`}`;
 }

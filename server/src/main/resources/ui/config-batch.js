@@ -1,0 +1,104 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Previews changes of configurations, makes them one by one, and shows the result of each.
+import { html, useEffect, useRef, useState } from './preact.js';
+import { incomplete } from './api.js';
+import { Checked } from './config-check.js';
+import { explained, nameOf, Outcome } from './config-parts.js';
+import { Difference } from './difference.js';
+import { Action, Badge, Failure } from './parts.js';
+import { configHref } from './route.js';
+import { count, t } from './text.js';
+
+/** @typedef {import('./config-plans.js').Plan & {isDone?: boolean}} Plan */
+
+const MAX_NAMED_LISTENERS = 10;
+
+/** Of the contents that one preview keeps. */
+const MAX_CHARACTERS = 20 << 20;
+
+/** @param {{audience?: import('./config-plans.js').Audience}} props */
+function Listeners({ audience }) {
+  if (!audience) return html`<p class="soft">${t('You may not see who listens.')}</p>`;
+  const { listeners = [], inheritingNamespaces: heirs } = audience;
+  const names = [...new Set(listeners.map((each) => each.app ?? each.reportedIp ?? each.address))];
+  const named = names.length > MAX_NAMED_LISTENERS ? [...names.slice(0, MAX_NAMED_LISTENERS), '…'] : names;
+  return html`<p>${t('Listeners: {0}', count(listeners.length))} <span class="soft">${named.join(', ')}</span></p>
+    ${heirs && html`<p>${t('It also reaches the inheriting namespaces {0}.', heirs.join(', '))}</p>`}
+    <${Failure} error=${incomplete(audience)} />`;
+}
+
+/** @param {{plan: Plan, isOnly: boolean}} props */
+function Change({ plan, isOnly }) {
+  const [isOpen, setOpen] = useState(isOnly);
+  const { key, effect, warnings = [], contents, check, error } = plan;
+  return html`<li>
+    <a href=${configHref(key)}>${key.namespace}/${nameOf(key)}</a>
+    ${effect && html` <${Badge} kind=${plan.isDone ? 'good' : ''}>${effect}<//>`}
+    ${warnings.filter(Boolean).map((each) => html`<p class="config-warning">${each}</p>`)}
+    ${contents && html`<details open=${isOpen}
+        onToggle=${(/** @type {{target: HTMLDetailsElement}} */ { target }) => setOpen(target.open)}>
+      <summary>${t('What a copy changes in {0}', key.namespace)}</summary>
+      ${isOpen && html`<${Difference} ...${contents} />`}</details>`}
+    ${check && html`<${Checked} check=${check} />`}
+    ${plan.run && html`<${Listeners} audience=${plan.audience} />`}
+    <${Failure} error=${error && explained(error)} />
+  </li>`;
+}
+
+/**
+ * It plans once. When it leaves the page, it starts no further change.
+ * @param {object} props
+ * @param {{key: Plan['key'], plan: () => Promise<Plan>}[]} props.tasks
+ * @param {(changes: number) => string} props.button
+ * @param {string} props.done the state after a change, such as "deleted"
+ */
+export function Batch({ tasks, button, done }) {
+  /** @type {[Plan[], (change: (before: Plan[]) => Plan[]) => void]} */
+  const [plans, setPlans] = useState([]);
+  const [phase, setPhase] = useState('planning');
+  const reason = useRef();
+  const isShown = useRef(true);
+  const prepare = async () => {
+    let characters = 0;
+    for (const { key, plan } of tasks) {
+      if (!isShown.current) return;
+      /** @type {Plan} */
+      const next = characters > MAX_CHARACTERS
+        ? { key, error: new Error(t('The contents are too large together. Select fewer.')) }
+        : await plan().catch((error) => ({ key, error }));
+      characters += next.contents ? next.contents.before.length + next.contents.after.length : 0;
+      setPlans((before) => [...before, next]);
+    }
+    setPhase('planned');
+  };
+  useEffect(() => {
+    prepare();
+    return () => {
+      isShown.current = false;
+    };
+  }, []);
+  const runAll = async () => {
+    const message = reason.current.value;
+    setPhase('running');
+    for (const { key, run } of plans) {
+      if (run && isShown.current) {
+        const result = await run(message).then(() => ({ effect: done, isDone: true }), (error) => ({ error }));
+        setPlans((before) => before.map((each) => (each.run === run ? { key, ...result } : each)));
+      }
+    }
+    setPhase('ended');
+  };
+  const changes = plans.filter((each) => each.run).length;
+  const failed = plans.filter((each) => each.error).length;
+  return html`<ul class="config-changes">
+      ${plans.map((plan) => html`<${Change} plan=${plan} isOnly=${tasks.length === 1} />`)}</ul>
+    ${phase === 'planning' && html`<p class="soft" role="status">${t('Waiting for the server')}</p>`}
+    ${phase === 'planned' && changes > 0 && html`<div class="row">
+      <label class="wide">${t('Reason')}<input ref=${reason} maxlength="1024" /></label>
+      <${Action} main run=${runAll}>${button(changes)}<//></div>`}
+    ${['running', 'ended'].includes(phase) && html`<${Outcome}><span class=${failed ? 'bad' : ''}>${phase === 'running'
+      ? t('{0} to go. Leaving stops the rest.', changes)
+      : t('Done: {0}. Failed: {1}.', plans.filter((each) => each.isDone).length, failed)}</span><//>`}`;
+}

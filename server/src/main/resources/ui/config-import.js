@@ -1,0 +1,102 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// The dialog that previews and imports a file of configurations.
+import { html, useRef, useState } from './preact.js';
+import { call } from './api.js';
+import { Checked, Warnings } from './config-check.js';
+import { explained, nameOf, olderMember, Outcome, SelectedNamespace } from './config-parts.js';
+import { Action, Badge, Dialog, Form, Table } from './parts.js';
+import { fromServer, t } from './text.js';
+
+/**
+ * @typedef {{key: import('./config-parts.js').ConfigKey, effect: keyof effects, problem?: string, check?: object,
+ *   endsRollout?: boolean}} Imported
+ * @typedef {{configs?: Imported[], plan: string, refused?: boolean, warnings?: string[], leftOut?: string[]}} DryRun
+ */
+
+const MAX_FILE_BYTES = 10 << 20;
+
+const effects = {
+  EFFECT_ADDED: t('added'),
+  EFFECT_REPLACED: t('replaced'),
+  EFFECT_SKIPPED: t('exists already, skipped'),
+  EFFECT_UNCHANGED: t('unchanged'),
+};
+
+/** @type {import('./table.js').Column<{config: Imported}>[]} */
+const columns = [
+  [t('Configuration'), ({ config }) => config.key.dataId],
+  [t('Group'), ({ config }) => config.key.group],
+  [t('Effect'), ({ config }) => html`${effects[config.effect]}
+    ${config.endsRollout && html` <${Badge} kind="warn">${t('The running rollout ends.')}<//>`}`],
+  [t('Problem'), ({ config }) => html`<span class="bad">${fromServer(config.problem)}</span>
+    <${Checked} check=${config.check} />`],
+];
+
+/** @type {(file: File) => Promise<string>} */
+const base64Of = (file) => new Promise((resolve, reject) => {
+  const reader = new FileReader();
+  reader.onload = () => resolve(String(reader.result).split(',')[1] ?? '');
+  reader.onerror = () => reject(reader.error);
+  reader.readAsDataURL(file);
+});
+
+/** @param {{request: {namespace: string}, result: DryRun, onDone: (note: string) => void}} props */
+function Preview({ request, result, onDone }) {
+  const [error, setError] = useState(null);
+  const { configs = [], leftOut = [] } = result;
+  const force = configs.some((each) => each.problem);
+  const changes = configs.filter(({ effect }) => ['EFFECT_ADDED', 'EFFECT_REPLACED'].includes(effect)).length;
+  const publish = () => call('Config/Import', { ...request, force, expectedPlan: result.plan })
+    .then(() => onDone(t('Imported into {0}: {1} of {2}.', request.namespace, changes, configs.length)), setError);
+  if (error?.code === 'aborted') {
+    const message = t('Configurations have changed since the preview. Nothing was imported. Preview again.');
+    return html`<${Outcome} error=${{ message }} />`;
+  }
+  if (error) return html`<${Outcome} error=${explained(error)} />`;
+  return html`<${Table} caption=${t('Preview')} columns=${columns} filter=${false}
+      rows=${configs.map((config) => ({ key: nameOf(config.key), config }))} />
+    <${Warnings} warnings=${result.warnings} />
+    ${leftOut.map((entry) => html`<p class="soft">${t('Left out: {0}', entry)}</p>`)}
+    ${result.refused
+      ? html`<p class="bad" role="status">${t('Some exist already, so nothing would be published.')}</p>`
+      : html`<p><${Action} main=${!force} run=${publish}>${force ? t('Publish anyway') : t('Import')}<//></p>`}`;
+}
+
+/** @param {{onClose: () => void, onDone: (note: string) => void}} props */
+export function Import({ onClose, onDone }) {
+  const [preview, setPreview] = useState(null);
+  // A field may also change while the server prepares the preview.
+  const edits = useRef(0);
+  const discard = () => {
+    edits.current += 1;
+    setPreview(null);
+  };
+  /** @param {{file: File}} fields */
+  const submit = async ({ file, ...fields }) => {
+    discard();
+    const edit = edits.current;
+    if (file.size > MAX_FILE_BYTES) throw new Error(t('file: {0} bytes (expected: at most 10 MiB)', file.size));
+    const request = { archive: await base64Of(file), ...fields, strict: true };
+    const result = await call('Config/Import', { ...request, checkOnly: true })
+      .catch((error) => Promise.reject(explained(error)));
+    if (!result.plan) throw olderMember();
+    if (edit === edits.current) setPreview({ request, result });
+  };
+  return html`<${Dialog} title=${t('Import configurations')} namespace=${preview?.request.namespace} onClose=${onClose}>
+    <p class="soft">${t('The file is an export of this console or of Nacos, or a MySQL dump of Nacos.')}
+      ${' '}${t('All its configurations are published together, or none.')}</p>
+    <div class="config-form" onInput=${discard}><${Form} submit=${submit} button=${t('Preview')}>
+      <label>${t('File')}<input name="file" type="file" accept=".zip,.sql" required /></label>
+      <${SelectedNamespace} />
+      <label>${t('Group')}<input name="group" placeholder=${t('automatic')} /></label>
+      <label>${t('Source namespace of a dump')}<input name="sourceNamespace" placeholder=${t('automatic')} /></label>
+      <label>${t('Existing configurations')}<select name="existing">
+        <option value="EXISTING_CONFIGS_REFUSE">${t('reject the import')}</option>
+        <option value="EXISTING_CONFIGS_SKIP">${t('skip them')}</option>
+        <option value="EXISTING_CONFIGS_REPLACE">${t('replace them')}</option></select></label>
+    <//></div>
+    ${preview && html`<${Preview} ...${preview} onDone=${onDone} />`}
+  <//>`;
+}

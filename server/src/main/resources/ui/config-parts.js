@@ -1,0 +1,46 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// What the actions on the list of configurations share.
+import { html, useEffect, useRef } from './preact.js';
+import { Failure, NamespaceField } from './parts.js';
+import { namespace } from './route.js';
+import { t } from './text.js';
+
+/**
+ * @typedef {{namespace: string, group: string, dataId: string}} ConfigKey
+ * @typedef {{key: ConfigKey, revision: string, length?: number, content?: string, type?: string, app?: string,
+ *   tags?: string, description?: string, encryptedDataKey?: string, inheritedFrom?: string}} Configuration
+ * @typedef {{code?: string, message: string}} Rejection
+ */
+
+/** @param {ConfigKey} key */
+export const nameOf = ({ group, dataId }) => `${group}/${dataId}`;
+
+/** @param {Configuration[]} configs */
+export const namespacesOf = (configs) => [...new Set(configs.map(({ key }) => key.namespace))];
+
+/** The form field with the selected namespace. It asks for one only if all are selected. */
+export const SelectedNamespace = () => (namespace()
+  ? html`<input type="hidden" name="namespace" value=${namespace()} />`
+  : html`<${NamespaceField} />`);
+
+export const olderMember = () => new Error(t('The member that responded is too old for this. Try again.'));
+
+/**
+ * Released servers have no error code for an unknown field.
+ * @param {Rejection} error
+ */
+export const explained = (error) => (['unimplemented', '404'].includes(error.code ?? '')
+  || error.message.includes('Cannot find field') ? olderMember() : error);
+
+/**
+ * The result of an action. It takes the focus, because it replaces the action's button.
+ * @param {{error?: Rejection, children: unknown}} props
+ */
+export function Outcome({ error, children }) {
+  const element = useRef();
+  useEffect(() => element.current.focus(), []);
+  return html`<div class="config-outcome" ref=${element} tabindex="-1" role="status">
+    <${Failure} error=${error} />${children}</div>`;
+}

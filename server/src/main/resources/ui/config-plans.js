@@ -1,0 +1,135 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Finds out what a copy or a deletion of a configuration would do, and returns the call that does exactly that.
+import { call } from './api.js';
+import { t } from './text.js';
+
+/**
+ * @typedef {import('./config-parts.js').ConfigKey} ConfigKey
+ * @typedef {import('./config-parts.js').Configuration} Configuration
+ * @typedef {{listeners?: {app?: string, address: string, reportedIp?: string, gray?: string}[], problem?: string,
+ *   inheritingNamespaces?: string[]}} Audience
+ *
+ * @typedef {object} Plan
+ * @property {ConfigKey} key what changes
+ * @property {string} [effect]
+ * @property {(string | false | undefined)[]} [warnings]
+ * @property {{before: string, after: string}} [contents]
+ * @property {object} [check] the server's check of the content
+ * @property {Audience} [audience] absent if the user may not list listeners
+ * @property {import('./config-parts.js').Rejection} [error] why it cannot be done
+ * @property {(message: string) => Promise<unknown>} [run] absent if nothing can or must be done
+ */
+
+/** @type {(code: string) => (error: {code: string}) => Promise<never> | undefined} */
+const ignoring = (code) => (error) => (error.code === code ? undefined : Promise.reject(error));
+
+/** @type {(key: ConfigKey) => Promise<Configuration | undefined>} */
+const stableOf = (key) => call('Config/Get', { key, stable: true }).catch(ignoring('not_found'));
+
+/** @type {(key: ConfigKey) => Promise<Audience | undefined>} */
+const audienceOf = (key) => call('Config/ListListeners', { key }).catch(ignoring('permission_denied'));
+
+/** @param {Configuration} [config] */
+const isSealed = (config) => config?.content?.includes('roster-sealed.v1.');
+
+const changedMeanwhile = () => new Error(t('It has changed since the preview, and was left as it is.'));
+
+/** @param {{code: string}} error */
+const onRejected = (error) => Promise.reject(error.code === 'aborted' ? changedMeanwhile() : error);
+
+/**
+ * The versions that only some clients get. The history shows a rollout also to users who may not operate it.
+ * @param {ConfigKey} key
+ */
+async function releasesOf(key) {
+  /** @type {{grays?: {gray: string, revision: string, rule: {priority?: number}}[]}} */
+  const { grays = [] } = await call('Config/History', { key });
+  const rollouts = grays.filter(({ gray, rule }) => gray.startsWith('rollout_') && rule.priority === -1).length;
+  const revisions = grays.map((each) => each.revision).join();
+  return { hasRollout: rollouts > 0, hasGray: grays.length > rollouts, revisions };
+}
+
+/**
+ * @param {Configuration} config as the list has shown it
+ * @returns {Promise<Plan>}
+ */
+export async function planDeletion({ key, revision }) {
+  const [releases, audience] = await Promise.all([releasesOf(key), audienceOf(key)]);
+  return {
+    key,
+    audience,
+    warnings: [releases.hasRollout && t('The running rollout ends.'), releases.hasGray && t('Its gray releases end.')],
+    async run(message) {
+      if ((await releasesOf(key)).revisions !== releases.revisions) throw changedMeanwhile();
+      await call('Config/Delete', { key, message, expectedRevision: revision }).catch(onRejected);
+    },
+  };
+}
+
+/** @type {(source: Configuration, key: ConfigKey, target?: Configuration) => object} */
+function publication({ content, type, encryptedDataKey, app, tags, description }, key, target) {
+  const isNew = !target || target.inheritedFrom;
+  return {
+    key,
+    content,
+    encryptedDataKey,
+    // Text is the default, and naming it would turn the check by name off.
+    type: type === 'text' ? undefined : type,
+    ...(isNew && { app, tags, description }),
+    // A strict check takes other ciphertext with the same data key for a manual edit.
+    strict: !encryptedDataKey,
+    expectedRevision: isNew ? 0 : target.revision,
+  };
+}
+
+/** @type {(source: Configuration, target?: Configuration) => (string | false | undefined)[]} */
+const copyWarnings = (source, target) => [
+  source.inheritedFrom && t('The source is inherited from {0}.', source.inheritedFrom),
+  target?.inheritedFrom && t('The target inherits it from {0}. A copy ends that.', target.inheritedFrom),
+  target && ![target.type, 'text'].includes(source.type) && t('The type becomes {0}.', source.type),
+  (source.encryptedDataKey || target?.encryptedDataKey) && t('An encrypted content cannot be compared.'),
+  source.encryptedDataKey && t('The data key is copied too. Clients of the target must be able to decrypt it.'),
+  isSealed(source) && t('Sealed values are bound to their namespace. Seal them again and edit the target.'),
+  isSealed(target) && !isSealed(source) && t('A copy removes the sealed values of the target.'),
+];
+
+/**
+ * @param {ConfigKey} from
+ * @param {string} namespace the target
+ * @returns {Promise<Plan>}
+ */
+export async function planCopy(from, namespace) {
+  const key = { ...from, namespace };
+  const [source, target, ofSource, releases] = await Promise.all(
+    [stableOf(from), stableOf(key), releasesOf(from), releasesOf(key)]);
+  if (!source) throw new Error(t('Nothing is published in {0}.', from.namespace));
+  const warnings = [ofSource.revisions && t('Gray releases and rollouts of the source are left out.')];
+  if (target && source.content === target.content && source.encryptedDataKey === target.encryptedDataKey) {
+    const effect = target.inheritedFrom ? t('equal, inherited from {0}', target.inheritedFrom) : t('equal');
+    return { key, effect, warnings: [...warnings, releases.revisions && t('Some clients get another version.')] };
+  }
+  const isEncrypted = source.encryptedDataKey || target?.encryptedDataKey;
+  const comparison = {
+    key,
+    effect: target ? t('differs') : t('missing'),
+    warnings: [...warnings, ...copyWarnings(source, target),
+      releases.hasGray && t('Clients of a gray release keep their version.')],
+    contents: isEncrypted ? undefined : { before: target?.content ?? '', after: source.content ?? '' },
+  };
+  if (releases.hasRollout) {
+    return { ...comparison, error: new Error(t('A rollout is running in the target. End it before you copy.')) };
+  }
+  const request = publication(source, key, target);
+  /** @param {string} message */
+  const run = async (message) => {
+    // The expected revision covers neither an inherited version nor the start of a rollout.
+    const [inherited, now] = await Promise.all([target?.inheritedFrom ? stableOf(key) : target, releasesOf(key)]);
+    if (inherited?.revision !== target?.revision || now.hasRollout) throw changedMeanwhile();
+    const origin = t('Copy of revision {0} from {1}', source.revision, from.namespace);
+    await call('Config/Publish', { ...request, message: message || origin }).catch(onRejected);
+  };
+  return Promise.all([call('Config/Publish', { ...request, checkOnly: true }), audienceOf(key)])
+    .then(([{ check }, audience]) => ({ ...comparison, check, audience, run }), (error) => ({ ...comparison, error }));
+}
