@@ -7,9 +7,16 @@ import {
   base, checkAccessibility, click, folder, open, page, see, selectNamespace, shot,
 } from './browser.mjs';
 
+const authorization = `Basic ${btoa(`operator:${process.env.PASSWORD}`)}`;
+async function logIn(user) {
+  await page.getByLabel('User', { exact: true }).fill(user);
+  await page.getByLabel('Password', { exact: true }).fill(process.env.PASSWORD);
+  await click('Log in');
+  await page.getByLabel('Selected namespace').waitFor();
+}
 async function api(method, request) {
   const response = await fetch(`${base}/roster.v1.${method}`, {
-    method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(request),
+    method: 'POST', headers: { authorization, 'Content-Type': 'application/json' }, body: JSON.stringify(request),
   });
   assert.ok(response.ok, await response.clone().text());
   return response.json();
@@ -49,6 +56,7 @@ await roll('prod', 'rolling');
 
 // Search results of two namespaces are exported as two files.
 await open('configs');
+await logIn('operator');
 await page.getByLabel('Part of a name or content').fill('pool');
 await page.keyboard.press('Enter');
 await see('2: Pool: <b>2</b>');
@@ -108,7 +116,7 @@ await see('cipher-pay');
 const { md5 } = await get('prod', 'shop.yaml');
 const poll = fetch(`${base}/nacos/v1/cs/configs/listener`, {
   method: 'POST',
-  headers: { 'Long-Pulling-Timeout': '120000' },
+  headers: { authorization, 'Long-Pulling-Timeout': '120000' },
   body: new URLSearchParams({ 'Listening-Configs': `shop.yaml\x02DEFAULT_GROUP\x02${md5}\x02prod\x01` }),
 });
 while (!(await api('Config/ListListeners', { key: { namespace: 'prod', dataId: 'shop.yaml' } })).listeners) {

@@ -154,7 +154,7 @@ export function Configs() {
         <button type="button" class="main" onClick=${opening(NewConfig)}>${t('New configuration')}</button>
         <button type="button" onClick=${opening(Import)}>${t('Import')}</button>
         <button type="button" onClick=${opening(Export)}>${t('Export')}</button></div></div>
-    <${RunningRollouts} namespace=${namespace()} />
+    <${RunningRollouts} namespace=${namespace()} pathOf=${configHref} />
     <section class="card">
       <${Filters} filter=${filter} onSearch=${onDone} />
       <${List} query=${query} pages=${filter.pages} refresh=${lastAction} openDialog=${setDialog} onDone=${onDone} />

@@ -5,6 +5,7 @@ package io.roster.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.client.RosterClient;
+import io.roster.server.config.secret.SecretKeys;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -84,6 +85,22 @@ class ConsoleIT {
     void instancesBehindAProxyAreOneLineWithoutACorrection() throws Exception {
         try (RosterProcess server = RosterProcess.start("--startup-grace", "0")) {
             run("proxy", server.port());
+        }
+    }
+
+    @Test
+    void configurationsAreFoundAndCopiedBetweenNamespaces() throws Exception {
+        Path keys = Files.writeString(folder.resolve("keys"), SecretKeys.newKey());
+        Path users = Files.writeString(folder.resolve("users.json"), """
+                {"users": [
+                  {"name": "operator", "password": "HASH", "grants": [{"role": "operate", "namespace": "*"}]},
+                  {"name": "developer", "password": "HASH", "grants": [
+                    {"role": "write", "namespace": "test"}, {"role": "read", "namespace": "prod"}]}
+                ]}
+                """.replace("HASH", Secured.passwordHash()));
+        try (RosterProcess server =
+                RosterProcess.start("--startup-grace=0", "--users=" + users, "--secret-keys=" + keys)) {
+            run("config-list", server.port(), Map.of("PASSWORD", Secured.PASSWORD), line -> {});
         }
     }
 
