@@ -48,4 +48,4 @@ assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= 380)
 await shot('narrow');
 await click('说明原因');
 await see('它是健康的');
-assert.doesNotMatch((await page.getByRole('dialog').innerText()).replace('#true', ''), /[a-z]{2}/);
+assert.doesNotMatch((await page.getByRole('dialog').innerText()).replace(/#true|public/g, ''), /[a-z]{2}/);

@@ -37,7 +37,7 @@ export function Client({ path }) {
   const client = data?.client ?? {};
   const registrations = (data?.registrations ?? []).map((each) => ({ ...each, key: JSON.stringify(each) }));
   const subscriptions = (data?.subscriptions ?? []).map((each, index) => ({ ...each, key: index }));
-  return html`<div class="head"><h1 class="mono">${path[0]}</h1><${Scope} namespace="" /></div><${Failure} error=${error} />
+  return html`<div class="head"><h1>${path[0]}</h1><${Scope} namespace="" /></div><${Failure} error=${error} />
     ${data && html`<section class="card"><dl>
         <dt>${t('Address')}</dt><dd>${clientAddress(client)}</dd>
         <dt>${t('Application')}</dt><dd>${client.app || '-'}</dd>
