@@ -6,6 +6,7 @@ import common from './chinese-common.js';
 import error from './chinese-error.js';
 import listing from './chinese-listing.js';
 import diagnosis from './chinese-diagnosis.js';
+import config from './chinese-config.js';
 
 export { default as auditNames } from './chinese-audit.js';
 
@@ -14,4 +15,5 @@ export const codes = {
   ...error,
   ...listing,
   ...diagnosis,
+  ...config,
 };

@@ -3,6 +3,9 @@
 package io.roster.server.config;
 
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.CommonText;
+import io.roster.server.text.ConfigText;
+import io.roster.server.text.Sentence;
 import io.roster.server.text.Suggestion;
 import io.roster.server.text.Text;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +47,8 @@ public final class ConfigCheck {
      * @param checkedAs the type whose syntax was checked; empty if nothing was checked
      * @param problem why the content must be rejected; empty if it is accepted
      */
-    public record Result(ConfigAttributes.Patch attributes, String checkedAs, String problem, List<String> warnings) {
+    public record Result(
+            ConfigAttributes.Patch attributes, String checkedAs, Sentence problem, List<Sentence> warnings) {
 
         /** The same with only the place of each finding, since a parser quotes the content. */
         public Result withoutContent() {
@@ -53,13 +57,13 @@ public final class ConfigCheck {
                     checkedAs,
                     problem.isEmpty() || checkedAs.isEmpty()
                             ? problem
-                            : ConfigSyntax.placeIn(problem) + "not valid " + checkedAs,
+                            : Sentence.of(ConfigSyntax.placeIn(problem) + "not valid " + checkedAs),
                     warnings.stream().map(Result::unquoted).toList());
         }
 
-        private static String unquoted(String warning) {
+        private static Sentence unquoted(Sentence warning) {
             String place = ConfigSyntax.placeIn(warning);
-            return place.isEmpty() ? warning : place + "some applications cannot read this";
+            return place.isEmpty() ? warning : Sentence.of(place + "some applications cannot read this");
         }
 
         /**
@@ -71,11 +75,10 @@ public final class ConfigCheck {
             if (problem.isEmpty()) {
                 return this;
             }
+            Sentence found = name.isEmpty() ? problem : CommonText.DETAIL.of(name, problem);
+            Sentence remedy = checkedAs.isEmpty() ? ConfigText.FORCE.of() : ConfigText.VALID_OR_FORCE.of(checkedAs);
             throw RegistryException.invalidText(
-                    field,
-                    field + ": " + (name.isEmpty() ? "" : name + ": ") + problem + " (expected: "
-                            + (checkedAs.isEmpty() ? "" : "valid " + checkedAs + ", or ")
-                            + "force to publish it nevertheless)");
+                    field, CommonText.DETAIL.of(field, CommonText.EXPECTED.of(found, remedy)));
         }
     }
 
@@ -101,35 +104,36 @@ public final class ConfigCheck {
 
     /** Checks the content. This can take seconds if it {@link #hasSyntax}. */
     public Result run() {
-        List<String> warnings = typeWarnings();
-        String encryption = encryptionProblem();
+        List<Sentence> warnings = typeWarnings();
+        Sentence encryption = encryptionProblem();
         if (encryption != null && isStrict) {
             return new Result(attributes(), "", encryption, warnings);
         } else if (encryption != null) {
             warnings.add(encryption);
         }
         if (!hasSyntax()) {
-            return new Result(attributes(), "", "", warnings);
+            return new Result(attributes(), "", Sentence.EMPTY, warnings);
         }
         String type = syntax();
         String text = new String(content, StandardCharsets.UTF_8);
-        String limit = ConfigSyntax.exceededLimit(type, text.length());
-        String problem = limit != null ? limit : ConfigSyntax.problem(type, text, warnings::add);
+        Sentence limit = ConfigSyntax.exceededLimit(type, text.length());
+        Sentence problem = limit != null ? limit : ConfigSyntax.problem(type, text, warnings::add);
         if (problem != null && !rejectsSyntaxErrors()) {
-            warnings.add(limit != null ? limit : "the content is not valid " + type + ": " + problem);
+            warnings.add(limit != null ? limit : ConfigText.NOT_VALID_AS.of(type, problem));
             problem = null;
         }
-        return new Result(attributes(), limit == null ? type : "", Objects.requireNonNullElse(problem, ""), warnings);
+        return new Result(
+                attributes(), limit == null ? type : "", Objects.requireNonNullElse(problem, Sentence.EMPTY), warnings);
     }
 
     /** Accepts the content without parsing it, as for force. */
     public Result skip() {
-        List<String> warnings = typeWarnings();
-        String encryption = encryptionProblem();
+        List<Sentence> warnings = typeWarnings();
+        Sentence encryption = encryptionProblem();
         if (encryption != null) {
             warnings.add(encryption);
         }
-        return new Result(attributes(), "", "", warnings);
+        return new Result(attributes(), "", Sentence.EMPTY, warnings);
     }
 
     /** Whether there is anything to parse. */
@@ -147,11 +151,11 @@ public final class ConfigCheck {
         return isStrict || (isDeclared && source == Source.AUTHOR);
     }
 
-    private List<String> typeWarnings() {
-        List<String> warnings = new ArrayList<>();
+    private List<Sentence> typeWarnings() {
+        List<Sentence> warnings = new ArrayList<>();
         String type = declaredType();
         if (!TYPES.contains(type) && !DEFAULT_TYPES.contains(type)) {
-            warnings.add("unknown type " + Text.shown(type) + Suggestion.of(type, TYPES));
+            warnings.add(ConfigText.UNKNOWN_TYPE.of(Text.shown(type), Suggestion.of(type, TYPES)));
         }
         return warnings;
     }
@@ -169,21 +173,19 @@ public final class ConfigCheck {
         return isChosen && TYPES.contains(type) ? type : Objects.requireNonNullElse(ConfigRules.typeOf(dataId), type);
     }
 
-    private @Nullable String encryptionProblem() {
+    private @Nullable Sentence encryptionProblem() {
         if (current == null || current.attributes().encryptedDataKey().isEmpty()) {
             return null;
         }
         if (given.encryptedDataKey().isEmpty()) {
-            return "plain text replaces an encrypted configuration, and its data key is dropped";
+            return ConfigText.DATA_KEY_DROPPED.of();
         }
         // A client that encrypts may use its key again; the console and the commands cannot encrypt.
         boolean isEdited = isStrict
                 && source == Source.AUTHOR
                 && given.encryptedDataKey().equals(current.attributes().encryptedDataKey())
                 && !ContentDigest.of(content).equals(current.digest());
-        return isEdited
-                ? "the configuration is encrypted, so clients will decrypt this text with the old data key"
-                : null;
+        return isEdited ? ConfigText.OLD_DATA_KEY.of() : null;
     }
 
     private ConfigAttributes.Patch attributes() {

@@ -10,11 +10,14 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.dataformat.toml.TomlMapper;
 import com.google.common.collect.Iterators;
+import io.roster.server.text.ConfigText;
+import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.HexFormat;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -70,9 +73,9 @@ public final class ConfigSyntax {
     }
 
     /** Why a content of this length must not be parsed, or null. */
-    static @Nullable String exceededLimit(String type, long length) {
+    static @Nullable Sentence exceededLimit(String type, long length) {
         return WITH_TREES.contains(type) && length > LONGEST_TREE
-                ? "more than " + LONGEST_TREE + " characters are not checked"
+                ? ConfigText.TOO_LONG_TO_CHECK.of(LONGEST_TREE)
                 : null;
     }
 
@@ -81,12 +84,12 @@ public final class ConfigSyntax {
      *
      * @param warnings takes what is valid, but not readable for every application
      */
-    static @Nullable String problem(String type, String text, Consumer<String> warnings) {
+    static @Nullable Sentence problem(String type, String text, Consumer<Sentence> warnings) {
         boolean hasMark = text.startsWith("\uFEFF");
         String content = hasMark ? text.substring(1) : text;
         // YAML's specification requires parsers to read the mark.
         if (hasMark && !type.equals("yaml")) {
-            warnings.accept("the content starts with a byte order mark, which some applications cannot read");
+            warnings.accept(ConfigText.BYTE_ORDER_MARK.of());
         }
         return switch (type) {
             case "json" -> json(content);
@@ -98,25 +101,29 @@ public final class ConfigSyntax {
         };
     }
 
-    private static String at(int line, int column, @Nullable String problem) {
-        String text =
-                problem == null ? "a mistake" : problem.lines().findFirst().orElse("a mistake");
-        return "line " + line + ", column " + column + ": " + Text.shown(text);
+    private static Sentence at(int line, int column, @Nullable CharSequence problem) {
+        String whole = problem == null ? "" : problem.toString();
+        String shown = Text.shown(whole.lines().findFirst().orElse("a mistake"));
+        // A sentence keeps its code unless it was cut.
+        return ConfigText.AT_LINE.of(line, column, shown.equals(whole) ? problem : shown);
     }
 
     /** The line and column with which a finding begins; empty if it has none. */
-    public static String placeIn(String finding) {
-        return finding.startsWith("line ") ? finding.substring(0, finding.indexOf(": ") + 2) : "";
+    public static String placeIn(Sentence finding) {
+        List<Sentence> place = finding.arguments();
+        return finding.code().equals(ConfigText.AT_LINE.name())
+                ? ConfigText.AT_LINE.of(place.get(0), place.get(1), "").text()
+                : "";
     }
 
-    private static String at(JsonProcessingException mistake) {
+    private static Sentence at(JsonProcessingException mistake) {
         JsonLocation location = mistake.getLocation();
         return location == null
                 ? at(1, 1, mistake.getOriginalMessage())
                 : at(location.getLineNr(), location.getColumnNr(), mistake.getOriginalMessage());
     }
 
-    private static @Nullable String json(String content) {
+    private static @Nullable Sentence json(String content) {
         try (JsonParser parser = JSON.createParser(content)) {
             if (parser.nextToken() == null) {
                 return at(1, 1, "there is no value");
@@ -139,7 +146,7 @@ public final class ConfigSyntax {
         }
     }
 
-    private static @Nullable String yaml(String content, Consumer<String> warnings) {
+    private static @Nullable Sentence yaml(String content, Consumer<Sentence> warnings) {
         try {
             yamlEvents(content).forEachRemaining(new YamlStructure(warnings)::check);
             return null;
@@ -169,23 +176,23 @@ public final class ConfigSyntax {
     }
 
     /** Describes a mistake in YAML. */
-    public static String problem(YamlEngineException mistake) {
+    public static Sentence problem(YamlEngineException mistake) {
         return mistake instanceof MarkedYamlEngineException marked
                 ? at(marked.getProblemMark(), marked.getProblem())
                 : at(1, 1, mistake.getMessage());
     }
 
     /** Describes a part of a YAML text that is not as expected. */
-    public static String at(Event event, String problem) {
+    public static Sentence at(Event event, CharSequence problem) {
         return at(event.getStartMark(), problem);
     }
 
-    private static String at(Optional<Mark> mark, String problem) {
+    private static Sentence at(Optional<Mark> mark, CharSequence problem) {
         return mark.map(place -> at(place.getLine() + 1, place.getColumn() + 1, problem))
                 .orElseGet(() -> at(1, 1, problem));
     }
 
-    private static @Nullable String toml(String content) {
+    private static @Nullable Sentence toml(String content) {
         try {
             new TomlMapper().readTree(content);
             return null;
@@ -195,7 +202,7 @@ public final class ConfigSyntax {
     }
 
     /** An entity could make programs read other files, so it counts as a mistake. No document type is loaded. */
-    private static @Nullable String xml(String content) {
+    private static @Nullable Sentence xml(String content) {
         XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
         factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
         factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
@@ -223,7 +230,7 @@ public final class ConfigSyntax {
     }
 
     /** Any text is valid, except for escapes such as {@code \\u12}. */
-    private static @Nullable String properties(String content) {
+    private static @Nullable Sentence properties(String content) {
         int number = 0;
         for (String line : (Iterable<String>) content.lines()::iterator) {
             number++;

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import io.roster.server.text.ConfigText;
+import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -32,11 +34,11 @@ final class YamlStructure {
 
     private final Deque<Level> levels = new ArrayDeque<>();
     private final Set<String> anchors = new HashSet<>();
-    private final Consumer<String> warnings;
+    private final Consumer<Sentence> warnings;
     private int keys;
     private boolean hasCustomTag;
 
-    YamlStructure(Consumer<String> warnings) {
+    YamlStructure(Consumer<Sentence> warnings) {
         this.warnings = warnings;
     }
 
@@ -105,7 +107,7 @@ final class YamlStructure {
     private void checkTag(Event event, String tag) {
         if (!hasCustomTag && !STANDARD_TAG.matcher(tag).matches()) {
             hasCustomTag = true;
-            warnings.accept(ConfigSyntax.at(event, "Spring Boot cannot read the custom tag " + tag));
+            warnings.accept(ConfigSyntax.at(event, ConfigText.CUSTOM_TAG.of(tag)));
         }
     }
 

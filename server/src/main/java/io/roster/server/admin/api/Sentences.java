@@ -4,6 +4,7 @@ package io.roster.server.admin.api;
 
 import io.roster.proto.v1.CodedText;
 import io.roster.server.text.Sentence;
+import java.util.List;
 
 /** Converts sentences to and from the messages of the API. Stateless; thread: any. */
 public final class Sentences {
@@ -15,6 +16,15 @@ public final class Sentences {
         CodedText.Builder coded = CodedText.newBuilder().setCode(sentence.code());
         sentence.arguments().forEach(argument -> coded.addArguments(encode(argument)));
         return coded.setText(sentence.code().isEmpty() ? sentence.text() : "").build();
+    }
+
+    public static List<CodedText> encodeAll(List<Sentence> sentences) {
+        return sentences.stream().map(Sentences::encode).toList();
+    }
+
+    /** The English texts. */
+    public static List<String> texts(List<Sentence> sentences) {
+        return sentences.stream().map(Sentence::text).toList();
     }
 
     /** The sentence in a response of another member. An older member sends only the English text. */

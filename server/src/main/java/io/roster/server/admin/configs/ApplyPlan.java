@@ -6,6 +6,7 @@ import io.roster.proto.v1.AppliedConfig;
 import io.roster.proto.v1.AppliedConfig.Conflict;
 import io.roster.proto.v1.AppliedConfig.Effect;
 import io.roster.proto.v1.ApplyConfigsRequest;
+import io.roster.server.admin.api.Sentences;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigCheck;
@@ -171,9 +172,10 @@ final class ApplyPlan {
         ConfigCheck check = checks.ofFile(key, content, ConfigAttributes.Patch.NONE, true);
         ConfigCheck.Result found = request.getForce() ? check.skip() : check.run();
         ConfigCheck.Result result = request.getWithPreviousContents() ? found : found.withoutContent();
-        effect.setCheckedAs(result.checkedAs()).addAllWarnings(result.warnings());
+        effect.setCheckedAs(result.checkedAs()).addAllWarnings(Sentences.texts(result.warnings()));
         if (!result.problem().isEmpty()) {
-            effect.setConflict(Conflict.CONFLICT_SYNTAX).setProblem(result.problem());
+            effect.setConflict(Conflict.CONFLICT_SYNTAX)
+                    .setProblem(result.problem().text());
         }
         return result.attributes();
     }

@@ -6,6 +6,7 @@ import io.roster.proto.v1.ApplyConfigsRequest;
 import io.roster.proto.v1.ApplyConfigsResponse;
 import io.roster.proto.v1.ConfigFile;
 import io.roster.server.admin.api.NativeDecoder;
+import io.roster.server.admin.api.Sentences;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
@@ -47,7 +48,7 @@ public record ConfigApply(ConfigOperations configs, ConfigChecks checks) {
         Map<ConfigKey, byte[]> files = files(caller, role, namespace, request.getFilesList());
         ApplyConfigsResponse.Builder response = ApplyConfigsResponse.newBuilder()
                 .setOwner(request.getOwner())
-                .addAllWarnings(checks.namespaceWarnings(caller, namespace));
+                .addAllWarnings(Sentences.texts(checks.namespaceWarnings(caller, namespace)));
         List<ConfigEntry> owned =
                 configs.all().ofNamespace(namespace).stream().filter(plan::owns).toList();
         List<ConfigEntry> visible =

@@ -4,6 +4,7 @@ package io.roster.server.admin.configs;
 
 import io.roster.proto.v1.ContentCheck;
 import io.roster.proto.v1.PublishConfigRequest;
+import io.roster.server.admin.api.Sentences;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigCheck;
 import io.roster.server.config.ConfigEntry;
@@ -12,6 +13,9 @@ import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
+import io.roster.server.text.ConfigText;
+import io.roster.server.text.ErrorText;
+import io.roster.server.text.Sentence;
 import io.roster.server.text.Suggestion;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -61,14 +65,17 @@ public final class ConfigChecks {
                 request.getEncryptedDataKey()));
         ConfigCheck check = new ConfigCheck(
                 key.dataId(), content, attributes, current(key), ConfigCheck.Source.AUTHOR, request.getStrict());
-        List<String> warnings = namespaceWarnings(caller, key.namespace());
+        List<Sentence> warnings = namespaceWarnings(caller, key.namespace());
         CompletableFuture<ConfigCheck.Result> checked = request.getForce() && !request.getCheckOnly()
                 ? CompletableFuture.completedFuture(check.skip())
                 : run(check, content.length);
         return checked.thenApply(result -> new Accepted(
                 content,
                 result.orReject("content", "").attributes(),
-                message(result).addAllWarnings(warnings).build()));
+                message(result)
+                        .addAllWarnings(Sentences.texts(warnings))
+                        .addAllCodedWarnings(Sentences.encodeAll(warnings))
+                        .build()));
     }
 
     /** The check of a file. The caller runs it, on a thread that may work for long. */
@@ -77,20 +84,22 @@ public final class ConfigChecks {
     }
 
     /** A warning if a namespace does not exist yet, with the likely name. */
-    public List<String> namespaceWarnings(Caller caller, String namespace) {
+    public List<Sentence> namespaceWarnings(Caller caller, String namespace) {
         if (configs.count(namespace) > 0) {
             return List.of();
         }
         List<String> known = namespaces.apply(caller);
         return known.contains(namespace)
                 ? List.of()
-                : List.of(
-                        "unknown namespace " + namespace + Suggestion.of(namespace, known) + "; publishing creates it");
+                : List.of(ConfigText.UNKNOWN_NAMESPACE.of(namespace, Suggestion.of(namespace, known)));
     }
 
     /** A result as the API returns it. */
     public static ContentCheck.Builder message(ConfigCheck.Result result) {
-        return ContentCheck.newBuilder().setCheckedAs(result.checkedAs()).addAllWarnings(result.warnings());
+        return ContentCheck.newBuilder()
+                .setCheckedAs(result.checkedAs())
+                .addAllWarnings(Sentences.texts(result.warnings()))
+                .addAllCodedWarnings(Sentences.encodeAll(result.warnings()));
     }
 
     private @Nullable ConfigVersion current(ConfigKey key) {
@@ -105,7 +114,7 @@ public final class ConfigChecks {
         try {
             if (waitingBytes.addAndGet(bytes) > MAX_WAITING_BYTES) {
                 throw RegistryException.exhausted(
-                        "bytes that wait for a check", MAX_WAITING_BYTES, "try again later, or do without the check");
+                        "bytes that wait for a check", MAX_WAITING_BYTES, ErrorText.TRY_LATER_OR_UNCHECKED.of());
             }
             return CompletableFuture.supplyAsync(check::run, parser)
                     .whenComplete((result, failure) -> waitingBytes.addAndGet(-bytes));

@@ -48,7 +48,7 @@ final class ArchiveMetadata {
                 throw invalid("no list", "metadata: [...]");
             }
         } catch (YamlEngineException damaged) {
-            throw invalid(ConfigSyntax.problem(damaged), "YAML");
+            throw invalid(ConfigSyntax.problem(damaged).text(), "YAML");
         }
         return metadata.attributes;
     }
@@ -108,7 +108,7 @@ final class ArchiveMetadata {
 
     private void add(Event start, Map<String, String> fields) {
         if (!fields.containsKey("group") || !fields.containsKey("dataId")) {
-            throw invalid(ConfigSyntax.at(start, "an entry without a name"), "group and dataId");
+            throw invalid(ConfigSyntax.at(start, "an entry without a name").text(), "group and dataId");
         }
         attributes.put(
                 fields.get("group") + "/" + fields.get("dataId"),
@@ -133,7 +133,7 @@ final class ArchiveMetadata {
     }
 
     private static RegistryException unexpected(Event event, String expected) {
-        return invalid(ConfigSyntax.at(event, "a list, a map or an alias"), expected);
+        return invalid(ConfigSyntax.at(event, "a list, a map or an alias").text(), expected);
     }
 
     private static RegistryException invalid(String problem, String expected) {

@@ -39,6 +39,8 @@ import io.roster.server.protocol.ContentReads;
 import io.roster.server.protocol.roster.call.RosterContext;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import io.roster.server.text.CommonText;
+import io.roster.server.text.ErrorText;
 import io.roster.server.text.Text;
 import io.roster.server.transport.grpc.OutboundMarshaller;
 import java.util.Map;
@@ -115,7 +117,7 @@ public final class ConfigCalls {
         ResolvedConfig wanted = resolve(request, key, caller);
         ConfigVersion version = wanted.version();
         if (version == null || version.isRemoval()) {
-            throw RegistryException.notFound("configuration " + key + " does not exist");
+            throw RegistryException.notFound(ErrorText.DOES_NOT_EXIST.of(CommonText.CONFIGURATION.of(key)));
         }
         boolean decrypts = request.getDecrypt() && configs.delivery().decryptsFor(caller, wanted.entry());
         if (decrypts && Objects.requireNonNull(wanted.entry()).isInForce(version.revision())) {
@@ -163,7 +165,7 @@ public final class ConfigCalls {
         ConfigKey key = decoder.configKey(request.getKey());
         configs.authorize(caller, Role.WRITE, key, PUBLISH);
         if (request.getGray().isEmpty() && request.hasRule()) {
-            throw RegistryException.invalid("gray", "", "a name for the gray version");
+            throw RegistryException.invalid("gray", "", ErrorText.GRAY_NAME.of());
         }
         GrayRule rule = request.getGray().isEmpty() ? null : rule(request.getGray(), request.getRule());
         ConfigCommand.Condition condition =
@@ -205,7 +207,7 @@ public final class ConfigCalls {
             case LABEL -> new GrayRule(GrayRule.Kind.LABEL, rule.getLabel(), rule.getPriority());
             case PERCENT ->
                 new GrayRule(GrayRule.Kind.PERCENT, Integer.toString(rule.getPercent()), rule.getPriority());
-            case CLIENTS_NOT_SET -> throw RegistryException.invalid("rule", "none", "addresses, tag, label or percent");
+            case CLIENTS_NOT_SET -> throw RegistryException.invalid("rule", "none", ErrorText.GRAY_RULE.of());
         };
         return ConfigRules.gray(name, decoded);
     }

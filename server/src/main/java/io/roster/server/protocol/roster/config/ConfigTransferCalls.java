@@ -101,6 +101,7 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
         return ListConfigListenersResponse.newBuilder()
                 .addAllListeners(all)
                 .setProblem(answers.problem())
+                .addAllSilentMembers(answers.silent())
                 .setBehind((int) all.stream().filter(each -> !each.getCurrent()).count());
     }
 

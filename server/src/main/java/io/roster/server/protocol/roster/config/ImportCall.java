@@ -9,6 +9,7 @@ import io.roster.proto.v1.ImportConfigsRequest;
 import io.roster.proto.v1.ImportConfigsResponse;
 import io.roster.proto.v1.ImportedConfig;
 import io.roster.server.admin.api.NativeDecoder;
+import io.roster.server.admin.api.Sentences;
 import io.roster.server.admin.configs.ConfigChecks;
 import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.admin.configs.ConfigTransfers;
@@ -21,8 +22,11 @@ import io.roster.server.config.archive.ConfigArchive;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import io.roster.server.text.Sentence;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** The call Config.Import. Thread: any that may work for long. */
 record ImportCall(ConfigOperations configs, ConfigChecks checks, NativeDecoder decoder) {
@@ -47,10 +51,14 @@ record ImportCall(ConfigOperations configs, ConfigChecks checks, NativeDecoder d
         if (!request.getExpectedPlan().isEmpty() && !request.getExpectedPlan().equals(fingerprint)) {
             throw RegistryException.aborted("configurations have changed since the dry run (expected: a new dry run)");
         }
+        List<Sentence> warnings = Stream.concat(
+                        content.warnings().stream().map(Sentence::of),
+                        checks.namespaceWarnings(caller, namespace).stream())
+                .toList();
         ImportConfigsResponse.Builder response = ImportConfigsResponse.newBuilder()
                 .setRefused(plan.isRefused())
-                .addAllWarnings(content.warnings())
-                .addAllWarnings(checks.namespaceWarnings(caller, namespace));
+                .addAllWarnings(Sentences.texts(warnings))
+                .addAllCodedWarnings(Sentences.encodeAll(warnings));
         content.leftOut().forEach(each -> response.addLeftOut(each.toString()));
         for (int i = 0; i < content.items().size(); i++) {
             response.addConfigs(
@@ -104,12 +112,14 @@ record ImportCall(ConfigOperations configs, ConfigChecks checks, NativeDecoder d
         if (!request.getCheckOnly()) {
             result.orReject("archive", item.group() + '/' + item.dataId());
         }
-        return ImportedConfig.newBuilder()
+        ImportedConfig.Builder imported = ImportedConfig.newBuilder()
                 .setKey(ConfigEncoder.key(planned.key()))
                 .setEffect(ImportedConfig.Effect.valueOf("EFFECT_" + planned.effect()))
                 .setEndsRollout(supersededRollout(planned) != 0)
-                .setProblem(result.problem())
-                .setCheck(ConfigChecks.message(result))
-                .build();
+                .setCheck(ConfigChecks.message(result));
+        if (!result.problem().isEmpty()) {
+            imported.setProblem(result.problem().text()).setCodedProblem(Sentences.encode(result.problem()));
+        }
+        return imported.build();
     }
 }

@@ -1,0 +1,29 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.text;
+
+/** What the check of a configuration finds. */
+public enum ConfigText implements Template {
+    AT_LINE("line {0}, column {1}: {2}"),
+    NOT_VALID_AS("the content is not valid {0}: {1}"),
+    TOO_LONG_TO_CHECK("more than {0} characters are not checked"),
+    FORCE("force to publish it nevertheless"),
+    VALID_OR_FORCE("valid {0}, or force to publish it nevertheless"),
+    UNKNOWN_TYPE("unknown type {0}{1}"),
+    UNKNOWN_NAMESPACE("unknown namespace {0}{1}; publishing creates it"),
+    CUSTOM_TAG("Spring Boot cannot read the custom tag {0}"),
+    BYTE_ORDER_MARK("the content starts with a byte order mark, which some applications cannot read"),
+    DATA_KEY_DROPPED("plain text replaces an encrypted configuration, and its data key is dropped"),
+    OLD_DATA_KEY("the configuration is encrypted, so clients will decrypt this text with the old data key");
+
+    private final String english;
+
+    ConfigText(String english) {
+        this.english = english;
+    }
+
+    @Override
+    public String english() {
+        return english;
+    }
+}

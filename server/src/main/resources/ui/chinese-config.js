@@ -1,0 +1,17 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// The Chinese for the codes of ConfigText.java.
+export default {
+  AT_LINE: '第 {0} 行第 {1} 列：{2}',
+  NOT_VALID_AS: '内容不是正确的 {0}：{1}',
+  TOO_LONG_TO_CHECK: '超过 {0} 个字符的内容不做检查',
+  FORCE: '强制发布',
+  VALID_OR_FORCE: '正确的 {0}，或强制发布',
+  UNKNOWN_TYPE: '未知类型 {0}{1}',
+  UNKNOWN_NAMESPACE: '未知命名空间 {0}{1}；发布时会创建它',
+  CUSTOM_TAG: 'Spring Boot 无法读取自定义标签 {0}',
+  BYTE_ORDER_MARK: '内容以字节顺序标记（BOM）开头，部分应用无法读取',
+  DATA_KEY_DROPPED: '明文将替换加密配置，其数据密钥会被丢弃',
+  OLD_DATA_KEY: '该配置已加密，客户端会用旧的数据密钥解密此文本',
+};
