@@ -25,7 +25,7 @@ class BaseRevisionTest extends Sites {
                 StartRolloutRequest.newBuilder().setPublish(draft).build();
         draft.setGray("trial").setRule(GrayRule.newBuilder().setPercent(100));
 
-        String stale = "ABORTED: base_revision: 1 (expected: 2";
+        String stale = "ABORTED: configuration test/DEFAULT_GROUP/app has revision 2 (expected: 1)";
         assertThatThrownBy(() -> site.configs().publish(override)).hasMessageStartingWith(stale);
         assertThatThrownBy(() -> site.configs().startRollout(rollout)).hasMessageStartingWith(stale);
         assertThatThrownBy(() -> site.configs().publish(draft.build())).hasMessageStartingWith(stale);

@@ -7,12 +7,14 @@ import io.roster.proto.v1.PublishConfigRequest;
 import io.roster.server.admin.api.Sentences;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigCheck;
+import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
+import io.roster.server.text.CommonText;
 import io.roster.server.text.ConfigText;
 import io.roster.server.text.ErrorText;
 import io.roster.server.text.Sentence;
@@ -69,13 +71,17 @@ public final class ConfigChecks {
         CompletableFuture<ConfigCheck.Result> checked = request.getForce() && !request.getCheckOnly()
                 ? CompletableFuture.completedFuture(check.skip())
                 : run(check, content.length);
-        return checked.thenApply(result -> new Accepted(
+        CompletableFuture<Accepted> accepted = checked.thenApply(result -> new Accepted(
                 content,
                 result.orReject("content", "").attributes(),
                 message(result)
                         .addAllWarnings(Sentences.texts(warnings))
                         .addAllCodedWarnings(Sentences.encodeAll(warnings))
                         .build()));
+        return request.hasBaseRevision() && !request.getCheckOnly()
+                ? accepted.thenCompose(
+                        result -> checkBase(key, request.getBaseRevision()).thenApply(done -> result))
+                : accepted;
     }
 
     /** The check of a file. The caller runs it, on a thread that may work for long. */
@@ -100,6 +106,21 @@ public final class ConfigChecks {
                 .setCheckedAs(result.checkedAs())
                 .addAllWarnings(Sentences.texts(result.warnings()))
                 .addAllCodedWarnings(Sentences.encodeAll(result.warnings()));
+    }
+
+    /**
+     * An empty command first brings this member up to date. The base may still change before the write. That loses
+     * nothing: the write does not replace the base, so the result is the same as in the other order.
+     */
+    private CompletableFuture<Void> checkBase(ConfigKey key, long expected) {
+        return configs.execute(new ConfigCommand.Batch(List.of())).thenRun(() -> {
+            ConfigEntry stable = configs.all().findOrInherit(key);
+            long actual = stable == null ? 0 : stable.currentRevision();
+            if (actual != expected) {
+                throw RegistryException.aborted(ErrorText.OTHER_REVISION.of(
+                        CommonText.CONFIGURATION.of(key), actual, Long.toUnsignedString(expected)));
+            }
+        });
     }
 
     private @Nullable ConfigVersion current(ConfigKey key) {

@@ -150,6 +150,10 @@ public final class ConfigCalls {
                             entry.current(),
                             entry.key().equals(key) ? ResolvedConfig.Source.OWN : ResolvedConfig.Source.INHERITED);
         } else if (request.getRevision() != 0) {
+            ConfigEntry ancestor = inherited(key);
+            if (ancestor != null && ancestor.currentRevision() == request.getRevision()) {
+                return new ResolvedConfig(ancestor, ancestor.current(), ResolvedConfig.Source.INHERITED);
+            }
             ConfigEntry entry = configs.all().find(key);
             return entry == null
                     ? ResolvedConfig.NONE
@@ -159,6 +163,12 @@ public final class ConfigCalls {
         }
         ConfigClient client = client(caller, request.getClientIp(), request.getProcess(), request.getLabelsMap());
         return configs.all().resolve(key, client);
+    }
+
+    /** The entry of an ancestor namespace. Only its stable version may be shown: its history is not inherited. */
+    private @Nullable ConfigEntry inherited(ConfigKey key) {
+        ConfigEntry entry = configs.all().findOrInherit(key);
+        return entry == null || entry.key().equals(key) ? null : entry;
     }
 
     private CompletableFuture<PublishConfigResponse> publish(PublishConfigRequest request, Caller caller) {
@@ -251,6 +261,10 @@ public final class ConfigCalls {
             entry.shownGrays()
                     .forEach(gray -> response.addGrays(
                             ConfigEncoder.version(key, gray.version()).setRule(ConfigEncoder.rule(gray.rule()))));
+        }
+        ConfigEntry ancestor = inherited(key);
+        if (ancestor != null && ancestor.current() != null) {
+            response.setInherited(ConfigEncoder.version(ancestor.key(), ancestor.current()));
         }
         return response.build();
     }
