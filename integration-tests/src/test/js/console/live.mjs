@@ -23,21 +23,23 @@ for (let i = 2; i < 12; i++) {
 delays.sort((a, b) => a - b);
 console.log(`a change is on the page after ${Math.round(delays[5])} ms (median), ${Math.round(delays[9])} ms (longest)`);
 const listed = async () => JSON.parse(await http('GET', '/nacos/v1/ns/instance/list?serviceName=orders')).hosts.length;
-await confirm('Disable: 10.0.0.1:8080', 'Disable');
-await see('disabled');
+await page.getByLabel('Select 10.0.0.1:8080').check();
+await confirm('Disable', 'Disable');
+await see(/^disabled$/);
 assert.equal(await listed(), 10);
-await page.getByLabel('Enable: 10.0.0.1:8080').click();
-await page.getByLabel('Disable: 10.0.0.1:8080').waitFor();
+await confirm('Enable', 'Enable');
+await page.getByText(/^disabled$/).waitFor({ state: 'detached' });
 assert.equal(await listed(), 11);
-assert.equal(await page.getByText('Remove override').count(), 0);
+assert.ok(await page.getByRole('button', { name: 'Remove override' }).isDisabled());
 await click('Drain');
 await page.getByRole('dialog').getByRole('button', { name: 'Drain' }).click();
 await see(/All subscribers have the new list/);
 assert.equal(await listed(), 10);
 await click('Close');
-await click('Explain');
+await click('Explain: 10.0.0.1:8080');
 await see('Consumers that ask only for healthy instances do not get it.');
 await page.keyboard.press('Escape');
+await page.getByRole('tab', { name: 'Recent changes' }).click();
 await see('changed by an operator');
 await page.getByLabel('The list at an earlier time').fill(await page.evaluate(() => {
   // After the next second begins, in the time zone of the browser.

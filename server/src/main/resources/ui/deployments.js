@@ -4,15 +4,17 @@
 // The page about deployments: deregistrations, and drains of machines, zones and applications.
 import { html, useRef, useState } from './preact.js';
 import { call, incomplete, useCall } from './api.js';
-import { Action, address, Failure, Form, NamespaceField, ServiceLink, Table } from './parts.js';
-import { clock, count, t } from './text.js';
+import { Action, address, Failure, Form, mayEverywhere, Scope, ServiceLink, Table } from './parts.js';
+import { namespace } from './route.js';
+import { Success } from './success.js';
+import { clock, count, number, t } from './text.js';
 
 const kinds = { ip: t('Host (IP address)'), zone: t('Zone'), app: t('Application') };
 const losses = { LOSS_ALL: t('no healthy instance left'), LOSS_MORE_THAN_HALF: t('loses more than half') };
 
 const within = (selector, scope) => (scope ? { scoped: { ...selector, scope } } : selector);
 
-function Effect({ effect }) {
+export function Effect({ effect }) {
   const rows = (effect.services ?? []).map((each) => ({ ...each, key: JSON.stringify(each.service) }));
   const note = (row) => [
     row.problem ?? (row.behind && t('Not complete yet. Subscribers behind: {0}.', row.behind)),
@@ -33,14 +35,34 @@ function Effect({ effect }) {
     [t('Afterwards'), (row) => count(row.healthyAfter), 'number'],
     [t('Affected consumers'), (row) => callers(row).filter(Boolean).join(', ')],
     [t('Problem'), (row) => html`<span class="bad">${note(row)}</span>`],
-  ]} />${effect.similar?.map((name) => html`<p class="bad">${t('Not selected: {0}, which differs only in case or blanks.', JSON.stringify(name))}</p>`)}
+  ]} />${effect.total > rows.length && html`<p class="soft">${t('and {0} more', count(effect.total - rows.length))}</p>`}
+  ${effect.similar?.map((name) => html`<p class="bad">${t('Not selected: {0}, which differs only in case or blanks.', JSON.stringify(name))}</p>`)}
   ${effect.migrating && html`<p class="bad">${t('A migration is running. Before you stop an instance, make sure that it is disabled in the source too.')}</p>`}`;
+}
+
+/** The effect of a drain, and the button that starts exactly this drain. */
+function Preview({ request, name, effect, onDrained }) {
+  const [result, setResult] = useState(null);
+  const services = effect.services ?? [];
+  const isEmptied = services.some((each) => each.loss === 'LOSS_ALL');
+  const force = isEmptied || services.some((each) => each.needsForce);
+  const harm = isEmptied ? t('Some services will have no healthy instance.') : t('Some consumers will get unhealthy instances, or none.');
+  const question = html`<strong>${name}</strong><br />${t('Instances to drain: {0}. Affected services: {1}.', count(effect.instances), count(effect.total))}
+    ${request.hold && html`<br />${t('Hold: also drain instances that register later')}`}
+    ${force && html`<br /><span class="bad">${harm}</span>`}`;
+  const drain = async () => {
+    setResult(await call('Drains/Drain', { ...request, force }));
+    onDrained();
+  };
+  return html`<${Effect} effect=${result ?? effect} />${result?.complete
+    ? html`<${Success}>${t('All subscribers have the new list. Let running requests finish, then stop the application.')}<//>`
+    : html`<p><${Action} main run=${drain} question=${!result && question}>${result ? t('Wait again') : t('Drain')}<//>
+      ${' '}<span role="status">${result ? t('Drained, but not all subscribers have the new list yet.') : t('This is a dry run. Nothing has changed yet.')}</span></p>`}`;
 }
 
 /** A drain is always rehearsed first. */
 function Rehearsal({ onDrained }) {
   const [shown, setShown] = useState(null);
-  const [namespace, setNamespace] = useState('');
   const edits = useRef(0);
   // The button must never drain something other than what the form shows.
   const forget = () => {
@@ -48,38 +70,30 @@ function Rehearsal({ onDrained }) {
     setShown(null);
   };
   const rehearse = async ({ by, value, group, reason, hold }) => {
-    setShown(null);
+    forget();
     const before = edits.current;
-    const scope = (namespace || group.trim()) && { namespace: namespace || '*', group: group.trim() };
+    const scope = (namespace() || group.trim()) && { namespace: namespace() || '*', group: group.trim() };
     const selector = within({ [by]: value.trim() }, scope);
     const effect = await call('Drains/Rehearse', { selector });
-    if (edits.current === before) setShown({ selector, effect, reason: reason.trim(), hold: Boolean(hold) });
+    const request = { selector, hold: Boolean(hold) || undefined, reason: reason.trim() || undefined };
+    const name = [t('{0}: {1}', kinds[by], value.trim()), group.trim() && t('{0}: {1}', t('Group'), group.trim())].filter(Boolean).join(', ');
+    if (edits.current === before) setShown({ request, name, effect });
   };
-  const isEmptied = shown?.effect.services.some((each) => each.loss === 'LOSS_ALL');
-  const force = isEmptied || shown?.effect.services.some((each) => each.needsForce);
-  const harm = isEmptied ? t('Some services will have no healthy instance.') : t('Some consumers will get unhealthy instances, or none.');
-  const drain = async () => {
-    setShown({ ...shown, isDrained: true, effect: await call('Drains/Drain', { selector: shown.selector, force, hold: shown.hold || undefined, reason: shown.reason || undefined }) });
-    onDrained();
-  };
-  return html`<section class="card" onInput=${forget}><h2>${t('Drain a host, zone or application')}</h2>
-    <${Form} submit=${rehearse} button=${t('Dry run')}>
+  return html`<section class="card spaced"><h2>${t('Drain a host, zone or application')}</h2>
+    <div onInput=${forget}><${Form} submit=${rehearse} button=${t('Dry run')}>
       <label>${t('Kind')}<select name="by">${Object.entries(kinds).map(([by, name]) => html`<option value=${by}>${name}</option>`)}</select></label>
       <label>${t('Value')}<input name="value" maxlength="128" required /></label>
-      <${NamespaceField} value=${namespace} onChange=${(event) => setNamespace(event.target.value)} />
       <label>${t('Group')}<input name="group" placeholder=${t('all')} /></label>
       <label>${t('Reason')}<input name="reason" maxlength="256" /></label>
       <label class="inline"><input name="hold" type="checkbox" /> ${t('Hold: also drain instances that register later')}</label>
-    <//>
-    ${shown && html`<${Effect} effect=${shown.effect} /><p>${shown.effect.complete
-      ? html`<span class="good" role="status">${t('All subscribers have the new list. Let running requests finish, then stop the application.')}</span>`
-      : html`<${Action} main run=${drain} question=${!shown.isDrained && (force ? harm : t('Consumers lose {0} instances at once.', count(shown.effect.instances)))}>${shown.isDrained ? t('Wait again') : t('Drain')}<//>`}</p>`}
+    <//></div>
+    ${shown && html`<${Preview} ...${shown} onDrained=${onDrained} />`}
   </section>`;
 }
 
 function Deregistrations() {
   const { data } = useCall('Operator/GetServer', { allServers: true }, 'tick');
-  return data && html`<section class="card"><h2>${t('Deregistrations')}</h2><${Failure} error=${incomplete(data)} />
+  return data && html`<section class="card"><div class="head"><h2>${t('Deregistrations')}</h2><${Scope} namespace=${null} /></div><${Failure} error=${incomplete(data)} />
     <p class="soft">${t('A deregistration completes when all subscribers have the new list, or after {0}.', t('{0} s', data.limits['deregistration-wait'] / 1000))}</p>
     <dl><dt>${t('Confirmed by all subscribers')}</dt><dd>${count(data.confirmedDeregistrations)}</dd>
       <dt>${t('Completed without confirmation')}</dt><dd class=${data.unconfirmedDeregistrations ? 'bad' : ''}>${count(data.unconfirmedDeregistrations)}</dd></dl></section>`;
@@ -95,33 +109,43 @@ function rowsOf({ selector, instances, details = {}, parts = [] }) {
   const { scope, ...kind } = selector.scoped ?? selector;
   const [[by, value]] = Object.entries(kind);
   if (details.hold) return { by, value, name: value, scope, instances, details, selector, key: JSON.stringify(selector) };
-  return (parts.length === 1 ? parts : [{ instances }, ...parts]).map((part) => {
-    const name = part.scope ? `${value} (${part.scope.namespace}/${part.scope.group})` : value;
-    return { ...part, by, value, name, details, selector: within(selector, part.scope), key: `${by} ${name}` };
+  return (parts.length === 1 ? parts : [{ instances, scope }, ...parts]).map((part) => {
+    const name = part.scope?.group ? `${value} (${part.scope.namespace}/${part.scope.group})` : value;
+    return { ...part, by, value, name, details, selector: within(kind, part.scope), key: `${by} ${name}` };
   });
 }
 
 export function Deployments() {
-  const { data, error, reload } = useCall('Drains/ListDrains', { scope: { namespace: '*' } });
+  const { data, error, reload } = useCall('Drains/ListDrains', { scope: { namespace: namespace() || '*' } }, 'tick');
+  const [ended, setEnded] = useState(null);
   const rows = [...(data?.drains ?? []), ...(data?.singleDrains ?? [])].flatMap(rowsOf);
-  const undrain = ({ selector }) => async () => {
-    await call('Drains/Undrain', { selector });
+  const undrain = ({ selector, name }) => async () => {
+    setEnded(null);
+    const { services = [] } = await call('Drains/Undrain', { selector });
+    setEnded({ name, remaining: services.filter((each) => each.problem) });
     reload();
   };
-  return html`<div class="head"><h1>${t('Deployments')}</h1></div>
-    <${Rehearsal} onDrained=${() => reload?.()} />
+  const onDrained = () => {
+    setEnded(null);
+    reload();
+  };
+  return html`<div class="head"><h1>${t('Deployments')}</h1><${Scope} namespace=${namespace()} /></div>
+    <${Rehearsal} onDrained=${onDrained} />
     <section class="card"><h2>${t('Active drains')}</h2><${Failure} error=${error} />
+      ${ended && html`<${Success}>${t('The drain of {0} has ended.', ended.name)}<//>
+        ${ended.remaining.map((each) => html`<p class="warn"><${ServiceLink} service=${each.service} />: ${each.problem}</p>`)}`}
       ${data && html`<${Table} caption=${t('Active drains')} rows=${rows} empty=${t('None.')} columns=${[
         [t('Kind'), (row) => kinds[row.by] ?? t('Instance')],
         [t('Value'), (row) => row.value],
-        [t('Namespace'), (row) => row.scope?.namespace ?? t('all')],
+        [t('Namespace'), (row) => (row.scope?.namespace ?? '*').replace('*', t('all'))],
         [t('Group'), (row) => row.scope?.group ?? t('all')],
         [t('Instances'), (row) => count(row.instances), 'number'],
         [t('Ends'), (row) => (row.details.hold ? t('only by undrain') : t('when its instances are gone'))],
         [t('Author'), (row) => row.details.author],
-        [t('Time'), (row) => row.details.sinceMs && clock(row.details.sinceMs)],
+        [t('Time'), (row) => row.details.sinceMs && clock(row.details.sinceMs), '', (row) => number(row.details.sinceMs)],
         [t('Reason'), (row) => row.details.reason],
-        ['', (row) => html`<${Action} label=${t('Undrain {0}', row.name)} run=${undrain(row)}>${t('Undrain')}<//>`, 'actions'],
+        ['', (row) => html`<${Action} label=${t('Undrain {0}', row.name)} run=${undrain(row)} namespace=${row.scope?.namespace ?? ''}
+          question=${t('Consumers get these instances again.')}>${t('Undrain')}<//>`, 'actions'],
       ]} />`}</section>
-    <${Deregistrations} />`;
+    ${mayEverywhere('operate') && html`<${Deregistrations} />`}`;
 }

@@ -4,16 +4,28 @@
 // The page with answers: failed calls, wrong addresses, unused services and faulty clients.
 import { html, useState } from './preact.js';
 import { call, useCall } from './api.js';
-import { Action, address, callerNames, Failure, Form, ServiceLink, setRules, Table } from './parts.js';
+import { Action, address, callerNames, Failure, Form, Scope, ServiceLink, Table } from './parts.js';
+import { isUnknownField } from './claims.js';
+import { isSelected, namespace } from './route.js';
+import { saveSettings } from './service-settings.js';
+import { Success } from './success.js';
 import { count, duration, fromServer, language, number, t } from './text.js';
 
 const DAY_MS = 86_400_000;
+const FIRST_UNUSED = 50;
+
+/** The lengths at which a server cuts its lists, before this page selects a namespace. */
+const LIMITS = { addresses: 1000, missing: 100, unused: 5000 };
+
+const isCut = (data, list) => data[list]?.length >= LIMITS[list];
+const cutNote = (data, list) => isCut(data, list) && html`<p class="warn">${t('The list may be incomplete: a server reports at most {0} for all namespaces.', count(LIMITS[list]))}</p>`;
+const none = (data, list) => (data.problem || isCut(data, list) ? '' : t('None.'));
 
 const exactly = (ms) => new Date(number(ms)).toLocaleTimeString(language, { hour12: false, hour: '2-digit', minute: '2-digit', second: '2-digit', fractionalSecondDigits: 3 });
 
 /** A part of the page. Its answer takes work on all servers, so it is only read again on request. */
-function Answer({ title, state: { data, error, reload }, children }) {
-  return html`<section class="card"><div class="head"><h2>${title}</h2>
+function Answer({ title, isServerWide, state: { data, error, reload }, children }) {
+  return html`<section class="card"><div class="head"><h2>${title}</h2>${isServerWide && html`<${Scope} namespace=${null} />`}
     <${Action} label=${t('{0}: {1}', t('Check again'), title)} run=${() => reload?.()}>${t('Check again')}<//></div>
     <${Failure} error=${error ?? (data?.problem && { message: data.problem })} />${children}</section>`;
 }
@@ -23,7 +35,12 @@ function Why() {
   const submit = async ({ caller, instance, time }) => {
     setStory(null);
     const [, ip, port] = /^\[?(.*?)]?:(\d+)$/.exec(instance.trim()) ?? [];
-    setStory(await call('Diagnosis/Why', { caller: caller.trim(), instance: { ip, port }, atMs: time ? new Date(time).getTime() : 0 }));
+    const request = { caller: caller.trim(), instance: { ip, port }, atMs: time ? new Date(time).getTime() : 0 };
+    try {
+      setStory(await call('Diagnosis/Why', { ...request, namespace: namespace() || undefined }));
+    } catch (error) {
+      throw isUnknownField(error) ? new Error(t('A member of an older release cannot limit this to one namespace. Select all namespaces.')) : error;
+    }
   };
   const rows = story && [...story.changes ?? [], ...story.deliveries ?? [], { atMs: story.atMs, text: t('the call') }]
     .sort((a, b) => a.atMs - b.atMs).map((each, key) => ({ ...each, key }));
@@ -33,62 +50,71 @@ function Why() {
       <label>${t('Called instance')}<input name="instance" placeholder="10.0.0.7:8080" pattern=".+:[0-9]+" required /></label>
       <label>${t('Time, if not now')}<input name="time" type="datetime-local" step="0.001" /></label>
     <//>
-    ${story && html`<p role="status">${story.service && html`<${ServiceLink} service=${story.service} />: `}<strong>${fromServer(story.text)}</strong> <span class="bad">${story.problem}</span></p>
+    ${story && html`<p role="status">${story.service && html`<${ServiceLink} service=${story.service} /> (${story.service.namespace}): `}<strong>${fromServer(story.text, story.codedText)}</strong> <span class="bad">${story.problem}</span></p>
       <${Table} caption=${t('What happened')} rows=${rows} empty="" columns=${[
-        [t('Time'), (row) => html`<span class="mono">${exactly(row.atMs)}</span>`],
-        [t('What happened'), (row) => fromServer(row.text)],
+        [t('Time'), (row) => html`<span class="mono">${exactly(row.atMs)}</span>`, '', (row) => number(row.atMs)],
+        [t('What happened'), (row) => fromServer(row.text, row.codedText)],
       ]} />`}</section>`;
 }
 
 function Addresses() {
   const state = useCall('Diagnosis/CheckAddresses', {}, 'never');
-  const rows = (state.data?.addresses ?? []).map((each, key) => ({ ...each, key }));
+  const [corrected, setCorrected] = useState('');
+  // The instances behind one proxy may be of any namespace.
+  const rows = (state.data?.addresses ?? []).filter((each) => each.sharedBy || isSelected(each.service))
+    .map((each) => ({ ...each, key: JSON.stringify([each.service, each.instance, each.connectedFrom]) }));
   const correct = ({ service, instance }) => async () => {
     const summary = await call('Registry/GetService', { service });
     const rules = [summary.declaration?.metadata?.['roster.addresses'], `${instance.ip}=connection`];
-    await setRules(summary, { 'roster.addresses': rules.filter(Boolean).join(',') });
+    await saveSettings(summary, { 'roster.addresses': rules.filter(Boolean).join(',') });
+    setCorrected(address(instance));
     state.reload();
   };
   return html`<${Answer} title=${t('Addresses that may be wrong')} state=${state}>
-    ${state.data && html`<${Table} caption=${t('Addresses that may be wrong')} rows=${rows} empty=${t('None.')} columns=${[
+    ${corrected && html`<${Success} key=${corrected}>${t('The rule for {0} is saved.', corrected)}<//>`}
+    ${state.data && html`${cutNote(state.data, 'addresses')}<${Table} caption=${t('Addresses that may be wrong')} rows=${rows} empty=${none(state.data, 'addresses')} columns=${[
       [t('Service'), (row) => !row.sharedBy && html`<${ServiceLink} service=${row.service} />`],
+      [t('Namespace'), (row) => (row.sharedBy ? t('all') : row.service.namespace)],
       [t('Instance'), (row) => !row.sharedBy && html`<span class="mono">${address(row.instance)}</span>`],
-      [t('Problem'), (row) => html`<span class=${row.unreachable ? 'bad' : ''}>${fromServer(row.text)}</span>`],
-      ['', (row) => row.likelyIp && html`<${Action} label=${t('Correct {0}', address(row.instance))} run=${correct(row)}
+      [t('Problem'), (row) => html`<span class=${row.unreachable ? 'bad' : ''}>${fromServer(row.text, row.codedText)}</span>`],
+      ['', (row) => row.likelyIp && html`<${Action} label=${t('Correct {0}', address(row.instance))} run=${correct(row)} namespace=${row.service.namespace}
         question=${t('A rule of this service replaces {0} by the address from which its client connects, now {1}.', row.instance.ip, row.likelyIp)}>${t('Correct')}<//>`, 'actions'],
     ]} />`}<//>`;
 }
 
 function Unused() {
   const [days, setDays] = useState(30);
+  const [isExpanded, setExpanded] = useState(false);
   const state = useCall('Diagnosis/ListUnused', { unusedMs: Math.round(days * DAY_MS) }, 'never');
-  const missing = (state.data?.missing ?? []).map((each, key) => ({ ...each, key }));
-  const unused = (state.data?.unused ?? []).map((service, key) => ({ service, key }));
+  const missing = (state.data?.missing ?? []).filter((each) => [each.service, ...each.callers ?? []].some(isSelected)).map((each, key) => ({ ...each, key }));
+  const unused = (state.data?.unused ?? []).filter(isSelected).map((service, key) => ({ service, key }));
   const name = [[t('Service'), (row) => html`<${ServiceLink} service=${row.service} />`], [t('Group'), (row) => row.service.group], [t('Namespace'), (row) => row.service.namespace]];
   return html`<${Answer} title=${t('Subscriptions to services that have never existed')} state=${state}>
-      ${state.data && html`<${Table} caption=${t('Subscriptions to services that have never existed')} rows=${missing} empty=${t('None.')} columns=${[...name,
+      ${state.data && html`${cutNote(state.data, 'missing')}<${Table} caption=${t('Subscriptions to services that have never existed')} rows=${missing} empty=${none(state.data, 'missing')} columns=${[...name,
         [t('Subscribers'), (row) => callerNames(row.callers)],
         [t('Similar service'), ({ similar }) => similar && html`<${ServiceLink} service=${similar} /> <span class="soft">${t('Group {0}, namespace {1}', similar.group, similar.namespace)}</span>`],
       ]} />`}<//>
     <section class="card"><h2>${t('Unused services')}</h2>
       <div class="row"><label>${t('Days')}<input type="number" min="0.001" step="any" value=${days} onChange=${({ target }) => target.value > 0 && setDays(Number(target.value))} /></label>
         ${state.data && html`<span class="soft">${t('No subscriber and no query for {0}. The servers do not know what was before their start.', duration(state.data.unusedMs))}</span>`}</div>
-      ${state.data && html`<${Table} caption=${t('Unused services')} rows=${unused} empty=${t('None.')} columns=${name} />`}</section>`;
+      ${state.data && html`${cutNote(state.data, 'unused')}<${Table} caption=${t('Unused services')} rows=${isExpanded ? unused : unused.slice(0, FIRST_UNUSED)}
+        paged=${!isExpanded && unused.length > FIRST_UNUSED} empty=${none(state.data, 'unused')} columns=${name} />`}
+      ${unused.length > FIRST_UNUSED && html`<label class="inline"><input type="checkbox" checked=${isExpanded} onChange=${() => setExpanded(!isExpanded)} />${t('Show all {0}', count(unused.length))}</label>`}</section>`;
 }
 
 function Versions() {
   const state = useCall('Diagnosis/ListClientVersions', {}, 'never');
   const rows = (state.data?.versions ?? []).map((each, key) => ({ ...each, key }));
-  return html`<${Answer} title=${t('Client libraries')} state=${state}>
+  return html`<${Answer} title=${t('Client libraries')} isServerWide state=${state}>
     ${state.data && html`<${Table} caption=${t('Client libraries')} rows=${rows} empty=${t('There is no client.')} columns=${[
       [t('Library'), (row) => row.library ?? '-'],
       [t('Language'), (row) => row.language],
       [t('Clients'), (row) => count(row.clients), 'number'],
       [t('Application'), (row) => (row.apps ?? []).join(', ')],
-      [t('Known bugs'), (row) => (row.faults ?? []).map((fault) => html`<div><span class="bad">${fromServer(fault.text)}</span> <a href=${fault.source} rel="noreferrer">${t('fixed in {0}', fault.fixedIn)}</a></div>`)],
+      [t('Known bugs'), (row) => (row.faults ?? []).map((fault) => html`<div><span class="bad">${fromServer(fault.text, fault.codedText)}</span> <a href=${fault.source} rel="noreferrer">${t('fixed in {0}', fault.fixedIn)}</a></div>`)],
     ]} />`}<//>`;
 }
 
 export function Diagnosis() {
-  return html`<div class="head"><h1>${t('Diagnosis')}</h1></div><${Why} /><${Addresses} /><${Versions} /><${Unused} />`;
+  return html`<div class="head"><h1>${t('Diagnosis')}</h1><${Scope} namespace=${namespace()} /></div><${Why} /><${Addresses} /><${Versions} /><${Unused} />`;
 }

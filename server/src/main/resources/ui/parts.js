@@ -3,7 +3,7 @@
 
 // What several pages use.
 import { html, useEffect, useLayoutEffect, useRef, useState } from './preact.js';
-import { call, calls, onEvent, root, useCall } from './api.js';
+import { calls, onEvent, root, useCall } from './api.js';
 import { namespace as selectedNamespace, parameters, replaceParameters, serviceHref } from './route.js';
 import { fromServer, t } from './text.js';
 
@@ -31,12 +31,6 @@ export const address = ({ ip, port }) => `${ip.includes(':') ? `[${ip}]` : ip}:$
 
 /** Who subscribes, in one line. */
 export const callerNames = (callers = []) => [...new Set(callers.map((each) => each.app ?? each.host))].join(', ');
-
-/** Changes entries in the metadata of a service. An empty value removes its entry. */
-export function setRules({ service, declaration, settingsRevision }, rules) {
-  const metadata = Object.fromEntries(Object.entries({ ...declaration?.metadata, ...rules }).filter(([key, value]) => value || !(key in rules)));
-  return call('Operator/SetService', { service, declaration: { ...declaration, metadata }, expectedRevision: settingsRevision ?? 0 });
-}
 
 /** A state in words, with the colour of its kind: 'good', 'warn', 'bad' or none. */
 export function Badge({ kind = '', children }) {

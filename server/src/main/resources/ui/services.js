@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { html } from './preact.js';
 import { useCall } from './api.js';
-import { address, Failure, NamespaceField, Pages, ServiceLink, Table, useFilter } from './parts.js';
+import { address, Badge, Failure, Pages, ServiceLink, Table, useFilter } from './parts.js';
+import { namespace } from './route.js';
 import { count, number, t } from './text.js';
 
 const PAGE = 100;
@@ -11,6 +12,27 @@ const problems = { unhealthy: t('unhealthy'), disabled: t('disabled'), lost: t('
 
 const Found = ({ instances = [], matching }) => html`${instances.map((each) => html`<div><span class="mono">${address(each.key)}</span> ${each.app} <span class="bad">${problems[each.problem]}</span></div>`)}
   ${number(matching) > instances.length && html`<span class="soft">${t('and {0} more', count(matching - instances.length))}</span>`}`;
+
+/** The health of a service as the kind and text of its badge. */
+function health({ instances = 0, healthyInstances = 0 }) {
+  if (!instances) return ['warn', t('no enabled instance')];
+  if (!healthyInstances) return ['bad', t('no healthy instance')];
+  return healthyInstances < instances ? ['warn', t('{0} unhealthy', count(instances - healthyInstances))] : ['good', t('healthy')];
+}
+
+export function healthBadge(summary) {
+  const [kind, text] = health(summary);
+  return html`<span class=${kind === 'bad' ? 'health failing' : 'health'}><${Badge} kind=${kind}>${text}<//></span>`;
+}
+
+const healthyShare = (summary) => number(summary.healthyInstances) / (summary.instances ?? 1);
+
+const healthBar = (summary) => html`${count(summary.healthyInstances)} / ${count(summary.instances)}
+  <svg class="health-bar" aria-hidden="true">${summary.instances && html`
+    <rect width="100%" height="100%" /><rect width=${`${100 * healthyShare(summary)}%`} height="100%" />`}</svg>`;
+
+const notes = (summary) => [summary.selfPreservation && t('self-preservation'), summary.protected && t('protection threshold reached')]
+  .filter(Boolean).map((note) => html` <${Badge} kind="warn">${note}<//>`);
 
 /** A service as one text, and back. */
 const textOf = ({ namespace, group, name }) => [namespace, group, name].map(encodeURIComponent).join('/');
@@ -24,7 +46,7 @@ export function Services() {
   const { data, error } = useCall('Registry/Search', {
     text: filter.get('search'),
     problems: filter.get('problems') !== '',
-    namespace: filter.get('namespace'),
+    namespace: namespace(),
     group: filter.get('group'),
     pageSize: PAGE,
     after: filter.after ? serviceOf(filter.after) : undefined,
@@ -34,18 +56,17 @@ export function Services() {
     <section class="card">
       <div class="row">
         <label class="wide">${t('Search')}<input type="search" value=${filter.get('search')} maxlength="256" placeholder=${t('name, IP, port, application or key=value')} onInput=${filter.set('search')} /></label>
-        <${NamespaceField} value=${filter.get('namespace')} onChange=${filter.set('namespace')} />
         <label>${t('Group')}<input value=${filter.get('group')} placeholder=${t('all')} onInput=${filter.set('group')} /></label>
         <label class="inline"><input type="checkbox" checked=${filter.get('problems') !== ''} onChange=${filter.set('problems')} />${t('Only with problems')}</label>
       </div>
       <${Failure} error=${error} />
-      ${data && html`<${Table} caption=${t('Services')} rows=${rows} empty=${t('There is no such service.')} columns=${[
+      ${data && html`<${Table} caption=${t('Services')} rows=${rows} filter=${false} paged=${data.more || filter.after}
+        empty=${filter.get('problems') ? t('No matching service has a problem.') : t('There is no such service.')} columns=${[
         [t('Service'), (row) => html`<${ServiceLink} service=${row.service} /><${Found} ...${row.found} />`],
+        [t('Health'), (row) => [healthBadge(row), notes(row)], '', healthyShare],
+        [t('Healthy instances'), healthBar, 'number healthy', (row) => number(row.healthyInstances)],
         [t('Group'), (row) => row.service.group],
-        [t('Namespace'), (row) => row.service.namespace],
-        [t('Instances'), (row) => count(row.instances), 'number'],
-        [t('Healthy'), (row) => html`<span class=${number(row.healthyInstances) < number(row.instances) ? 'bad' : ''}>${count(row.healthyInstances)}</span>`, 'number'],
-        [t('State'), (row) => [row.selfPreservation && t('self-preservation'), row.protected && t('protection threshold reached')].filter(Boolean).join(', ')],
+        ...namespace() ? [] : [[t('Namespace'), (row) => row.service.namespace]],
       ]} />`}
       <${Pages} ...${filter.pages(data?.more && rows[rows.length - 1].key)} />
     </section>`;

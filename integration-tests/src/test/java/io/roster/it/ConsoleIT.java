@@ -82,6 +82,15 @@ class ConsoleIT {
     }
 
     @Test
+    void aServiceFitsOneScreenAndKeepsConcurrentChanges() throws Exception {
+        try (RosterProcess server = RosterProcess.start("--startup-grace", "0");
+                RosterClient consumer = server.client().build()) {
+            consumer.subscribe("orders", event -> {});
+            run("service", server.port());
+        }
+    }
+
+    @Test
     void instancesBehindAProxyAreOneLineWithoutACorrection() throws Exception {
         try (RosterProcess server = RosterProcess.start("--startup-grace", "0")) {
             run("proxy", server.port());

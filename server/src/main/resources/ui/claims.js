@@ -1,0 +1,112 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// The registrations of a service as rows, and the writes that depend on what a row has shown.
+import { call, CallError } from './api.js';
+import { address } from './parts.js';
+import { t } from './text.js';
+
+/**
+ * @typedef {{ namespace: string, group: string, name: string }} Service
+ * @typedef {{ ip: string, port: number, cluster: string }} InstanceKey
+ * @typedef {{ enabled?: boolean, weight?: number, metadata?: Record<string, string> }} Values
+ * @typedef {InstanceKey & Values & { healthy?: boolean, ephemeral?: boolean }} Instance
+ * @typedef {Values & { drains?: string[] }} Override
+ * @typedef {{ instance: Instance, override?: Override, clientId?: string, newest?: boolean, held?: boolean,
+ *   heartbeatTimedOut?: boolean, checkFails?: boolean, sinceHeartbeatMs?: string, slowStartPercent?: number }} Claim
+ * @typedef {ReturnType<typeof rowOf>} Row
+ * @typedef {Record<string, string>} Fields
+ */
+
+/** A registration with the values in force: the override before the registered ones. @param {Claim} claim */
+export function rowOf(claim) {
+  const { instance, override = {} } = claim;
+  const name = `${address(instance)}@${instance.cluster}`;
+  return {
+    ...claim,
+    override,
+    key: claim.newest ? name : `${name} ${claim.clientId}`,
+    instanceKey: { ip: instance.ip, port: instance.port, cluster: instance.cluster },
+    enabled: override.enabled ?? instance.enabled ?? true,
+    weight: override.weight ?? instance.weight ?? 1,
+    healthy: (instance.healthy ?? true) && !claim.heartbeatTimedOut && !claim.checkFails,
+    metadata: { ...instance.metadata, ...override.metadata },
+    isDrained: Boolean(override.drains),
+    // Those of hosts, zones and applications. Only undrain ends them.
+    drains: (override.drains ?? []).filter((each) => each !== 'instance'),
+  };
+}
+
+/** @param {Record<string, unknown>} entries */
+export const pairs = (entries) => Object.entries(entries).filter(([, value]) => value !== undefined)
+  .map(([key, value]) => `${key}=${value}`).sort();
+
+/** @param {Override} override */
+export const overrideText = ({ enabled, weight, metadata = {} }) =>
+  [...pairs({ enabled, weight }), ...pairs(metadata)].join(' ');
+
+/** Whether a member of an older release has rejected a field of the request. @param {unknown} error */
+export const isUnknownField = (error) => error instanceof CallError && error.message.includes('Cannot find field');
+
+/** @param {Service} service @param {Row} shown @returns {Promise<Row>} */
+async function readAgain(service, shown) {
+  /** @type {{ claims?: Claim[] }} */
+  const { claims = [] } = await call('Operator/ListClaims', { service });
+  const current = claims.map(rowOf).find((each) => each.key === shown.key);
+  if (!current) throw new Error(t('The instance is no longer registered.'));
+  return current;
+}
+
+/** @param {Override} current */
+const conflict = (current) => new Error(
+  t('Someone else has changed the override: {0}. Close the dialog and check it.', overrideText(current) || '-'));
+
+/** @param {Row} row */
+const isOnlyDisabled = ({ instance, override }) =>
+  (instance.enabled ?? true) && override.weight === undefined && !override.metadata;
+
+/**
+ * Returns the decision to the application, unless that has disabled the instance or more is overridden.
+ * @param {Service} service @param {Row} shown
+ */
+export async function enable(service, shown) {
+  const current = await readAgain(service, shown);
+  const instance = shown.instanceKey;
+  if (current.drains.length) throw new Error(t('Drained: {0}', current.drains.join(', ')));
+  if (current.isDrained && !shown.isDrained) throw conflict(current.override);
+  if (isOnlyDisabled(shown) && isOnlyDisabled(current)) {
+    await call('Operator/RemoveOverride', { service, instance });
+    return;
+  }
+  const { drains } = shown.enabled && current.enabled
+    ? shown.override
+    : await call('Operator/SetOverride', { service, instance, enabled: true });
+  // A drain that is held, or that keeps its instance listed, outlasts the override.
+  if (drains) await call('Drains/Undrain', { selector: { instance: { service, key: instance } } });
+}
+
+/** @param {Service} service @param {Row} shown */
+export async function removeOverride(service, shown) {
+  const { override, isDrained } = await readAgain(service, shown);
+  if (overrideText(override) !== overrideText(shown.override) || isDrained !== shown.isDrained) {
+    throw conflict(override);
+  }
+  await call('Operator/RemoveOverride', { service, instance: shown.instanceKey });
+}
+
+/** Sends only the fields that are filled in. @param {Service} service @param {Row} shown @param {Fields} fields */
+export async function change(service, shown, { weight, key, value }) {
+  if (!key && (value || !weight)) throw new Error(t('Enter a weight, or a metadata key with its value.'));
+  const { override } = await readAgain(service, shown);
+  if ((weight && ![shown.override.weight, Number(weight)].includes(override.weight))
+    || (key && ![shown.override.metadata?.[key], value].includes(override.metadata?.[key]))) {
+    throw conflict(override);
+  }
+  const request = { service, instance: shown.instanceKey, weight: weight ? Number(weight) : undefined };
+  try {
+    await call('Operator/SetOverride', { ...request, addedMetadata: key ? { [key]: value } : undefined });
+  } catch (error) {
+    if (!isUnknownField(error)) throw error;
+    await call('Operator/SetOverride', { ...request, metadata: { ...override.metadata, [key]: value } });
+  }
+}

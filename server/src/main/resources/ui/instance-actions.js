@@ -1,0 +1,94 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// What an operator can do with selected instances.
+import { html } from './preact.js';
+import { call } from './api.js';
+import { change, enable, overrideText, removeOverride } from './claims.js';
+import { t } from './text.js';
+
+/**
+ * @typedef {import('./claims.js').Row} Row
+ * @typedef {import('./claims.js').Service} Service
+ * @typedef {{ isDone: boolean, notes: string[] }} Result
+ * @typedef {object} InstanceAction
+ * @property {string} title
+ * @property {string} effect
+ * @property {(row: Row) => boolean} appliesTo
+ * @property {(service: Service, row: Row, fields: import('./claims.js').Fields) => Promise<Result | void>} run
+ * @property {boolean} [stopsTraffic]
+ * @property {() => unknown} [fields]
+ * @property {string} [again] the button after a partial failure
+ * @property {string} [success] without it, the dialog closes
+ */
+
+/** @param {Service} service @param {Row} row @returns {Promise<Result>} */
+async function drain(service, row) {
+  const { propagation, ignoringEmptyList, migrating } =
+    await call('Operator/Drain', { service, instance: row.instanceKey });
+  const notes = [
+    !propagation.complete && t('Not complete yet. Subscribers behind: {0}.', propagation.behind ?? 0),
+    propagation.problem,
+    ignoringEmptyList && t('may ignore the empty list and keep calling: {0}', ignoringEmptyList.join(', ')),
+    migrating
+      && t('A migration is running. Before you stop an instance, make sure that it is disabled in the source too.'),
+  ];
+  return { isDone: Boolean(propagation.complete), notes: notes.filter(Boolean) };
+}
+
+/** @type {InstanceAction[]} */
+export const actions = [
+  {
+    title: t('Drain'),
+    effect: t('Disables the instances and waits until every subscriber has the new list. Enable brings them back.'),
+    appliesTo: () => true,
+    run: drain,
+    stopsTraffic: true,
+    again: t('Wait again'),
+    success: t('All subscribers have the new list. Let running requests finish, then stop the application.'),
+  },
+  {
+    title: t('Disable'),
+    effect: t('Consumers stop calling these instances at once.'),
+    appliesTo: (row) => row.enabled,
+    run: async (service, row) => {
+      await call('Operator/SetOverride', { service, instance: row.instanceKey, enabled: false });
+    },
+    stopsTraffic: true,
+  },
+  {
+    title: t('Enable'),
+    effect: t('Consumers get these instances again.'),
+    appliesTo: (row) => (!row.enabled || row.isDrained) && !row.drains.length,
+    run: enable,
+  },
+  {
+    title: t('Change'),
+    effect: t('These values take precedence over those that the application registers.'),
+    appliesTo: () => true,
+    run: change,
+    fields: () => html`
+      <label>${t('Weight')}
+        <input name="weight" type="number" min="0" max="10000" step="any" placeholder=${t('unchanged')} /></label>
+      <label>${t('Metadata key')}<input name="key" /></label>
+      <label>${t('Value')}<input name="value" /></label>`,
+  },
+  {
+    title: t('Remove override'),
+    effect: t('The registered values apply again.'),
+    appliesTo: (row) => overrideText(row.override) !== '' && !row.drains.length,
+    run: removeOverride,
+  },
+  {
+    title: t('Deregister'),
+    effect: t('Consumers stop calling these instances at once.'),
+    appliesTo: (row) => row.instance.ephemeral === false || row.sinceHeartbeatMs !== undefined,
+    run: async (service, { instanceKey, instance }) => {
+      await call('Registry/DeregisterInstance', { service, instance: instanceKey, ephemeral: instance.ephemeral });
+    },
+    stopsTraffic: true,
+  },
+];
+
+/** @param {InstanceAction} action @param {Row[]} rows */
+export const targetsOf = (action, rows) => rows.filter((row) => row.newest && action.appliesTo(row));

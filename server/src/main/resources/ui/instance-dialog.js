@@ -1,0 +1,81 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Confirms an action on selected instances, runs it, and shows the result for each.
+import { html, useRef, useState } from './preact.js';
+import { overrideText } from './claims.js';
+import { AffectedConsumers } from './consumers.js';
+import { targetsOf } from './instance-actions.js';
+import { address, Dialog, Failure, Form } from './parts.js';
+import { Success } from './success.js';
+import { t } from './text.js';
+
+/**
+ * @typedef {import('./claims.js').Row} Row
+ * @typedef {Partial<import('./instance-actions.js').Result> & { error?: unknown }} Result
+ */
+
+/** A browser opens about six connections to a server, and the page needs some of them. */
+const CONCURRENT_CALLS = 4;
+
+/** @param {Row} row */
+const isServing = (row) => row.newest && row.enabled && row.healthy && row.weight > 0;
+
+/** @param {{ row: Row, result?: Result }} props */
+const Target = ({ row, result = {} }) => html`<li>
+  <strong class="mono">${address(row.instance)}</strong>
+  ${' '}<span class="soft">${row.instance.cluster} ${overrideText(row.override)}</span>
+  ${result.isDone && html` <span class="good">${t('done')}</span>`}
+  ${result.notes?.map((note) => html`<div class="bad" role="alert">${note}</div>`)}
+  <${Failure} error=${result.error} /></li>`;
+
+/**
+ * @param {object} props
+ * @param {import('./claims.js').Service} props.service
+ * @param {import('./instance-actions.js').InstanceAction} props.action
+ * @param {Row[]} props.selected as they were when the dialog opened
+ * @param {Row[]} props.rows all instances, as they are now
+ * @param {() => void} props.onClose
+ */
+export function InstanceDialog({ service, action, selected, rows, onClose }) {
+  const [results, setResults] = useState({});
+  // A dialog that is closed during its calls is only hidden. It returns if it has results to show.
+  const [phase, setPhase] = useState('asking');
+  const sent = useRef('');
+  const targets = targetsOf(action, selected);
+  const skipped = selected.filter((row) => !targets.includes(row)).map((row) => address(row.instance));
+  const keys = new Set(targets.map((row) => row.key));
+  const leavesNone = targets.some(isServing) && !rows.some((row) => isServing(row) && !keys.has(row.key));
+
+  /** @param {import('./claims.js').Fields} fields */
+  const submit = async (fields) => {
+    if (phase === 'running') return;
+    setPhase('running');
+    /** @type {Record<string, Result>} */
+    const next = sent.current === JSON.stringify(fields) ? { ...results } : {};
+    sent.current = JSON.stringify(fields);
+    const queue = targets.filter((row) => !next[row.key]?.isDone);
+    await Promise.all(Array.from({ length: CONCURRENT_CALLS }, async () => {
+      for (let row = queue.shift(); row; row = queue.shift()) {
+        next[row.key] = await action.run(service, row, fields).catch((error) => ({ error })) ?? { isDone: true };
+        setResults({ ...next });
+      }
+    }));
+    if (targets.some((row) => !next[row.key].isDone)) setPhase('incomplete');
+    else if (action.success) setPhase('done');
+    else onClose();
+  };
+
+  return phase !== 'hidden' && html`<${Dialog} title=${t('{0}: {1}', action.title, service.name)}
+      namespace=${service.namespace} onClose=${phase === 'running' ? () => setPhase('hidden') : onClose}>
+    <p>${action.effect}</p>
+    <ul class="plain">${targets.map((row) => html`<${Target} row=${row} result=${results[row.key]} />`)}</ul>
+    ${skipped.length > 0 && html`<p class="soft">${t('Does not apply to: {0}', skipped.join(', '))}</p>`}
+    ${action.stopsTraffic && leavesNone && html`<p class="bad">${t('This leaves no healthy instance.')}</p>`}
+    ${action.stopsTraffic && html`<${AffectedConsumers} service=${service} />`}
+    ${phase === 'done'
+      ? html`<${Success}>${action.success}<//>`
+      : html`<${Form} submit=${submit} button=${(phase === 'incomplete' && action.again) || action.title}>
+        ${action.fields?.()}<//>`}
+  <//>`;
+}

@@ -1,0 +1,40 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Why consumers get an instance or not, and the details that its row shortens.
+import { html, useState } from './preact.js';
+import { useCall } from './api.js';
+import { pairs } from './claims.js';
+import { address, Dialog, Failure, Form } from './parts.js';
+import { href } from './route.js';
+import { fromServer, t } from './text.js';
+
+/** @param {string} id */
+export const clientLink = (id) => html`<a class="mono" href=${href(`client/${encodeURIComponent(id)}`)}>${id}</a>`;
+
+/** @param {{ service: import('./claims.js').Service, row: import('./claims.js').Row, onClose: () => void }} props */
+export function Explanation({ service, row, onClose }) {
+  const [caller, setCaller] = useState(undefined);
+  const request = { service, instance: row.instanceKey, view: { healthyOnly: true }, caller };
+  const { data, error } = useCall('Operator/Explain', request);
+  /** @type {{ topic: string, text: string, codedText?: object, reason?: boolean }[]} */
+  const facts = data?.facts ?? [];
+  const reasonsFirst = [...facts.filter((fact) => fact.reason), ...facts.filter((fact) => !fact.reason)];
+  const hasZones = caller !== undefined || facts.some((fact) => fact.topic === 'ZONE');
+  /** @param {import('./claims.js').Fields} fields */
+  const submit = (fields) => setCaller(fields.caller.trim());
+  return html`<${Dialog} title=${t('Why do consumers get {0}, or not?', address(row.instance))}
+      namespace=${service.namespace} onClose=${onClose}>
+    <${Failure} error=${error} />
+    ${data && html`<p><strong>${data.listed
+      ? t('Consumers that ask only for healthy instances get it.')
+      : t('Consumers that ask only for healthy instances do not get it.')}</strong></p>`}
+    <ul class="instance-facts">
+      ${reasonsFirst.map((fact) => html`
+        <li class=${fact.reason ? 'bad' : ''}>${fromServer(fact.text, fact.codedText)}</li>`)}</ul>
+    <dl><dt>${t('Client')}</dt><dd>${row.clientId && clientLink(row.clientId)}</dd>
+      <dt>${t('Metadata')}</dt><dd class="mono">${pairs(row.metadata).map((pair) => html`<div>${pair}</div>`)}</dd></dl>
+    ${hasZones && html`<${Form} submit=${submit} button=${t('Explain')}>
+      <label>${t('Zone or IP address of the consumer')}<input name="caller" maxlength="128" /></label><//>`}
+  <//>`;
+}

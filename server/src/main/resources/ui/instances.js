@@ -1,0 +1,109 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// The instances of a service: one line each, the unhealthy ones first.
+import { html, useState } from './preact.js';
+import { useCall } from './api.js';
+import { overrideText, pairs, rowOf } from './claims.js';
+import { actions, targetsOf } from './instance-actions.js';
+import { InstanceDialog } from './instance-dialog.js';
+import { clientLink, Explanation } from './instance-explanation.js';
+import { compare, sortKey } from './order.js';
+import { address, Badge, Failure, Table } from './parts.js';
+import { href } from './route.js';
+import { t } from './text.js';
+
+/**
+ * @typedef {import('./claims.js').Row} Row
+ * @typedef {import('./table.js').Column<Row>} Column
+ * @typedef {{ key: object, action: import('./instance-actions.js').InstanceAction, selected: Row[] }} OpenDialog
+ */
+
+/** @param {import('./claims.js').Claim[]} claims */
+const rowsOf = (claims) => claims.map(rowOf)
+  .map((row) => ({ ...row, order: sortKey(address(row.instance)) }))
+  .sort((a, b) => Number(a.healthy) - Number(b.healthy) || compare(a.order, b.order));
+
+/** @param {Row} row */
+function cause(row) {
+  if (row.heartbeatTimedOut) return t('heartbeats are missing');
+  if (row.checkFails) return t('its health check fails');
+  // Users who may only read do not get the registration.
+  return !row.healthy && row.clientId && t('registered as unhealthy');
+}
+
+/** @param {Row} row */
+function state(row) {
+  const notes = [
+    cause(row),
+    row.held && t('client lost, eviction suspended'),
+    !row.newest && t('hidden by a newer registration'),
+    row.slowStartPercent && t('starting: {0} %', row.slowStartPercent),
+    row.enabled && overrideText(row.override) && t('overridden'),
+    row.instance.ephemeral === false && t('persistent'),
+  ];
+  const isOut = !row.enabled || row.isDrained;
+  return html`<span class=${row.healthy ? 'health' : 'health failing'}>
+    <${Badge} kind=${row.healthy ? 'good' : 'bad'}>${row.healthy ? t('healthy') : t('unhealthy')}<//>
+    ${isOut && html` <${Badge} kind="warn">${row.isDrained ? t('drained') : t('disabled')}<//>`}
+    ${row.drains.length > 0 && html` <a href=${href('deployments')}>${row.drains.join(', ')}</a>`}
+    ${' '}<span>${notes.filter(Boolean).join('; ')}</span></span>`;
+}
+
+/** The heartbeat settings come last, because the cell may be cut off. @param {Row} row */
+const metadata = (row) => pairs(row.metadata)
+  .sort((a, b) => Number(a.startsWith('preserved.')) - Number(b.startsWith('preserved.'))).join(' ');
+
+/** @type {Column[]} */
+const columns = [
+  [t('Address'), (row) => html`<strong class="mono">${address(row.instance)}</strong>`],
+  [t('State'), state],
+  [t('Cluster'), (row) => row.instance.cluster],
+  [t('Weight'), (row) => row.weight, 'number', (row) => row.weight],
+  [t('Metadata'), (row) => metadata(row) && html`<span class="soft mono">${metadata(row)}</span>`, 'metadata'],
+];
+
+/** @param {{ service: import('./claims.js').Service }} props */
+export function Instances({ service }) {
+  const { data, error, reload } = useCall('Operator/ListClaims', { service });
+  const [explained, explain] = useState(null);
+  /** @type {[OpenDialog[], (next: (open: OpenDialog[]) => OpenDialog[]) => void]} */
+  const [dialogs, setDialogs] = useState([]);
+  const rows = rowsOf(data?.claims ?? []);
+  /** @param {OpenDialog} dialog */
+  const close = (dialog) => {
+    setDialogs((open) => open.filter((each) => each !== dialog));
+    reload();
+  };
+  const hint = rows.length > 0 && html`<span class="soft">${t('Select instances to drain or change them.')}</span>`;
+  // A button stays when its action no longer applies, so that it keeps the focus.
+  /** @param {Row[]} selected */
+  const toolbar = (selected) => (!selected.length ? hint : actions.map((action) => {
+    const applies = targetsOf(action, selected).length > 0;
+    const ask = () => applies && setDialogs((open) => [...open, { key: {}, action, selected }]);
+    return html`<button type="button" aria-disabled=${!applies} onClick=${ask}>${action.title}</button>`;
+  }));
+  /** @type {Column} */
+  const why = ['', (row) => (row.newest
+    ? html`<button type="button" class="explain" aria-label=${t('{0}: {1}', t('Explain'), address(row.instance))}
+      onClick=${() => explain(row)}>${t('Explain')}</button>`
+    : clientLink(row.clientId ?? '')), 'actions'];
+  return html`<section class="card instances"><${Failure} error=${error} />
+    ${data && html`<${Table} caption=${t('Instances')} rows=${rows} empty=${t('No instance is registered.')}
+      columns=${[...columns, why]} selection=${toolbar} />`}
+    ${explained && html`<${Explanation} service=${service} row=${explained} onClose=${() => explain(null)} />`}
+    ${dialogs.map((dialog) => html`
+      <${InstanceDialog} ...${dialog} service=${service} rows=${rows} onClose=${() => close(dialog)} />`)}
+  </section>`;
+}
+
+/** For users who may only read the service. @param {{ service: import('./claims.js').Service }} props */
+export function ReadOnlyInstances({ service }) {
+  const { data, error } = useCall('Registry/ListInstances', { service });
+  /** @type {import('./claims.js').Instance[]} */
+  const instances = data?.instances ?? [];
+  const rows = rowsOf(instances.map((instance) => ({ instance, newest: true })));
+  return html`<section class="card"><${Failure} error=${error} />
+    ${data && html`<${Table} caption=${t('Instances')} rows=${rows} empty=${t('No instance is registered.')}
+      columns=${columns} />`}</section>`;
+}
