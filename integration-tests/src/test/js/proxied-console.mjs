@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { chromium } from 'playwright-core';
+import { publishDraft, setContent } from './console/editing.mjs';
 
 const [executablePath, server, ...proxies] = process.argv.slice(2);
 
@@ -33,9 +34,8 @@ async function useConsole(page, base, name) {
   assert.deepEqual({ path, secure, httpOnly }, { path: new URL(`${base}/`).pathname, secure: base.startsWith('https'), httpOnly: true });
 
   await page.goto(`${base}/ui/#/config/public/DEFAULT_GROUP/${name}.yaml`);
-  await page.getByRole('textbox', { name: 'Content' }).fill('limit: 5');
-  await click('Publish');
-  await see('Published as revision');
+  await setContent(page, 'limit: 5');
+  await publishDraft(page);
   assert.equal(await direct('GET', `cs/configs?group=DEFAULT_GROUP&dataId=${name}.yaml`), 'limit: 5');
 
   await page.goto(`${base}/ui/#/configs`);

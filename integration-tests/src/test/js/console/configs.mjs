@@ -1,84 +1,152 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
 
-// A person creates a configuration, corrects a mistake, tries a change with some clients, compares and restores.
+// Edits one configuration while a colleague changes it too.
 import assert from 'node:assert/strict';
-import { checkAccessibility, click, confirm, folder, open, page, publish, read, see, shot } from './browser.mjs';
+import { base, checkAccessibility, click, confirm, open, page, publish, read, see, shot } from './browser.mjs';
+import { publishDraft, setContent } from './editing.mjs';
+import { checkLines } from './lines.mjs';
 
-const content = () => page.getByRole('textbox', { name: 'Content' });
-await open('configs');
-await click('New configuration');
-await page.getByRole('dialog').getByLabel('Name', { exact: true }).fill('shop.yaml');
-await page.getByRole('dialog').getByRole('button', { name: 'Continue' }).click();
-await content().fill('limit: 1\n  wrong: 2');
-await click('Publish');
-await see(/line 2, column 8/);
-await content().fill('limit: 1\nprice: 2\n');
-await click('Check');
-await see('The syntax is valid yaml.');
-await page.getByLabel('Reason').fill('first limits');
-await click('Publish');
-await see('Published as revision 1.');
-assert.equal(await read('shop.yaml'), 'limit: 1\nprice: 2\n');
-await see('first limits');
-
-await content().fill('limit: 3\nprice: 2\n');
-await page.reload();
-await see('This is your draft. It is not published.');
-await click('Compare');
-assert.match(await page.locator('.difference').innerText(), /- limit: 1\s+\+ limit: 3\s+price: 2/);
-await click('Publish');
-await see('Published as revision 2.');
-await publish('shop.yaml', 'limit: 4');
-await see('Someone else has published a newer version.');
-await click('Load it');
-await page.getByLabel('Compare revision 1').click();
-await page.getByLabel('With revision').selectOption('2');
-await page.getByRole('dialog').getByText('+ limit: 3').waitFor();
-await click('Close');
-await confirm('Restore revision 1', 'Restore');
-await see('Someone else has published a newer version.');
-assert.equal(await read('shop.yaml'), 'limit: 1\nprice: 2\n');
-await shot('config');
-await checkAccessibility('an edited configuration');
-
-await click('Load it');
-await page.getByText('Gray release to selected clients').click();
-await content().fill('limit: 9');
-await page.getByLabel('Gray release name').fill('trial');
-await page.getByLabel('Value', { exact: true }).fill('100');
-await see('It reaches 0 of 0 applications that listen now.');
-await click('Publish for them');
-await see('100 % of all clients');
-assert.equal(await read('shop.yaml'), 'limit: 9');
-await confirm('Publish trial for all', 'Publish for all');
-await page.getByText('Gray releases').waitFor({ state: 'detached' });
-assert.equal(await read('shop.yaml'), 'limit: 9');
-
-await open('configs');
-const [download] = await Promise.all([page.waitForEvent('download'), click('Export')]);
-const file = `${folder}/configs.zip`;
-await download.saveAs(file);
-await publish('shop.yaml', 'limit: 10');
-await click('Import');
 const dialog = page.getByRole('dialog');
-await dialog.getByLabel('File').setInputFiles(file);
-await dialog.getByLabel('Existing configurations').selectOption({ label: 'replace them' });
-await click('Preview');
-await see('replaced');
-await dialog.getByRole('button', { name: 'Import' }).click();
-await dialog.waitFor({ state: 'detached' });
-assert.equal(await read('shop.yaml'), 'limit: 9');
+const editor = page.getByRole('textbox', { name: 'Content' });
+const tab = (name) => page.getByRole('tab', { name }).click();
+const inEditor = (text) => page.locator('.CodeMirror-code').getByText(text).first().waitFor();
+const closed = () => dialog.waitFor({ state: 'detached' });
 
-await click('Import');
-const dump = "insert into config_info(data_id, group_id, type, content) values ('dumped.yaml', '', 'yaml', 'a: [1');";
-await dialog.getByLabel('File').setInputFiles({ name: 'nacos.sql', mimeType: 'text/plain', buffer: Buffer.from(dump) });
-await click('Preview');
-await click('Publish anyway');
-await dialog.waitFor({ state: 'detached' });
-await open('config/public/DEFAULT_GROUP/dumped.yaml');
-await click('Check');
-await see(/expected: valid yaml/);
+async function call(method, request) {
+  const response = await fetch(`${base}/roster.v1.${method}`, {
+    method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(request),
+  });
+  assert.ok(response.ok, await response.clone().text());
+  return response.json();
+}
+
+/** A colleague publishes while the dialog's request is on its way, so only the server can reject that request. */
+async function loseRace(button, content) {
+  await page.route(/Config\/(Publish|StartRollout|Rollback|Delete)$/, async (route) => {
+    if (!route.request().postDataJSON().checkOnly) await publish('shop.yaml', content);
+    await route.continue();
+  });
+  const rejection = page.waitForResponse((response) => response.status() === 409);
+  await dialog.getByRole('button', { name: button, exact: true }).click();
+  await rejection;
+  await page.unrouteAll({ behavior: 'wait' });
+  await see('The configuration has changed meanwhile.');
+  assert.equal(await read('shop.yaml'), content);
+  await page.keyboard.press('Escape');
+}
+
+async function chooseGray() {
+  await click('Publish');
+  await page.getByLabel('Gray release to selected clients').check();
+  await page.getByLabel('Gray release name').fill('trial');
+  await page.getByLabel('Value', { exact: true }).fill('100');
+  await see('It reaches 0 of 0 applications that listen now.');
+}
+
+await open('config/public/DEFAULT_GROUP/shop.yaml');
+await checkLines(page);
+
+// An error appears at its line, and Tab leaves the editor.
+await setContent(page, `limit: 1\n  wrong: 2${'\n# <b>more</b>'.repeat(40)}`);
+await click('Go to line 2');
+assert.match(await page.locator('.problem-line').innerText(), /wrong: 2\s+.*line 2, column 8/);
+await page.locator('.cm-comment', { hasText: '<b>more</b>' }).first().waitFor();
+await page.keyboard.press('ControlOrMeta+f');
+await page.getByLabel('Find:').fill('wrong');
+await page.keyboard.press('Enter');
+await page.locator('.cm-searching').waitFor();
+await page.keyboard.press('Tab');
+await page.keyboard.press('Tab');
+assert.equal(await page.locator(':focus').innerText(), 'Go to line 2');
+await checkAccessibility('a syntax error');
 await page.getByLabel('Type').selectOption('text');
 await click('Check');
 await see('The syntax was not checked.');
+await page.getByLabel('Type').selectOption('');
+
+// Two people create it. Overlapping changes cannot be published until one is chosen.
+await setContent(page, 'db: old\npool: 1\n');
+await click('Publish');
+await dialog.getByText('The syntax is valid yaml.').waitFor();
+await checkAccessibility('the review');
+await loseRace('Publish', 'db: first\n');
+await click('Merge both changes');
+await inEditor('>>>>>>> published');
+assert.ok(await page.getByRole('button', { name: 'Publish', exact: true }).isDisabled());
+await setContent(page, 'db: old\npool: 1\n');
+await click('Publish');
+await dialog.locator('button.main:enabled').waitFor();
+await page.keyboard.insertText('first limits');
+await page.keyboard.press('Enter');
+await see('Published as revision 2.');
+await see('first limits');
+assert.equal(await page.locator(':focus').innerText(), 'Publish');
+
+// A draft keeps its base across a reload.
+await setContent(page, 'db: old\npool: 2\n');
+await click('Changes');
+assert.match(await page.locator('.difference').innerText(), /db: old\s+2 - pool: 1\s+2 \+ pool: 2/);
+await click('Publish');
+await page.getByLabel('Canary rollout').check();
+await loseRace('Start the rollout', 'db: new\npool: 1\n');
+await page.reload();
+await see('+ db: new');
+await see('+ pool: 2');
+await shot('config');
+await checkAccessibility('a conflict');
+await click('Merge both changes');
+await publishDraft(page);
+assert.equal(await read('shop.yaml'), 'db: new\npool: 2\n');
+
+await tab('History');
+await click('Compare revision 1');
+await page.getByLabel('With revision').selectOption('2');
+await dialog.getByText('+ db: old').waitFor();
+await click('Close');
+await click('Restore revision 2');
+await loseRace('Restore', 'db: third');
+await click('Delete shop.yaml');
+await loseRace('Delete', 'db: fourth');
+await confirm('Restore revision 2', 'Restore');
+await tab('Content');
+await inEditor('db: old');
+
+await setContent(page, 'limit: 9');
+await chooseGray();
+await loseRace('Publish for them', 'limit: 8');
+await confirm('Keep only mine', 'Keep only mine');
+await chooseGray();
+await click('Publish for them');
+await tab('Gray releases');
+await see('100 % of all clients');
+assert.equal(await read('shop.yaml'), 'limit: 9');
+await confirm('Publish trial for all', 'Publish for all');
+await closed();
+await see('There is no gray release.');
+assert.equal(await read('shop.yaml'), 'limit: 9');
+
+// An override starts from the inherited content, and keeps its line endings.
+await publish('shop.yaml', '\uFEFFa: 1\r\nb: 2\nc: 3');
+await call('Operator/SetNamespace', { namespace: { id: 'test', parent: 'public' } });
+await open('config/test/DEFAULT_GROUP/shop.yaml');
+await see('Inherited from public.');
+await inEditor('c: 3');
+await editor.press('ControlOrMeta+End');
+await page.keyboard.type('\nd: 4');
+await click('Publish');
+await loseRace('Publish', 'a: 0\r\nb: 2\nc: 3');
+await publish('shop.yaml', '\uFEFFa: 5\r\nb: 2\nc: 3');
+await see('a: 5');
+await click('Merge both changes');
+await publishDraft(page);
+const { content } = await call('Config/Get', { key: { namespace: 'test', dataId: 'shop.yaml' } });
+assert.equal(content, '\uFEFFa: 5\r\nb: 2\nc: 3\r\nd: 4');
+
+// A draft of an earlier release has no base.
+await page.evaluate(() => localStorage.setItem('draft #/config/public/DEFAULT_GROUP/old.yaml', 'old: draft'));
+await publish('old.yaml', 'old: published');
+await open('config/public/DEFAULT_GROUP/old.yaml');
+await see('The changes overlap.');
+await confirm('Discard', 'Discard');
+await inEditor('old: published');

@@ -4,6 +4,7 @@
 // Only what a role permits is offered; the server refuses the rest.
 import assert from 'node:assert/strict';
 import { base, checkAccessibility, click, confirm, open, page, see, shot } from './browser.mjs';
+import { setContent } from './editing.mjs';
 
 await page.clock.install();
 await page.goto(`${base}/ui/`);
@@ -46,7 +47,7 @@ for (const [user, namespaces] of [['tester', ['staging', 'test']], ['configurer'
 }
 await logIn('operator', 'secret');
 await open('config/public/DEFAULT_GROUP/shop.yaml');
-await page.getByRole('textbox', { name: 'Content' }).fill('password: secret');
+await setContent(page, 'password: secret');
 const drafts = () => page.evaluate(() => Object.keys(localStorage).filter((key) => key.startsWith('draft ')).length);
 assert.equal(await drafts(), 1);
 await click('Log out');

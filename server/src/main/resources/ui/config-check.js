@@ -5,8 +5,28 @@
 import { html } from './preact.js';
 import { fromServer, t } from './text.js';
 
-export const Warnings = ({ warnings = [] }) => warnings.map((each) => html`<div class="notice" role="status">${fromServer(each)}</div>`);
+/** @typedef {Parameters<typeof fromServer>[1]} Coded */
+/** @typedef {{ checkedAs?: string, warnings?: string[], codedWarnings?: Coded[] }} Check */
 
-/** The warnings of the server's check. It also says if there was no check. */
-export const Checked = ({ check = {} }) => html`${!check.checkedAs && html`<p class="soft" role="status">${t('The syntax was not checked.')}</p>`}
-  <${Warnings} warnings=${check.warnings} />`;
+/** @param {Check} props */
+export const Warnings = ({ warnings = [], codedWarnings = [] }) => warnings.map((each, index) => (
+  html`<div class="notice" role="status">${fromServer(each, codedWarnings[index])}</div>`));
+
+/** The warnings of the server's check. It also says if there was no check. @param {{ check?: Check }} props */
+export const Checked = ({ check = {} }) => html`
+  ${!check.checkedAs && html`<p class="soft" role="status">${t('The syntax was not checked.')}</p>`}
+  <${Warnings} ...${check} />`;
+
+/** The same with a confirmation of valid syntax. @param {{ check?: Check }} props */
+export const Verdict = ({ check }) => html`
+  ${check?.checkedAs && html`<p class="good" role="status">${t('The syntax is valid {0}.', check.checkedAs)}</p>`}
+  <${Checked} check=${check} />`;
+
+/**
+ * A failed check with its place. Every release writes that place in the same way.
+ * @param {Error & { coded?: Coded }} error
+ */
+export function problemOf({ message, coded }) {
+  const [, line = 0, column = 0] = /^content: line (\d+), column (\d+):/.exec(message) ?? [];
+  return { text: fromServer(message, coded), line: Number(line), column: Number(column) };
+}

@@ -1,0 +1,91 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// CodeMirror as a component.
+import { html, useEffect, useLayoutEffect, useRef, useState } from './preact.js';
+import { load } from './libraries.js';
+import { BOM, denormalize, endingName, endingsOf, normalize } from './lines.js';
+import { Failure } from './parts.js';
+import { t } from './text.js';
+
+/** @typedef {{ text: string, line: number, column: number }} Problem Its line is 0 if it has no place. */
+
+const ADDONS = ['dialog', 'searchcursor', 'search', 'javascript', 'properties', 'toml', 'xml', 'yaml'];
+const MODES = new Map(Object.entries({
+  yaml: 'yaml', yml: 'yaml', json: 'application/json', properties: 'properties', toml: 'toml', xml: 'xml',
+  html: 'text/html',
+}));
+
+/** @param {HTMLElement} parent */
+async function createEditor(parent) {
+  await Promise.all([load('codemirror.css'), ...ADDONS.map((name) => load('codemirror.js', `codemirror-${name}.js`))]);
+  const editor = Reflect.get(window, 'CodeMirror')(parent, {
+    theme: 'roster',
+    lineNumbers: true,
+    lineWrapping: true,
+    smartIndent: false,
+    screenReaderLabel: t('Content'),
+    // Tab moves the focus, so that the keyboard can leave the editor.
+    extraKeys: { Tab: false, 'Shift-Tab': false },
+    phrases: { 'Search:': t('Find:'), '(Use /re/ syntax for regexp search)': t('(Ctrl+G finds the next match)') },
+  });
+  // The text field lies outside the scrolling area, which therefore needs its own tab stop.
+  Object.assign(editor.getScrollerElement(), { tabIndex: 0, role: 'group', ariaLabel: t('Lines') });
+  return editor;
+}
+
+/**
+ * Edits a text and keeps its line endings.
+ * @param {{ value: string, syntax: string, problem?: Problem, onChange: (value: string) => void }} props
+ */
+export function CodeEditor({ value, syntax, problem, onChange }) {
+  const element = useRef();
+  const [editor, setEditor] = useState(null);
+  const [error, setError] = useState(null);
+  const latest = useRef({}).current;
+  latest.onChange = onChange;
+  useEffect(() => {
+    createEditor(element.current).then((created) => {
+      created.on('changes', (/** @type {unknown} */ source, /** @type {{ origin?: string }[]} */ changes) => {
+        if (changes[0].origin === 'setValue') return;
+        latest.shown = denormalize(created.getValue(), latest.original);
+        latest.onChange(latest.shown);
+      });
+      setEditor(created);
+    }, setError);
+  }, []);
+  useLayoutEffect(() => {
+    if (!editor || value === latest.shown) return;
+    Object.assign(latest, { original: value, shown: value });
+    const [cursor, { left, top }] = [editor.getCursor(), editor.getScrollInfo()];
+    editor.setValue(normalize(value));
+    editor.setOption('indentWithTabs', /^\t/m.test(value));
+    // Undo would otherwise revert a colleague's change under the new base revision.
+    editor.clearHistory();
+    editor.setCursor(cursor, null, { scroll: false });
+    editor.scrollTo(left, top);
+  }, [editor, value]);
+  useLayoutEffect(() => editor?.setOption('mode', MODES.get(syntax.toLowerCase()) ?? null), [editor, syntax]);
+  useLayoutEffect(() => {
+    if (!editor || !problem?.line) return undefined;
+    const line = editor.addLineClass(Math.min(problem.line, editor.lineCount()) - 1, 'wrap', 'problem-line');
+    const note = Object.assign(document.createElement('div'), { className: 'problem-note', textContent: problem.text });
+    const widget = editor.addLineWidget(line, note);
+    return () => {
+      widget.clear();
+      editor.removeLineClass(line, 'wrap', 'problem-line');
+    };
+  }, [editor, problem]);
+  const jump = (/** @type {Problem} */ { line, column }) => {
+    editor?.focus();
+    editor?.setCursor(line - 1, column - 1);
+    editor?.scrollIntoView(null, 80);
+  };
+  const format = [...endingsOf(value).map(endingName), ...(value.startsWith(BOM) ? ['BOM'] : [])].join(' + ');
+  return html`<div class="code-editor"><${Failure} error=${error} /><div ref=${element}></div>
+    <small class="head soft">
+      <span>${t('Ctrl+F searches. Ctrl+] and Ctrl+[ indent.')}</span><span>${format}</span></small>
+    ${problem && html`<div class="notice error" role="alert"><span>${problem.text}</span>
+      ${problem.line > 0 && html`<button type="button" onClick=${() => jump(problem)}>
+        ${t('Go to line {0}', problem.line)}</button>`}</div>`}</div>`;
+}

@@ -1,0 +1,121 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// The tab that edits a configuration.
+import { html, useEffect, useMemo, useRef, useState } from './preact.js';
+import { call } from './api.js';
+import { CodeEditor } from './code-editor.js';
+import { problemOf, Verdict } from './config-check.js';
+import { Conflict } from './config-conflict.js';
+import { contentRequest, PublishDialog } from './config-publish.js';
+import { chosenType } from './config-versions.js';
+import { Difference } from './difference.js';
+import { useDraft } from './drafts.js';
+import { markerLine } from './lines.js';
+import { Action } from './parts.js';
+import { count, number, t } from './text.js';
+
+/** @import { ConfigKey, ConfigState, Version } from './config-versions.js' */
+/** @import { Draft } from './drafts.js' */
+
+const TYPES = ['text', 'yaml', 'json', 'properties', 'toml', 'xml', 'html'];
+const CHECK_DELAY_MS = 700;
+
+/** Larger contents are checked only on request. */
+const MAX_LIVE_CHECK_LENGTH = 200_000;
+
+/**
+ * The server's check of the present text. It runs by itself when the user stops typing.
+ * @param {ConfigKey} key
+ * @param {Draft} draft
+ */
+function useCheck(key, draft) {
+  const { content, type, base } = draft;
+  const [result, setResult] = useState({});
+  const request = useMemo(() => ({ ...contentRequest(key, draft), checkOnly: true }), [content, type, base.revision]);
+  const latest = useRef();
+  latest.current = request;
+  const run = () => call('Config/Publish', request)
+    .then(({ check = {} }) => ({ check }), (error) => ({ problem: problemOf(error), code: error.code }))
+    .then((found) => latest.current === request && setResult({ ...found, request }));
+  useEffect(() => {
+    const isDue = content !== base.content && content.trim() && content.length <= MAX_LIVE_CHECK_LENGTH;
+    const timer = isDue && result.code !== 'permission_denied' ? setTimeout(run, CHECK_DELAY_MS) : undefined;
+    return () => clearTimeout(timer);
+  }, [request]);
+  return { ...(result.request === request && result), run };
+}
+
+/** The first conflict marker that a merge has left. @param {Draft} draft */
+function unresolved({ content, base }) {
+  const line = markerLine(base.content ?? '') ? 0 : markerLine(content);
+  return line ? { line, column: 1, text: t('Keep the right lines and remove the conflict markers.') } : undefined;
+}
+
+/** @param {{ config: ConfigState, onPublished: (version: Version) => void }} props */
+export function Editor({ config, onPublished }) {
+  const { key, stable } = config;
+  const { draft, save, finish, isStored } = useDraft(key);
+  const shown = draft ?? { base: stable, content: stable.content ?? '', type: chosenType(stable) };
+  const [reviewed, setReviewed] = useState(null);
+  const [isComparing, setComparing] = useState(false);
+  const card = useRef();
+  const [note, setNote] = useState('');
+  const { check, problem, run } = useCheck(key, shown);
+  const marker = useMemo(() => unresolved(shown), [shown.content]);
+  /** @param {Draft} edited */
+  const isPublished = (edited) => edited.content === stable.content
+    && [chosenType(stable), chosenType(edited.base)].includes(edited.type);
+  /** @param {Partial<Draft>} change */
+  const edit = (change) => {
+    const next = { ...shown, ...change };
+    setNote('');
+    save(isPublished(next) ? null : next);
+  };
+  // The draft outlives the start of a canary or a gray release, so that a rollback does not lose it.
+  useEffect(() => {
+    if (draft && number(stable.revision) > number(draft.base.revision) && isPublished(draft)) save(null);
+  }, [stable.revision]);
+  /** @type {(mode: string, revision: string) => void} */
+  const onDone = (mode, revision) => {
+    if (mode === 'all') {
+      const { content, type, encryptedDataKey } = contentRequest(key, reviewed);
+      onPublished({ key, revision, content, type, encryptedDataKey, changedAtMs: String(Date.now()) });
+      finish(reviewed);
+      setNote(t('Published as revision {0}.', count(revision)));
+    }
+    if (mode === 'gray') setNote(t('Published as a gray release with revision {0}.', count(revision)));
+  };
+  /** The buttons of the conflict vanish, so the focus moves to the text. @param {Draft} resolved */
+  const onResolved = (resolved) => {
+    edit(resolved);
+    card.current.querySelector('textarea')?.focus();
+  };
+  const hasConflict = shown.base.revision !== stable.revision;
+  const onType = (/** @type {{ target: HTMLSelectElement }} */ { target }) => edit({ type: target.value });
+  return html`<section class="card config-stack" ref=${card}>
+    ${hasConflict && html`<${Conflict} draft=${shown} stable=${stable} onResolved=${onResolved} />`}
+    ${!isStored && html`<div class="notice" role="alert">
+      ${t('The browser cannot store this draft. It is lost if you reload or close the page.')}</div>`}
+    <div class="head">
+      <div class="row config-tools"><label class="inline">${t('Type')}<select value=${shown.type} onChange=${onType}>
+          ${[...new Set(['', ...TYPES, shown.type])].map((each) => (
+            html`<option value=${each}>${each || t('automatic')}</option>`))}</select></label>
+        <span class=${note ? 'good' : 'soft'} role="status">
+          ${note || (draft && t('This is your draft. It is not published for all.'))}</span></div>
+      <div class="row">
+        <${Action} disabled=${!draft} question=${t('Your unpublished changes are lost.')} run=${() => save(null)}>
+          ${t('Discard')}<//>
+        <${Action} run=${run}>${t('Check')}<//>
+        <button type="button" aria-expanded=${isComparing} onClick=${() => setComparing(!isComparing)}>
+          ${t('Changes')}</button>
+        <button type="button" class="main" disabled=${hasConflict || Boolean(marker)}
+          onClick=${() => setReviewed(shown)}>${t('Publish')}</button></div></div>
+    <div class="side-by-side">
+      <${CodeEditor} value=${shown.content} syntax=${shown.type || key.dataId.split('.').pop()}
+        problem=${marker ?? problem} onChange=${(/** @type {string} */ content) => edit({ content })} />
+      ${isComparing && html`<${Difference} before=${shown.base.content} after=${shown.content} />`}</div>
+    ${check && !marker && html`<${Verdict} check=${check} />`}
+    ${reviewed && html`<${PublishDialog} config=${config} draft=${reviewed} onDone=${onDone}
+      onClose=${() => setReviewed(null)} />`}</section>`;
+}

@@ -1,0 +1,85 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// The applications that listen to a configuration.
+import { html } from './preact.js';
+import { incomplete } from './api.js';
+import { useOperatorCall } from './config-versions.js';
+import { address, Badge, Failure, Table } from './parts.js';
+import { count, number, t } from './text.js';
+
+/** @import { ConfigState, GrayRule } from './config-versions.js' */
+/**
+ * @typedef {{ address: string, port?: number, reportedIp?: string, app?: string, user?: string, revision?: string,
+ *   current?: boolean, state?: string, error?: string, gray?: string, server?: string, reached?: boolean }} Listener
+ */
+
+const MAX_NAMED = 20;
+
+const Denied = () => html`<p class="soft">${t('Only operators of this configuration can see its listeners.')}</p>`;
+
+/** @param {Listener} listener */
+function addressOf({ address: ip, port, reportedIp }) {
+  const connected = port ? address({ ip, port }) : ip;
+  return reportedIp ? t('{0} via {1}', reportedIp, connected) : connected;
+}
+
+/** @param {Listener} listener */
+function stateOf({ state, error, current }) {
+  if (state === 'STATE_REJECTED') return html`<span class="bad">${t('rejected: {0}', error)}</span>`;
+  if (!current) return html`<${Badge} kind="warn">${t('behind')}<//>`;
+  return html`<${Badge} kind="good">${state === 'STATE_APPLIED' ? t('applied') : t('delivered')}<//>`;
+}
+
+/** @type {[string, (row: Listener) => unknown, string?][]} */
+const columns = [
+  [t('Address'), (row) => html`<span class="mono">${addressOf(row)}</span>`],
+  [t('Application'), (row) => row.app],
+  [t('User'), (row) => row.user],
+  [t('Has revision'), (row) => (row.revision ? count(row.revision) : ''), 'number'],
+  [t('State'), (row) => html`${stateOf(row)} ${row.gray}`],
+  [t('Server'), (row) => row.server],
+];
+
+/** @param {{ config: ConfigState }} props */
+export function Listeners({ config }) {
+  const { data, error, isDenied } = useOperatorCall('Config/ListListeners', { key: config.key });
+  /** @type {Listener[]} */
+  const listeners = data?.listeners ?? [];
+  const rows = listeners.map((each, index) => ({ ...each, key: `${each.address} ${index}` }));
+  const current = rows.length - number(data?.behind);
+  return html`<section class="card config-stack"><${Failure} error=${error ?? incomplete(data)} />
+    ${isDenied && html`<${Denied} />`}
+    ${rows.length > 0 && html`<p class=${data.behind || rows.some((row) => row.error) ? 'bad' : 'soft'}>
+      ${t('{0} of {1} have the content that they should have.', count(current), count(rows.length))}</p>`}
+    ${data && html`<${Table} caption=${t('Listeners')} rows=${rows} columns=${columns}
+      empty=${t('No application listens now.')} />`}</section>`;
+}
+
+/**
+ * Who gets a change. `gray` names a gray release that the change replaces or ends.
+ * @param {{ config: ConfigState, mode: 'all' | 'canary' | 'gray' | 'delete', gray?: string, rule?: GrayRule }} props
+ */
+export function Recipients({ config, mode, gray, rule }) {
+  const { data, error, isDenied } = useOperatorCall('Config/ListListeners', { key: config.key, rule });
+  /** @type {Listener[]} */
+  const listeners = data?.listeners ?? [];
+  const kept = config.grays.filter((each) => mode !== 'delete' && each.gray !== gray).map((each) => each.gray);
+  const matching = listeners.filter((each) => !rule || each.reached);
+  const reached = matching.filter((each) => !kept.includes(each.gray));
+  const numbers = [count(reached.length), count(listeners.length)];
+  return html`<${Failure} error=${error ?? incomplete(data)} />
+    ${isDenied && html`<${Denied} />`}
+    ${data?.inheritingNamespaces && html`<div class="notice">
+      ${t('It also reaches the inheriting namespaces {0}.', data.inheritingNamespaces.join(', '))}</div>`}
+    ${config.canary && ['all', 'delete'].includes(mode)
+      && html`<div class="notice">${t('This ends the running canary rollout.')}</div>`}
+    ${data && !error && html`<p role="status" class=${rule && !reached.length ? 'bad' : ''}>${mode === 'canary'
+        ? t('Step by step, it reaches {0} of {1} applications that listen now.', ...numbers)
+        : t('It reaches {0} of {1} applications that listen now.', ...numbers)}
+        ${matching.length > reached.length
+          && ` ${t('Listeners that keep their gray release: {0}.', count(matching.length - reached.length))}`}</p>
+      <ul class="recipients">
+        ${reached.slice(0, MAX_NAMED).map((each) => html`<li>${each.app} <code>${addressOf(each)}</code></li>`)}
+        ${reached.length > MAX_NAMED && html`<li>${t('and {0} more', count(reached.length - MAX_NAMED))}</li>`}</ul>`}`;
+}

@@ -1,0 +1,81 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Publishes a draft: for all, as a canary rollout or as a gray release.
+import { html, useEffect, useState } from './preact.js';
+import { call } from './api.js';
+import { Verdict } from './config-check.js';
+import { GrayFields } from './config-grays.js';
+import { Recipients } from './config-listeners.js';
+import { Review } from './config-review.js';
+import { chosenType, isInherited, ownRevision } from './config-versions.js';
+import { Failure } from './parts.js';
+import { RolloutFields, startRollout } from './rollout.js';
+import { t } from './text.js';
+
+/** @import { ConfigKey, ConfigState, Version } from './config-versions.js' */
+/** @import { Draft } from './drafts.js' */
+
+/** @type {Record<string, { label: string, button: string }>} */
+const modes = {
+  all: { label: t('All at once'), button: t('Publish') },
+  canary: { label: t('Canary rollout'), button: t('Start the rollout') },
+  gray: { label: t('Gray release to selected clients'), button: t('Publish for them') },
+};
+
+/**
+ * The fields of a request that the check needs. Without its data key, nobody could read an encrypted content.
+ * @param {ConfigKey} key
+ * @param {Draft} draft
+ */
+export const contentRequest = (key, { content, type, base }) => (
+  { key, content, type: type || undefined, strict: true, encryptedDataKey: base.encryptedDataKey });
+
+/**
+ * @param {{ config: ConfigState, draft: Draft, onDone: (mode: string, revision: string) => void,
+ *   onClose: () => void }} props
+ */
+export function PublishDialog({ config, draft, onDone, onClose }) {
+  const { key } = config;
+  const { base } = draft;
+  const [mode, setMode] = useState('all');
+  const [target, setTarget] = useState({});
+  const [checked, setChecked] = useState(null);
+  const [force, setForce] = useState(false);
+  /** @type {[Version[]]} */
+  const [grays] = useState(config.grays);
+  const request = contentRequest(key, draft);
+  useEffect(() => {
+    call('Config/Publish', { ...request, checkOnly: true }).then(setChecked, (error) => setChecked({ error }));
+  }, []);
+  const replaced = grays.find((each) => each.gray === target.gray);
+  // Older members reject baseRevision, so it is sent only where expectedRevision does not cover the base.
+  const guard = mode === 'gray'
+    ? { ...target, expectedRevision: replaced?.revision ?? '0', baseRevision: base.revision }
+    : { expectedRevision: ownRevision(key, base), baseRevision: isInherited(key, base) ? base.revision : undefined };
+  /** @param {Record<string, string>} fields */
+  const submit = async (fields) => {
+    const publish = { ...request, ...guard, message: fields.message, force };
+    const { revision } = await (mode === 'canary' ? startRollout(publish, fields) : call('Config/Publish', publish));
+    onDone(mode, revision);
+  };
+  const isInvalid = checked?.error?.code === 'invalid_argument';
+  const maySkip = isInvalid || checked?.error?.code === 'resource_exhausted';
+  return html`<${Review} config=${config} title=${t('Publish {0}', key.dataId)} base=${base} after=${draft.content}
+      button=${modes[mode].button} disabled=${!checked || (isInvalid && !force)} submit=${submit} onClose=${onClose}>
+    ${draft.type && draft.type !== chosenType(base) && html`<p>${t('The type becomes {0}.', draft.type)}</p>`}
+    ${checked && !checked.error && html`<${Verdict} check=${checked.check} />`}
+    <${Failure} error=${checked?.error} />
+    ${maySkip && html`<label class="inline">
+      <input type="checkbox" checked=${force} onChange=${() => setForce(!force)} />${t('Skip the check')}</label>`}
+    <fieldset class="row"><legend>${t('Who gets it')}</legend>
+      ${Object.entries(modes).map(([id, { label }]) => html`<label class="inline">
+        <input type="radio" name="mode" checked=${mode === id} onChange=${() => setMode(id)} />${label}</label>`)}
+    </fieldset>
+    ${mode === 'canary' && html`<${RolloutFields} />`}
+    ${mode === 'gray' && html`<${GrayFields} configKey=${key} replaced=${replaced} content=${draft.content}
+      onChange=${setTarget} />`}
+    ${(mode !== 'gray' || target.rule)
+      && html`<${Recipients} config=${config} mode=${mode} ...${mode === 'gray' && target} />`}
+  <//>`;
+}

@@ -1,0 +1,62 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// The confirmation of each change of a configuration: the diff, the recipients and a reason.
+import { html, useState } from './preact.js';
+import { Recipients } from './config-listeners.js';
+import { ownRevision, useContent } from './config-versions.js';
+import { Difference } from './difference.js';
+import { Dialog, Failure } from './parts.js';
+import { t } from './text.js';
+
+/** @import { ConfigState, Version } from './config-versions.js' */
+
+/**
+ * `after` is undefined while it loads. `submit` gets the fields of the form.
+ * @param {{ config: ConfigState, title: string, base: Version, after?: string, button: string, disabled?: boolean,
+ *   submit: (fields: Record<string, string>) => Promise<void>, onClose: () => void, children: unknown }} props
+ */
+export function Review({ config, title, base, after, button, disabled, submit, onClose, children }) {
+  const [{ isRunning, error }, setState] = useState({});
+  /** @param {SubmitEvent & { target: HTMLFormElement }} event */
+  const onSubmit = async (event) => {
+    event.preventDefault();
+    if (isRunning) return;
+    setState({ isRunning: true });
+    try {
+      await submit(/** @type {Record<string, string>} */ (Object.fromEntries(new FormData(event.target))));
+      onClose();
+    } catch (failure) {
+      setState({ error: failure });
+    }
+    config.reload();
+  };
+  const isStale = !isRunning && base.revision !== config.stable.revision;
+  return html`<${Dialog} wide title=${title} namespace=${config.key.namespace} onClose=${onClose}>
+    <form class="config-stack" onSubmit=${onSubmit}>
+      ${after !== undefined && html`<${Difference} before=${base.content} after=${after} />`}
+      <label>${t('Reason')}<input name="message" maxlength="1024" /></label>
+      ${children}
+      <${Failure} error=${error} />
+      ${isStale && html`<div class="notice" role="alert">
+        ${t('The configuration has changed meanwhile. Close this dialog to see the change.')}</div>`}
+      <div><button class="main" disabled=${disabled || isStale || after === undefined}>${button}</button></div>
+    </form><//>`;
+}
+
+/**
+ * Confirms that a version replaces the one that was stable when the dialog opened.
+ * @param {{ config: ConfigState, version: Version, title: string, button: string, onClose: () => void,
+ *   run: (request: object, version: Version) => Promise<void>, children?: unknown }} props
+ */
+export function ReplaceDialog({ config, version, run, children, ...dialog }) {
+  const { key } = config;
+  const [base] = useState(config.stable);
+  const { loaded, error } = useContent(key, version);
+  /** @param {Record<string, string>} fields */
+  const submit = ({ message }) => loaded && run({ key, message, expectedRevision: ownRevision(key, base) }, loaded);
+  return html`<${Review} ...${dialog} config=${config} base=${base} after=${loaded?.content} submit=${submit}>
+    <${Failure} error=${error} />${children}
+    <${Recipients} config=${config} mode=${version.removed ? 'delete' : 'all'} gray=${version.rule && version.gray} />
+  <//>`;
+}

@@ -1,0 +1,100 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Reads the versions of one configuration, from members that may lag behind each other.
+import { useEffect, useRef, useState } from './preact.js';
+import { useCall } from './api.js';
+import { number } from './text.js';
+
+/** @typedef {{ namespace: string, group: string, dataId: string }} ConfigKey */
+/** @typedef {{ addresses?: string, tag?: string, label?: string, percent?: number }} GrayRule */
+/**
+ * A Configuration of the API. Revision '0' stands for none.
+ * @typedef {{ revision: string, key?: ConfigKey, content?: string, type?: string, encryptedDataKey?: string,
+ *   author?: string, address?: string, changedAtMs?: string, message?: string, gray?: string, rule?: GrayRule,
+ *   removed?: boolean }} Version
+ */
+/**
+ * What the parts of the page know. `stable` is own or inherited, and has its content.
+ * @typedef {{ key: ConfigKey, stable: Version, versions: Version[], grays: Version[], canary?: Version,
+ *   reload: () => void }} ConfigState
+ */
+
+/** An older response counts only after this time. Then the data has really gone back, as after a restore. */
+const MAX_LAG_MS = 5000;
+
+/** @type {Version} */
+const NONE = { revision: '0', content: '' };
+
+/** @param {ConfigKey} key @param {Version} version */
+export const isInherited = (key, version) => version.key !== undefined && version.key.namespace !== key.namespace;
+
+/** The expectedRevision of a write that replaces a stable version. @param {ConfigKey} key @param {Version} version */
+export const ownRevision = (key, version) => (isInherited(key, version) ? '0' : version.revision);
+
+/** Text is the default, and choosing it would turn the check by name off. @param {Version} version */
+export const chosenType = ({ type = '' }) => (type === 'text' ? '' : type);
+
+/**
+ * Polls a call that needs the role operate. It stops at a denial, since each one is written to the audit log.
+ * @param {string} method
+ * @param {object} request
+ */
+export function useOperatorCall(method, request) {
+  const [wasDenied, setDenied] = useState(false);
+  const result = useCall(method, wasDenied ? null : request, 'tick');
+  const isDenied = wasDenied || result.error?.code === 'permission_denied';
+  useEffect(() => setDenied(isDenied), [isDenied]);
+  return isDenied ? { isDenied } : result;
+}
+
+/**
+ * A version with its content, once that has arrived. It is requested until a member has it.
+ * @param {ConfigKey} key
+ * @param {Version | undefined} version
+ * @returns {{ loaded?: Version, error?: Error & { code?: string } }}
+ */
+export function useContent(key, version) {
+  const [last, setLast] = useState(NONE);
+  const loaded = [version, last].find((each) => each?.content !== undefined && each.revision === version?.revision);
+  const request = version && !loaded ? { key, revision: version.revision } : null;
+  const { data, error } = useCall('Config/Get', request, 'tick');
+  useEffect(() => {
+    if (request && data?.revision === request.revision) setLast({ ...version, content: data.content ?? '' });
+  }, [data]);
+  return loaded ? { loaded } : { error };
+}
+
+/**
+ * The live state of a configuration. `onPublished` shows an own write before every member has it.
+ * @param {ConfigKey} key
+ * @returns {{ state?: ConfigState, error?: Error, onPublished: (version: Version) => void }}
+ */
+export function useVersions(key) {
+  const { data, error, reload } = useCall('Config/History', { key }, 'tick');
+  const [history, setHistory] = useState(null);
+  /** @param {{ versions?: Version[], grays?: Version[], inherited?: Version }} response */
+  const accept = ({ versions = [], grays = [], inherited }) => {
+    const newest = Math.max(number(versions[0]?.revision), number(inherited?.revision));
+    const next = { versions, grays, inherited, newest, atMs: performance.now() };
+    setHistory((/** @type {typeof next | null} */ last) => (
+      last && newest < last.newest && next.atMs - last.atMs < MAX_LAG_MS ? last : next));
+  };
+  useEffect(() => data && accept(data), [data]);
+  /** @type {Version[]} */
+  const versions = history?.versions ?? [];
+  const own = versions.find((each) => !each.gray);
+  const wanted = own && !own.removed ? own : history?.inherited ?? NONE;
+  const content = useContent(key, history ? wanted : undefined);
+  // The last version stays while the next one loads.
+  const stable = useRef();
+  stable.current = content.loaded ?? stable.current;
+  const isLagging = content.error?.code === 'not_found';
+  return {
+    state: stable.current && { key, stable: stable.current, versions, grays: history.grays, reload },
+    error: error ?? (isLagging ? undefined : content.error),
+    onPublished: (version) => accept({
+      ...history, versions: [version, ...versions.filter((each) => each.revision !== version.revision)],
+    }),
+  };
+}
