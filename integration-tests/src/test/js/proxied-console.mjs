@@ -38,8 +38,10 @@ async function useConsole(page, base, name) {
   await publishDraft(page);
   assert.equal(await direct('GET', `cs/configs?group=DEFAULT_GROUP&dataId=${name}.yaml`), 'limit: 5');
 
-  await page.goto(`${base}/ui/#/configs`);
-  assert.ok((await download(() => click('Export'))).includes(`${name}.yaml`));
+  await page.goto(`${base}/ui/#/configs?namespace=public`);
+  await click('Export');
+  const exportButton = page.getByRole('dialog').getByRole('button', { name: 'Export', exact: true });
+  assert.ok((await download(() => exportButton.click())).includes(`${name}.yaml`));
   assert.ok((await download(() => page.evaluate(`location.assign('../v1/roster/backup')`))).includes(`${name}.yaml`));
 
   // Only a live event can show the second instance.

@@ -15,7 +15,9 @@ await fetch(`${base}/roster.v1.Config/StartRollout`, {
 });
 const printed = new Set();
 for (const path of ['', 'services?search=rde', "service/public/DEFAULT_GROUP/o'rders", 'clients', 'held', 'configs',
-  'config/public/DEFAULT_GROUP/orders.yaml', 'settings', 'audit', 'deployments']) {
+  'config/public/DEFAULT_GROUP/orders.yaml', 'settings', 'audit', 'deployments', 'clients?namespace=public',
+  ...['consumers', 'changes'].map((tab) => `service/public/DEFAULT_GROUP/o'rders?tab=${tab}`),
+  'config/public/DEFAULT_GROUP/orders.yaml?tab=listeners']) {
   await open(path);
   await page.locator('details pre', { hasText: 'curl' }).waitFor({ state: 'attached' });
   await page.waitForTimeout(300);

@@ -46,6 +46,6 @@ const button = await page.getByRole('button', { name: '说明原因' }).bounding
 assert.ok(button.x + button.width <= 380, 'the buttons of an instance are on a narrow page');
 assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= 380), 'a narrow page needs no scrolling to the side');
 await shot('narrow');
-await click('说明原因');
+await page.getByRole('button', { name: '说明原因' }).click();
 await see('它是健康的');
-assert.doesNotMatch((await page.getByRole('dialog').innerText()).replace(/#true|public/g, ''), /[a-z]{2}/);
+assert.doesNotMatch((await page.getByRole('dialog').getByRole('list').innerText()).replace('#true', ''), /[a-z]{2}/);

@@ -8,6 +8,7 @@ import static io.roster.server.protocol.roster.ClientMessages.instance;
 import static io.roster.server.protocol.roster.ClientMessages.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.util.concurrent.Futures;
 import io.grpc.Status;
 import io.roster.proto.v1.Claim;
 import io.roster.proto.v1.ClientDetail;
@@ -339,7 +340,8 @@ class OperatorTest {
     }
 
     private ListClientsResponse clients(ListClientsRequest.Builder request) {
-        return wire.call(OperatorGrpc.getListClientsMethod(), request.build());
+        // Another thread filters by namespace.
+        return Futures.getUnchecked(wire.start(OperatorGrpc.getListClientsMethod(), request.build()));
     }
 
     private int overrides(String service) {
