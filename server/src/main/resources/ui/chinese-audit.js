@@ -43,7 +43,6 @@ export default {
   'TransferLeader': '转移领导者',
   'EndStartupGrace': '结束启动宽限期',
   'ResolveHeldRemovals': '处理暂缓的剔除',
-  'ResolveHeldLoss': '处理暂缓的剔除',
   'SetLogLevel': '设置日志级别',
   'Config.Publish': '发布配置',
   'Config.Delete': '删除配置',

@@ -10,7 +10,7 @@ export const language = localStorage.getItem('language') in languages ? localSto
 document.documentElement.lang = language;
 
 // A translation is downloaded only by its users. If that fails, the console works in English.
-const [{ chinese = {}, phrases = [] } = {}, { codes = {}, auditNames = {} } = {}] = language === 'zh'
+const [{ chinese = {} } = {}, { codes = {}, auditNames = {} } = {}] = language === 'zh'
   ? await Promise.all([import('./chinese.js'), import('./chinese-codes.js')]).catch(() => [])
   : [];
 
@@ -39,7 +39,7 @@ function translate({ code, arguments: parts = [], text = '' }) {
  * @param {any} [coded] the CodedText beside it
  * @returns {string}
  */
-export const fromServer = (text = '', coded = undefined) => (coded?.code && translate(coded)) || phrases.reduce((sofar, [english, other]) => sofar.replace(english, other), text);
+export const fromServer = (text = '', coded = undefined) => (coded?.code && translate(coded)) || text;
 
 /** A fixed name of the audit log, such as an action, in the user's language. */
 export const auditName = (name = '') => (Object.hasOwn(auditNames, name) ? auditNames[name] : name);

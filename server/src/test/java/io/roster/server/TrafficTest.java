@@ -190,7 +190,7 @@ class TrafficTest extends Sites {
                                         .setPort(80))
                                 .build())
                         .toString())
-                .contains("accepts no connection"));
+                .contains("accepts no connection", "ADDRESS_UNREACHABLE"));
         caller.holdsReceiptsBack();
 
         CompletableFuture<Reply> answer = provider.deregisters("orders");
@@ -204,6 +204,7 @@ class TrafficTest extends Sites {
         WhyResponse story = why(asked, "127.0.0.31", "127.0.0.11", 0);
         assertThat(story.getVerdict()).isEqualTo(Verdict.VERDICT_OWN_CACHE);
         assertThat(story.getChanges(0).getText()).contains("deregistered by client 127.0.0.11:", "(orders)");
+        assertThat(story.toString()).contains("DEREGISTERED_BY", "LIST_CONFIRMED");
         assertThat(story.getDeliveries(1).getText()).endsWith("confirmed it");
         assertThat(why(asked, "shop", "127.0.0.11", story.getChanges(0).getAtMs() - 1)
                         .getText())

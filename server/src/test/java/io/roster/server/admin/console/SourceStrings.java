@@ -2,13 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.console;
 
-import com.sun.source.tree.BinaryTree;
 import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;
-import com.sun.source.tree.ConditionalExpressionTree;
+import com.sun.source.tree.IdentifierTree;
 import com.sun.source.tree.LiteralTree;
+import com.sun.source.tree.MemberSelectTree;
 import com.sun.source.tree.MethodInvocationTree;
-import com.sun.source.tree.ParenthesizedTree;
+import com.sun.source.tree.NewClassTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreeScanner;
@@ -20,20 +20,21 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the strings that Java sources build, except log formats. Each computed part becomes "7", a valid name and number. */
+/** Finds the strings and the uses of constants in Java sources, except in logging and internal errors. */
 final class SourceStrings extends TreeScanner<@Nullable Void, Set<String>> {
 
-    private SourceStrings() {}
-
     /** The strings by the name of their file, without ".java". */
-    static Map<String, Set<String>> of(List<Path> sources) throws IOException {
-        Map<String, Set<String>> strings = new TreeMap<>();
+    final Map<String, Set<String>> strings = new TreeMap<>();
+
+    /** For each used {@code Type.CONSTANT}, the numbers of arguments in direct calls of its method {@code of}. */
+    final Map<String, Set<Integer>> argumentCounts = new TreeMap<>();
+
+    void read(List<Path> sources) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
             JavacTask task = (JavacTask) compiler.getTask(
@@ -43,23 +44,38 @@ final class SourceStrings extends TreeScanner<@Nullable Void, Set<String>> {
                         .getFileName()
                         .toString()
                         .replace(".java", "");
-                new SourceStrings().scan(unit, strings.computeIfAbsent(name, first -> new TreeSet<>()));
+                scan(unit, strings.computeIfAbsent(name, first -> new TreeSet<>()));
             }
         }
-        return strings;
     }
 
     @Override
     public @Nullable Void scan(@Nullable Tree tree, Set<String> found) {
-        if (tree == null || isLogging(tree)) {
+        if (tree == null || isLogging(tree) || isInternalError(tree)) {
             return null;
         }
         if (tree instanceof ClassTree type) {
             // The audit log names a command by its class.
             found.add(type.getSimpleName().toString());
+        } else if (tree instanceof LiteralTree literal && literal.getValue() instanceof String text) {
+            found.add(text);
+        } else if (tree instanceof MemberSelectTree member && member.getExpression() instanceof IdentifierTree) {
+            countsOf(member);
+        } else if (tree instanceof MethodInvocationTree call
+                && call.getMethodSelect() instanceof MemberSelectTree method
+                && method.getIdentifier().contentEquals("of")) {
+            countsOf(method.getExpression()).add(call.getArguments().size());
         }
-        found.addAll(values(tree, found));
-        return null;
+        return super.scan(tree, found);
+    }
+
+    private Set<Integer> countsOf(Tree constant) {
+        return argumentCounts.computeIfAbsent(constant.toString(), first -> new TreeSet<>());
+    }
+
+    private static boolean isInternalError(Tree tree) {
+        return tree instanceof NewClassTree created
+                && created.getIdentifier().toString().equals("IllegalStateException");
     }
 
     private static boolean isLogging(Tree tree) {
@@ -68,29 +84,5 @@ final class SourceStrings extends TreeScanner<@Nullable Void, Set<String>> {
                         .limit(1)
                         .anyMatch(first -> first instanceof LiteralTree format
                                 && String.valueOf(format.getValue()).contains("{}"));
-    }
-
-    /** What an expression can yield. Strings within its computed parts go to {@code found}. */
-    private List<String> values(Tree tree, Set<String> found) {
-        if (tree instanceof LiteralTree literal) {
-            return List.of(String.valueOf(literal.getValue()));
-        }
-        if (tree instanceof ParenthesizedTree inner) {
-            return values(inner.getExpression(), found);
-        }
-        if (tree instanceof ConditionalExpressionTree choice) {
-            return Stream.of(choice.getTrueExpression(), choice.getFalseExpression())
-                    .flatMap(branch -> values(branch, found).stream())
-                    .distinct()
-                    .toList();
-        }
-        if (tree instanceof BinaryTree sum && sum.getKind() == Tree.Kind.PLUS) {
-            List<String> ends = values(sum.getRightOperand(), found);
-            return values(sum.getLeftOperand(), found).stream()
-                    .flatMap(start -> ends.stream().map(start::concat))
-                    .toList();
-        }
-        tree.accept(this, found);
-        return List.of("7");
     }
 }

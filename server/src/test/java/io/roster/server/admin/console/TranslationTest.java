@@ -4,11 +4,13 @@ package io.roster.server.admin.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.server.text.Template;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,16 +19,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Compares {@code chinese.js} with the labels of the console and the sentences of the server. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+/** Compares the Chinese translation with the labels of the console and the server's catalog of sentences. */
 class TranslationTest {
 
     private static final Path PAGES = Path.of("src/main/resources/ui");
     private static final Path SOURCES = Path.of("src/main/java/io/roster/server");
 
-    /** The console shows the sentences of these classes as content. Of errors, it translates only common phrases. */
+    /** The console shows the sentences of these classes as content. Of errors, it translates only the common ones. */
     private static final List<String> EXPLAINING = List.of(
             "Explainer",
             "HealthOperations",
@@ -42,23 +44,11 @@ class TranslationTest {
             "Judge",
             "Survey");
 
-    /** A word that is no part of a name such as {@code token-key} or {@code durable=true}. */
-    private static final Pattern ENGLISH = Pattern.compile("(?<![\\w./=-])[a-z]{2,}(?![\\w/=-]|\\.\\w)");
-
-    private String chinese;
-    private List<Phrase> phrases;
-    private Map<String, Set<String>> server;
-
-    private record Phrase(Pattern english, String translation) {}
+    private static final SourceStrings SERVER = new SourceStrings();
 
     @BeforeAll
-    void read() throws IOException {
-        chinese = Files.readString(PAGES.resolve("chinese.js"));
-        phrases = find("(?m)^ {2}\\[/(.*)/, '(.*)'],$", chinese)
-                .map(found -> new Phrase(Pattern.compile(found.group(1)), found.group(2)))
-                .toList();
-        assertThat(phrases).hasSameSizeAs(find("\\[/", chinese).toList());
-        server = SourceStrings.of(files(SOURCES, ".java").stream()
+    static void parseTheServer() throws IOException {
+        SERVER.read(files(SOURCES, ".java").stream()
                 .filter(file -> !file.startsWith(SOURCES.resolve("cli")))
                 .toList());
     }
@@ -69,8 +59,9 @@ class TranslationTest {
         for (Path page : files(PAGES, ".js")) {
             find("\\bt\\('([^']+)'", Files.readString(page)).forEach(found -> labels.add(found.group(1)));
         }
-        List<MatchResult> entries =
-                find("(?m)^ {2}'([^']+)':\\s+'(.+)',$", chinese).toList();
+        List<MatchResult> entries = find(
+                        "(?m)^ {2}'([^']+)':\\s+'(.+)',$", Files.readString(PAGES.resolve("chinese.js")))
+                .toList();
 
         assertThat(entries.stream().map(entry -> entry.group(1)))
                 .isNotEmpty()
@@ -80,42 +71,87 @@ class TranslationTest {
         }
     }
 
-    @Test
-    void eachPatternMatchesAStringOfTheServer() throws IOException {
-        // The console reports a failed connection like an error of the server.
-        Stream<String> ofConsole = find("new CallError\\('\\w+', '([^']+)'", Files.readString(PAGES.resolve("api.js")))
-                .map(found -> found.group(1));
-        List<String> strings = Stream.concat(ofConsole, server.values().stream().flatMap(Set::stream))
-                .distinct()
-                .toList();
+    @ParameterizedTest
+    @MethodSource("areas")
+    void eachCodeHasOneTranslationWithTheSamePlaceholders(Class<? extends Template> area) throws IOException {
+        String name = area.getSimpleName().replace("Text", "").toLowerCase(Locale.ROOT);
+        String file = "chinese-" + name + ".js";
 
-        assertThat(phrases.stream().map(Phrase::english).filter(english -> {
-                    // The text that a pattern looks behind at may come from another method.
-                    Pattern own = Pattern.compile(english.pattern().replaceFirst("^\\(\\?<=[^)]*\\)+", ""));
-                    return strings.stream().noneMatch(own.asPredicate());
-                }))
-                .as("patterns in chinese.js for sentences that were reworded or removed")
-                .isEmpty();
+        assertThat(find("(?m)^ {2}(\\w+):\\s+'(.+)',$", Files.readString(PAGES.resolve(file)))
+                        .map(entry -> entry.group(1) + placeholders(entry.group(2))))
+                .as(file)
+                .containsExactlyInAnyOrderElementsOf(Stream.of(area.getEnumConstants())
+                        .map(each -> each.name() + placeholders(each.english()))
+                        .toList());
+        assertThat(PAGES.resolve("chinese-codes.js")).content().contains(name + " from './" + file, "..." + name + ',');
     }
 
     @Test
-    void explanationsAreTranslatedCompletely() {
+    void codesAreUnique() throws Exception {
+        assertThat(catalog().stream().map(Template::name))
+                .doesNotHaveDuplicates()
+                .doesNotContain("JOIN");
+    }
+
+    @Test
+    void eachCodeIsUsedWithOneArgumentPerPlaceholder() throws Exception {
+        assertThat(catalog()).allSatisfy(template -> {
+            String constant = template.getClass().getSimpleName() + '.' + template.name();
+            Object[] placeholders =
+                    placeholders(template.english()).stream().distinct().toArray();
+
+            assertThat(template.of(placeholders).text()).isEqualTo(template.english());
+            assertThat(SERVER.argumentCounts.get(constant))
+                    .as("uses of %s", constant)
+                    .isNotNull()
+                    .isSubsetOf(placeholders.length);
+        });
+    }
+
+    @Test
+    void explanationsComeFromTheCatalog() {
         assertThat(EXPLAINING.stream()
-                        .flatMap(name -> Objects.requireNonNull(server.get(name), name).stream())
-                        .filter(Pattern.compile("[a-z] .*[a-z]").asPredicate())
-                        .map(this::translate)
-                        .filter(ENGLISH.asPredicate()))
-                .as("sentences that need a pattern in chinese.js")
+                        .flatMap(name -> Objects.requireNonNull(SERVER.strings.get(name), name).stream())
+                        .filter(Pattern.compile("[a-z]{2} | [a-z]{2}").asPredicate()))
+                .as("sentences without a code")
                 .isEmpty();
     }
 
-    /** Does what {@code fromServer} in {@code text.js} does. */
-    private String translate(String sentence) {
-        String translated = sentence;
-        for (Phrase phrase : phrases) {
-            translated = phrase.english().matcher(translated).replaceFirst(phrase.translation());
+    @Test
+    void theServerHasEachTranslatedNameOfTheAuditLog() throws IOException {
+        assertThat(find("(?m)^ {2}'([^']+)':", Files.readString(PAGES.resolve("chinese-audit.js")))
+                        .map(entry -> entry.group(1)))
+                .isNotEmpty()
+                .allMatch(name -> SERVER.strings.values().stream().anyMatch(strings -> strings.contains(name)));
+    }
+
+    @Test
+    void pagesPassTheCodeOfEachSentence() throws IOException {
+        for (Path page : files(PAGES, ".js")) {
+            assertThat(find("fromServer(\\([^,()]*)?\\)", Files.readString(page))
+                            .map(MatchResult::group))
+                    .as("%s", page)
+                    .isEmpty();
         }
-        return translated;
+    }
+
+    private static List<Class<? extends Template>> areas() throws IOException, ClassNotFoundException {
+        List<Class<? extends Template>> areas = new ArrayList<>();
+        for (Path file : files(SOURCES.resolve("text"), "Text.java")) {
+            Class<?> type = Class.forName(Template.class.getPackageName()
+                    + '.'
+                    + file.getFileName().toString().replace(".java", ""));
+            if (type.isEnum()) {
+                areas.add(type.asSubclass(Template.class));
+            }
+        }
+        return areas;
+    }
+
+    private static List<Template> catalog() throws IOException, ClassNotFoundException {
+        return areas().stream()
+                .<Template>flatMap(area -> Stream.of(area.getEnumConstants()))
+                .toList();
     }
 
     private static List<String> placeholders(String label) {
