@@ -37,7 +37,7 @@ const instance = { ip: '127.0.0.11', port: 8080 };
 assert.match(await shown(await call('Diagnosis/Why', { caller: '127.0.0.12', instance })), /^消费者没有订阅[^a-z]+$/);
 
 const reason = 'its weight is 0 {0} $1';
-await call('Drains/Drain', { selector: { ip: instance.ip }, reason });
+assert.ifError((await call('Drains/Drain', { selector: { ip: instance.ip }, reason, force: true })).text);
 const { facts } = await call('Operator/Explain', { service: { name: 'orders' }, instance });
 const lines = await Promise.all(facts.map(shown));
 assert.ok(lines.some((line) => line.startsWith('它已被摘流') && line.endsWith(`：${reason}`)), String(lines));

@@ -3,7 +3,7 @@
 
 // The page with answers: failed calls, wrong addresses, unused services and faulty clients.
 import { html, useState } from './preact.js';
-import { call, useCall } from './api.js';
+import { call, incomplete, useCall } from './api.js';
 import { Action, address, callerNames, Failure, Form, Scope, ServiceLink, Table } from './parts.js';
 import { isUnknownField } from './claims.js';
 import { isSelected, namespace } from './route.js';
@@ -27,7 +27,7 @@ const exactly = (ms) => new Date(number(ms)).toLocaleTimeString(language, { hour
 function Answer({ title, isServerWide, state: { data, error, reload }, children }) {
   return html`<section class="card"><div class="head"><h2>${title}</h2>${isServerWide && html`<${Scope} namespace=${null} />`}
     <${Action} label=${t('{0}: {1}', t('Check again'), title)} run=${() => reload?.()}>${t('Check again')}<//></div>
-    <${Failure} error=${error ?? (data?.problem && { message: data.problem })} />${children}</section>`;
+    <${Failure} error=${error ?? incomplete(data)} />${children}</section>`;
 }
 
 function Why() {

@@ -74,8 +74,9 @@ public final class Callers {
                         .setService(NativeEncoder.ref(service))
                         .build())
                 .thenApply(answers -> {
-                    ListCallersResponse.Builder all =
-                            ListCallersResponse.newBuilder().setProblem(answers.problem());
+                    ListCallersResponse.Builder all = ListCallersResponse.newBuilder()
+                            .setProblem(answers.problem())
+                            .addAllSilentMembers(answers.silent());
                     answers.byServer()
                             .forEach((server, answer) -> all.addAllCallers(onServer(answer.getCallersList(), server)));
                     answers.byServer().values().stream()
@@ -171,6 +172,7 @@ public final class Callers {
                         .mapToLong(ListUnusedResponse::getUnusedMs)
                         .reduce(Long.MAX_VALUE, Math::min))
                 .setProblem(answers.problem())
+                .addAllSilentMembers(answers.silent())
                 .build();
     }
 

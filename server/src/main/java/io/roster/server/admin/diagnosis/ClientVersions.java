@@ -83,7 +83,10 @@ final class ClientVersions {
                         all.computeIfAbsent(each.getLibrary(), ClientVersions::version),
                         each.getClients(),
                         each.getAppsList()));
-        return sorted(all.values()).setProblem(answers.problem()).build();
+        return sorted(all.values())
+                .setProblem(answers.problem())
+                .addAllSilentMembers(answers.silent())
+                .build();
     }
 
     private static void add(ClientVersion.Builder version, int clients, List<String> apps) {

@@ -52,6 +52,7 @@ public final class DiagnosisCalls {
                             .addAllAddresses(SharedAddresses.merge(answers.byServer().values().stream()
                                     .flatMap(answer -> answer.getAddressesList().stream())))
                             .setProblem(answers.problem())
+                            .addAllSilentMembers(answers.silent())
                             .build());
         });
         var versions = new Question<>(
