@@ -21,9 +21,11 @@ async function api(method, request) {
   assert.ok(response.ok, await response.clone().text());
   return response.json();
 }
-const put = (namespace, dataId, content, more) => api('Config/Publish', { key: { namespace, dataId }, content, ...more });
+const put = (namespace, dataId, content, more) =>
+  api('Config/Publish', { key: { namespace, dataId }, content, ...more });
 const get = (namespace, dataId) => api('Config/Get', { key: { namespace, dataId }, stable: true });
-const roll = (namespace, dataId) => api('Config/StartRollout', { publish: { key: { namespace, dataId }, content: 'b' } });
+const roll = (namespace, dataId) =>
+  api('Config/StartRollout', { publish: { key: { namespace, dataId }, content: 'b' } });
 const dialog = page.getByRole('dialog');
 const button = (name) => dialog.getByRole('button', { name, exact: true });
 const press = (name) => button(name).press('Enter');
@@ -183,3 +185,22 @@ await click('New configuration');
 await dialog.locator('[name=dataId]:focus').fill('raced');
 await page.keyboard.press('Enter');
 await page.waitForURL(/config\/test\/DEFAULT_GROUP\/raced/);
+
+// A user who may only read prod compares with it, and copies only from it.
+async function compare(source, target) {
+  await open(`config/${source}/DEFAULT_GROUP/raced?tab=compare`);
+  await see(`published content in ${source}`);
+  await page.getByLabel('Target namespace').selectOption(target);
+  await click('Compare');
+  await see('still needed');
+}
+await click('Log out');
+await logIn('developer');
+await compare('test', 'prod');
+assert.equal(await page.getByRole('button', { name: 'Copy to prod' }).count(), 0);
+await compare('prod', 'test');
+await see('You may not see who listens.');
+await inspect('compare');
+await click('Copy to test');
+await see('Done: 1. Failed: 0.');
+assert.equal((await get('test', 'raced')).content, 'still needed');

@@ -14,6 +14,7 @@ import { count, t } from './text.js';
 /** @typedef {import('./config-plans.js').Plan & {isDone?: boolean}} Plan */
 
 const MAX_NAMED_LISTENERS = 10;
+const MAX_OPEN_DIFFS = 10;
 
 /** Of the contents that one preview keeps. */
 const MAX_CHARACTERS = 20 << 20;
@@ -29,9 +30,9 @@ function Listeners({ audience }) {
     <${Failure} error=${incomplete(audience)} />`;
 }
 
-/** @param {{plan: Plan, isOnly: boolean}} props */
-function Change({ plan, isOnly }) {
-  const [isOpen, setOpen] = useState(isOnly);
+/** @param {{plan: Plan, startsOpen: boolean}} props */
+function Change({ plan, startsOpen }) {
+  const [isOpen, setOpen] = useState(startsOpen);
   const { key, effect, warnings = [], contents, check, error } = plan;
   return html`<li>
     <a href=${configHref(key)}>${key.namespace}/${nameOf(key)}</a>
@@ -93,7 +94,7 @@ export function Batch({ tasks, button, done }) {
   const changes = plans.filter((each) => each.run).length;
   const failed = plans.filter((each) => each.error).length;
   return html`<ul class="config-changes">
-      ${plans.map((plan) => html`<${Change} plan=${plan} isOnly=${tasks.length === 1} />`)}</ul>
+      ${plans.map((plan) => html`<${Change} plan=${plan} startsOpen=${tasks.length <= MAX_OPEN_DIFFS} />`)}</ul>
     ${phase === 'planning' && html`<p class="soft" role="status">${t('Waiting for the server')}</p>`}
     ${phase === 'planned' && changes > 0 && html`<div class="row">
       <label class="wide">${t('Reason')}<input ref=${reason} maxlength="1024" /></label>

@@ -12,12 +12,15 @@ import { t } from './text.js';
 
 /** @typedef {import('./config-parts.js').ConfigKey} ConfigKey */
 
-/** @param {{keys: ConfigKey[]}} props */
-function Comparison({ keys }) {
+/** @param {{keys: ConfigKey[], onTarget?: (namespace: string) => void}} props */
+function Comparison({ keys, onTarget }) {
   // Round 0 has no preview, and each further one has a new preview.
   const [{ namespace, round }, setState] = useState({ namespace: '', round: 0 });
   /** @param {{target: HTMLInputElement}} event */
-  const choose = ({ target }) => setState({ namespace: target.value, round: 0 });
+  const choose = ({ target }) => {
+    setState({ namespace: target.value, round: 0 });
+    onTarget?.(target.value);
+  };
   const compare = () => {
     const twice = keys.map(nameOf).find((name, index, all) => all.indexOf(name) !== index);
     if (twice) throw new Error(t('{0} is selected in several namespaces. Select one of them.', twice));
@@ -26,7 +29,9 @@ function Comparison({ keys }) {
   };
   const tasks = keys.map((key) => ({ key: { ...key, namespace }, plan: () => planCopy(key, namespace) }));
   /** @param {number} changes */
-  const button = (changes) => (keys.length > 1 ? t('Copy {0} to {1}', changes, namespace) : t('Copy to {0}', namespace));
+  const button = (changes) => (keys.length > 1
+    ? t('Copy {0} to {1}', changes, namespace)
+    : t('Copy to {0}', namespace));
   return html`<${Form} submit=${compare} button=${t('Compare')}>
       <${NamespaceField} label=${t('Target namespace')} value=${namespace} onChange=${choose} />
     <//>
@@ -43,8 +48,9 @@ export function CompareNamespaces({ configKey }) {
 
 /** @param {{configs: import('./config-parts.js').Configuration[], onClose: () => void}} props */
 export function CopySelected({ configs, onClose }) {
-  const sources = namespacesOf(configs).join(', ');
-  return html`<${Dialog} wide title=${t('Copy to another namespace')} namespace=${sources} onClose=${onClose}>
-    <${Comparison} keys=${configs.map(({ key }) => key)} />
+  const [target, setTarget] = useState('');
+  const route = `${namespacesOf(configs).join(', ')} → ${target || '…'}`;
+  return html`<${Dialog} wide title=${t('Copy to another namespace')} namespace=${route} onClose=${onClose}>
+    <${Comparison} keys=${configs.map(({ key }) => key)} onTarget=${setTarget} />
   <//>`;
 }

@@ -11,7 +11,7 @@ import { fromServer, t } from './text.js';
 
 /**
  * @typedef {{key: import('./config-parts.js').ConfigKey, effect: keyof effects, problem?: string, check?: object,
- *   endsRollout?: boolean}} Imported
+ *   codedProblem?: Parameters<typeof fromServer>[1], endsRollout?: boolean}} Imported
  * @typedef {{configs?: Imported[], plan: string, refused?: boolean, warnings?: string[], leftOut?: string[]}} DryRun
  */
 
@@ -24,14 +24,17 @@ const effects = {
   EFFECT_UNCHANGED: t('unchanged'),
 };
 
+/** @param {Imported} config */
+const isChange = ({ effect }) => ['EFFECT_ADDED', 'EFFECT_REPLACED'].includes(effect);
+
 /** @type {import('./table.js').Column<{config: Imported}>[]} */
 const columns = [
   [t('Configuration'), ({ config }) => config.key.dataId],
   [t('Group'), ({ config }) => config.key.group],
   [t('Effect'), ({ config }) => html`${effects[config.effect]}
     ${config.endsRollout && html` <${Badge} kind="warn">${t('The running rollout ends.')}<//>`}`],
-  [t('Problem'), ({ config }) => html`<span class="bad">${fromServer(config.problem)}</span>
-    <${Checked} check=${config.check} />`],
+  [t('Problem'), ({ config }) => html`<span class="bad">${fromServer(config.problem, config.codedProblem)}</span>
+    ${isChange(config) && html`<div class="config-check"><${Checked} check=${config.check} /></div>`}`],
 ];
 
 /** @type {(file: File) => Promise<string>} */
@@ -47,7 +50,7 @@ function Preview({ request, result, onDone }) {
   const [error, setError] = useState(null);
   const { configs = [], leftOut = [] } = result;
   const force = configs.some((each) => each.problem);
-  const changes = configs.filter(({ effect }) => ['EFFECT_ADDED', 'EFFECT_REPLACED'].includes(effect)).length;
+  const changes = configs.filter(isChange).length;
   const publish = () => call('Config/Import', { ...request, force, expectedPlan: result.plan })
     .then(() => onDone(t('Imported into {0}: {1} of {2}.', request.namespace, changes, configs.length)), setError);
   if (error?.code === 'aborted') {
@@ -57,7 +60,7 @@ function Preview({ request, result, onDone }) {
   if (error) return html`<${Outcome} error=${explained(error)} />`;
   return html`<${Table} caption=${t('Preview')} columns=${columns} filter=${false}
       rows=${configs.map((config) => ({ key: nameOf(config.key), config }))} />
-    <${Warnings} warnings=${result.warnings} />
+    <${Warnings} ...${result} />
     ${leftOut.map((entry) => html`<p class="soft">${t('Left out: {0}', entry)}</p>`)}
     ${result.refused
       ? html`<p class="bad" role="status">${t('Some exist already, so nothing would be published.')}</p>`

@@ -89,7 +89,7 @@ const copyWarnings = (source, target) => [
   source.inheritedFrom && t('The source is inherited from {0}.', source.inheritedFrom),
   target?.inheritedFrom && t('The target inherits it from {0}. A copy ends that.', target.inheritedFrom),
   target && ![target.type, 'text'].includes(source.type) && t('The type becomes {0}.', source.type),
-  (source.encryptedDataKey || target?.encryptedDataKey) && t('An encrypted content cannot be compared.'),
+  target && (source.encryptedDataKey || target.encryptedDataKey) && t('An encrypted content cannot be compared.'),
   source.encryptedDataKey && t('The data key is copied too. Clients of the target must be able to decrypt it.'),
   isSealed(source) && t('Sealed values are bound to their namespace. Seal them again and edit the target.'),
   isSealed(target) && !isSealed(source) && t('A copy removes the sealed values of the target.'),
@@ -120,6 +120,9 @@ export async function planCopy(from, namespace) {
   };
   if (releases.hasRollout) {
     return { ...comparison, error: new Error(t('A rollout is running in the target. End it before you copy.')) };
+  }
+  if (isEncrypted && !source.encryptedDataKey) {
+    return { ...comparison, error: new Error(t('Plain text is not copied over an encrypted configuration.')) };
   }
   const request = publication(source, key, target);
   /** @param {string} message */

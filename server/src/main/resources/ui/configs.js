@@ -15,8 +15,6 @@ import { RunningRollouts } from './rollout.js';
 import { configHref, namespace } from './route.js';
 import { clock, count, number, t } from './text.js';
 
-export { Config, keepDraftsOf } from './config.js';
-
 /** Config.Export takes no more names than this. */
 const PAGE = 100;
 
@@ -37,7 +35,8 @@ function DeleteSelected({ configs, onClose }) {
   const tasks = configs.map((config) => ({ key: config.key, plan: () => planDeletion(config) }));
   const namespaces = namespacesOf(configs).join(', ');
   return html`<${Dialog} title=${t('Delete configurations')} namespace=${namespaces} onClose=${onClose}>
-    <p>${t('Listeners are notified of the deletion. The history is kept for a while.')}</p>
+    <p>${t('Listeners are notified of the deletion. The history is kept for a while.')}
+      ${' '}${t('If a parent namespace has the same configuration, they get that one.')}</p>
     <${Batch} tasks=${tasks} button=${(changes) => t('Delete {0}', changes)} done=${t('deleted')} />
   <//>`;
 }
@@ -154,7 +153,7 @@ export function Configs() {
         <button type="button" class="main" onClick=${opening(NewConfig)}>${t('New configuration')}</button>
         <button type="button" onClick=${opening(Import)}>${t('Import')}</button>
         <button type="button" onClick=${opening(Export)}>${t('Export')}</button></div></div>
-    <${RunningRollouts} namespace=${namespace()} pathOf=${configHref} />
+    <${RunningRollouts} namespace=${namespace()} />
     <section class="card">
       <${Filters} filter=${filter} onSearch=${onDone} />
       <${List} query=${query} pages=${filter.pages} refresh=${lastAction} openDialog=${setDialog} onDone=${onDone} />
