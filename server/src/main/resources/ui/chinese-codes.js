@@ -7,6 +7,8 @@ import error from './chinese-error.js';
 import listing from './chinese-listing.js';
 import diagnosis from './chinese-diagnosis.js';
 import config from './chinese-config.js';
+import rollout from './chinese-rollout.js';
+import migration from './chinese-migration.js';
 
 export { default as auditNames } from './chinese-audit.js';
 
@@ -16,4 +18,6 @@ export const codes = {
   ...listing,
   ...diagnosis,
   ...config,
+  ...rollout,
+  ...migration,
 };

@@ -14,8 +14,8 @@ function Findings({ caption, findings = [], empty }) {
   return html`<section class="card"><h2>${caption}</h2>
     <${Table} caption=${caption} rows=${findings.map((each, key) => ({ ...each, key }))} empty=${empty} columns=${[
       [t('Kind'), (row) => html`<span class=${row.kind === 'KIND_PROBLEM' ? 'bad' : ''}>${kinds()[row.kind]}</span>`],
-      [t('Target'), (row) => fromServer(row.subject ?? '')],
-      [t('Reason'), (row) => fromServer(row.text)],
+      [t('Target'), (row) => fromServer(row.subject, row.codedSubject)],
+      [t('Reason'), (row) => fromServer(row.text, row.codedText)],
     ]} /></section>`;
 }
 
@@ -88,9 +88,9 @@ function Held() {
   const effect = (row) => (row.direction === 'DIRECTION_TO_SOURCE' ? t('The value is deleted in the source registry.') : t('The value here is deleted, or replaced with the older one.'));
   if (!held?.changes?.length) return html`<${Failure} error=${error} />`;
   return html`<section class="card"><h2>${t('Held changes')} (${count(held.total)})</h2><${Failure} error=${error} />
-    ${held.problem && html`<p class="bad">${fromServer(held.problem)}</p>`}
+    ${held.problem && html`<p class="bad">${fromServer(held.problem, held.codedProblem)}</p>`}
     <${Table} caption=${t('Held changes')} rows=${held.changes.map((each) => ({ ...each, key: each.id }))} empty="" columns=${[
-      [t('Target'), (row) => `${fromServer(row.subject)}, ${fromServer(row.part)}`],
+      [t('Target'), (row) => `${fromServer(row.subject, row.codedSubject)}, ${fromServer(row.part, row.codedPart)}`],
       [t('Reason'), (row) => heldReasons()[row.reason]],
       [t('Decision'), (row) => html`<${Action} namespace=${null} question=${t('The value is copied back to the side that lost it.')} run=${resolve(row.id, 'DECISION_KEEP')}>${t('Keep value')}<//>
         <${Action} namespace=${null} question=${effect(row)} run=${resolve(row.id, 'DECISION_ACCEPT')}>${t('Accept change')}<//>`],
@@ -107,7 +107,7 @@ function Clients({ status, act }) {
     ${sending && html`<p role="status">${sending.back ? t('Asked {0} of {1} clients to return to the source registry.', ...asked) : t('Asked {0} of {1} clients to cut over.', ...asked)}
       ${number(sending.stayed) > 0 && ` ${t('{0} have stayed.', count(sending.stayed))}`}
       ${number(sending.unable) > 0 && ` ${t('{0} more cannot be redirected.', count(sending.unable))}`}
-      ${sending.problem && html` <span class="bad">${fromServer(sending.problem)}</span>`}</p>`}
+      ${sending.problem && html` <span class="bad">${fromServer(sending.problem, sending.codedProblem)}</span>`}</p>`}
     ${status.expectedMs && html`<p>${t('Clients may cut over by themselves for another {0}.', duration(status.expectedMs))}</p>`}
     <${Form} submit=${sendService} button=${t('Cut over its clients')}>
       <label>${t('Service')}<input name="name" required /></label>
@@ -126,12 +126,12 @@ function Running({ status, act }) {
   const sum = (...fields) => rows.reduce((all, row) => all + fields.reduce((own, field) => own + number(row[field]), 0), 0);
   const tile = (value, text, kind) => html`<div class="tile"><strong class=${kind}>${value}</strong><span>${text}</span></div>`;
   const instances = (row) => number(row.instancesHere) + number(row.instancesThere);
-  const clients = (value, whyUnknown, text) => (whyUnknown ? tile(t('unknown'), `${text}: ${fromServer(whyUnknown)}`, 'bad') : tile(count(value), text));
-  return html`${status.usageUnknown && html`<div class="notice" role="status">${t('What the clients there use is unknown: {0}', fromServer(status.usageUnknown))}</div>`}
+  const clients = (value, whyUnknown, text) => (whyUnknown ? tile(t('unknown'), `${text}: ${whyUnknown}`, 'bad') : tile(count(value), text));
+  return html`${status.usageUnknown && html`<div class="notice" role="status">${t('What the clients there use is unknown: {0}', fromServer(status.usageUnknown, status.codedUsageUnknown))}</div>`}
     <div class="tiles">
       ${status.equalMs === undefined ? tile(count(sum('differentServices', 'differentConfigs', 'waiting')), t('differ, or were not compared yet'), 'bad') : tile(duration(status.equalMs), t('without a difference'), 'good')}
-      ${clients(status.clientsThere, status.clientsThereUnknown, t('clients there'))}
-      ${clients(status.clientsHere, status.clientsHereUnknown, t('clients here'))}
+      ${clients(status.clientsThere, fromServer(status.clientsThereUnknown, status.codedClientsThereUnknown), t('clients there'))}
+      ${clients(status.clientsHere, fromServer(status.clientsHereUnknown, status.codedClientsHereUnknown), t('clients here'))}
       ${tile(count(status.load?.requestsPerSecond), t('requests a second to {0}', status.source))}
     </div>
     <section class="card"><h2>${t('Namespaces')}</h2><${Table} caption=${t('Namespaces')} rows=${rows} empty=${t('Neither side has anything yet.')} columns=${[
@@ -151,7 +151,7 @@ export function Move() {
   const act = (method, request) => call(`Move/${method}`, request).then(reload);
   const state = status?.state;
   return html`<div class="head"><h1>${t('Migration')}</h1><${Scope} namespace=${null} /></div><${Failure} error=${error} />
-    ${status?.problem && html`<div class="notice" role="status">${fromServer(status.problem)}</div>`}
+    ${status?.problem && html`<div class="notice" role="status">${fromServer(status.problem, status.codedProblem)}</div>`}
     ${state === 'STATE_FINISHED' && html`<p class="good" role="status">${t('The migration is finished: syncing has stopped.')}</p>`}
     ${status && state !== 'STATE_RUNNING' && html`<${Source} source=${status.source} act=${act} />`}
     ${state === 'STATE_CHECKING' && html`<p role="status">${t('The check is running.')}</p>`}

@@ -23,6 +23,7 @@ import io.roster.proto.v1.GetConfigRequest;
 import io.roster.proto.v1.GetServiceRequest;
 import io.roster.proto.v1.GrayRule;
 import io.roster.proto.v1.ListNamespacesRequest;
+import io.roster.proto.v1.MoveFinding;
 import io.roster.proto.v1.MoveStatus;
 import io.roster.proto.v1.Namespace;
 import io.roster.proto.v1.SendClientsRequest;
@@ -264,6 +265,9 @@ class MoveTest extends Sites {
         assertThat(texts(here.check(Api.NACOS_2.at(there.port())).getFindingsList()))
                 .startsWith(
                         "KIND_CONFLICT configuration public/DEFAULT_GROUP/first: both sides have it, with other content or attributes");
+        MoveFinding conflict = here.status().getCheck().getFindings(0);
+        assertThat(conflict.getCodedSubject().getCode()).isEqualTo("CONFIGURATION");
+        assertThat(conflict.getCodedText().getArguments(0).getCode()).isEqualTo("PART_CONTENT");
         assertThatThrownBy(() -> here.move().startMove(StartMoveRequest.getDefaultInstance()))
                 .hasMessageContaining("theirs, ours or newest");
         here.start(StartMoveRequest.newBuilder().setConflicts(choice));

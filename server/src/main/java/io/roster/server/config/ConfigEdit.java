@@ -5,6 +5,8 @@ package io.roster.server.config;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.CommonText;
 import io.roster.server.text.ErrorText;
+import io.roster.server.text.RolloutText;
+import io.roster.server.text.Sentence;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -122,7 +124,7 @@ final class ConfigEdit {
         ConfigAttributes attributes =
                 (present == null ? ConfigAttributes.NONE : present.attributes()).with(publish.attributes());
         if (publish.gray().isEmpty()) {
-            supersede(publish.key(), ReleasedRollouts.SUPERSEDED, publish.change());
+            supersede(publish.key(), RolloutText.SUPERSEDED.of(), publish.change());
         }
         put(
                 publish.key(),
@@ -151,7 +153,7 @@ final class ConfigEdit {
         check(remove.key(), present, remove.condition());
         Rollout running = entry == null ? null : entry.runningRollout();
         if (remove.gray().isEmpty()) {
-            supersede(remove.key(), "the configuration was deleted", remove.change());
+            supersede(remove.key(), RolloutText.ENDED_BY_DELETION.of(), remove.change());
         } else if (present == null
                 && running != null
                 && running.version().gray().equals(remove.gray())) {
@@ -179,7 +181,7 @@ final class ConfigEdit {
             throw RegistryException.notFound(ErrorText.NO_SUCH_CONTENT.of(rollback.key(), rollback.toRevision()));
         }
         check(rollback.key(), entry.current(), rollback.condition());
-        supersede(rollback.key(), ReleasedRollouts.SUPERSEDED, rollback.change());
+        supersede(rollback.key(), RolloutText.SUPERSEDED.of(), rollback.change());
         put(
                 rollback.key(),
                 null,
@@ -213,8 +215,8 @@ final class ConfigEdit {
         check(start.key(), present(entry, ""), start.condition());
     }
 
-    private static String isRunning(ConfigKey key) {
-        return "a rollout of " + key + " is running (expected: none; stop or finish it first)";
+    private static Sentence isRunning(ConfigKey key) {
+        return RolloutText.ROLLOUT_RUNS.of(key);
     }
 
     private static void checkProgress(Steps steps, Rollout.Progress progress) {
@@ -247,15 +249,15 @@ final class ConfigEdit {
     }
 
     private static RegistryException hasChanged(ConfigKey key) {
-        return RegistryException.aborted("the rollout of " + key + " has changed meanwhile");
+        return RegistryException.aborted(RolloutText.ROLLOUT_CHANGED.of(key));
     }
 
     /** Ends the running rollout, if there is one, because the stable version changes. */
-    private void supersede(ConfigKey key, String reason, ConfigChange by) {
+    private void supersede(ConfigKey key, Sentence reason, ConfigChange by) {
         ConfigEntry entry = present(key);
         Rollout running = entry == null ? null : entry.runningRollout();
         if (entry != null && running != null) {
-            ConfigChange change = new ConfigChange(by.author(), by.address(), reason, by.atMs());
+            ConfigChange change = new ConfigChange(by.author(), by.address(), reason.text(), by.atMs());
             replace(
                     entry,
                     running.next(
@@ -306,7 +308,7 @@ final class ConfigEdit {
         replace(entry.withVersions(entry.current(), others, entry.history()), rollout.next(migrate.progress(), null));
         // An older server would have ended it with its next check.
         if (entry.currentRevision() > rollout.revision()) {
-            supersede(key, ReleasedRollouts.SUPERSEDED, entry.history().get(0).change());
+            supersede(key, RolloutText.SUPERSEDED.of(), entry.history().get(0).change());
         }
     }
 

@@ -4,6 +4,7 @@ package io.roster.server.config;
 
 import com.google.common.collect.Iterables;
 import io.roster.server.core.model.Budget;
+import io.roster.server.text.Sentence;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -109,6 +110,13 @@ final class ConfigMemory {
 
     private static long of(ListenerIdentity client) {
         return CLIENT + CHARACTER * client.length();
+    }
+
+    private static long of(Sentence sentence) {
+        return of(sentence.text())
+                + sentence.arguments().stream()
+                        .mapToLong(each -> of(each.code()) + of(each))
+                        .sum();
     }
 
     private static long of(String string) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import io.roster.server.text.Sentence;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,7 @@ public final class ReleasedRollouts {
     private static final String PREFIX = "rollout_";
     private static final String FINISHED = "finished";
     private static final String STOPPED = "stopped by an operator";
-    static final String SUPERSEDED = "another content was published for all";
+    private static final String SUPERSEDED = "another content was published for all";
 
     /** Other gray versions come first. */
     private static final int PRIORITY = -1;
@@ -112,7 +113,8 @@ public final class ReleasedRollouts {
         } else {
             kind = Rollout.Outcome.Kind.ROLLED_BACK;
         }
-        return new Rollout.Outcome(kind, message.isEmpty() ? "its gray version was removed" : message, end.change());
+        return new Rollout.Outcome(
+                kind, Sentence.of(message.isEmpty() ? "its gray version was removed" : message), end.change());
     }
 
     /** A start that older servers can apply. It drops the progress, and checks the condition only now. */

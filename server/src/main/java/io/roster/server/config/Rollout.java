@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import io.roster.server.text.Sentence;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,7 @@ public record Rollout(
     public static final int MAX_FAILURES = 2_000;
     public static final int MAX_EXCLUSIONS = 100;
 
-    /** Longer details and outcomes are truncated. */
+    /** Longer details and outcomes are truncated, and lose their codes. */
     public static final int MAX_TEXT = 2_000;
 
     /**
@@ -132,7 +133,7 @@ public record Rollout(
     }
 
     /** What happened to a chosen client. */
-    public record Failure(ListenerIdentity client, String application, Failure.Kind kind, String detail) {
+    public record Failure(ListenerIdentity client, String application, Failure.Kind kind, Sentence detail) {
 
         /** The names are stored. */
         public enum Kind {
@@ -168,7 +169,7 @@ public record Rollout(
      * @param text what was observed; it may name clients
      * @param change goes into the history, which all readers see, so its message must name no client
      */
-    public record Outcome(Outcome.Kind kind, String text, ConfigChange change) {
+    public record Outcome(Outcome.Kind kind, Sentence text, ConfigChange change) {
 
         /** The names are stored. */
         public enum Kind {
@@ -207,9 +208,10 @@ public record Rollout(
                 version, baseRevision, steps, serial + 1, end == null ? next : next.withPlaces(List.of()), end);
     }
 
-    private static String truncated(String text) {
+    private static Sentence truncated(Sentence text) {
         return text.length() <= MAX_TEXT
                 ? text
-                : text.substring(0, Character.isLowSurrogate(text.charAt(MAX_TEXT)) ? MAX_TEXT - 1 : MAX_TEXT);
+                : Sentence.of(
+                        text.subSequence(0, Character.isLowSurrogate(text.charAt(MAX_TEXT)) ? MAX_TEXT - 1 : MAX_TEXT));
     }
 }

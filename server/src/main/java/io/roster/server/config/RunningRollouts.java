@@ -3,6 +3,7 @@
 package io.roster.server.config;
 
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.RolloutText;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Stream;
@@ -38,8 +39,7 @@ final class RunningRollouts {
         long own = keys().filter(key -> key.namespace().equals(namespace)).count();
         int limit = own < PER_NAMESPACE ? MAX_RUNNING : SHARED;
         if (keys.size() >= limit) {
-            throw RegistryException.exhausted(
-                    "rollouts", limit, own + " of them run in namespace " + namespace + "; wait until one has ended");
+            throw RegistryException.exhausted("rollouts", limit, RolloutText.TOO_MANY_ROLLOUTS.of(own, namespace));
         }
     }
 

@@ -4,6 +4,7 @@ package io.roster.server.config;
 
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Durations;
+import io.roster.server.text.RolloutText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
@@ -35,8 +36,7 @@ public record Steps(String text, List<Step> all) {
     public static Steps of(String text) {
         Steps steps = parse(text.isEmpty() ? DEFAULT : text.replace(" ", ""), Steps::canonical);
         if (steps == null) {
-            throw RegistryException.invalid(
-                    "steps", text, "up to " + MAX_STEPS + " growing shares with their times, such as " + DEFAULT);
+            throw RegistryException.invalid("steps", text, RolloutText.VALID_STEPS.of(MAX_STEPS, DEFAULT));
         }
         return steps;
     }

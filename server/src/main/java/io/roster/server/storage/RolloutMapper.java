@@ -12,11 +12,13 @@ import io.roster.proto.storage.v1.StoredRollout;
 import io.roster.proto.storage.v1.StoredRolloutMigration;
 import io.roster.proto.storage.v1.StoredRolloutStart;
 import io.roster.proto.storage.v1.StoredRolloutUpdate;
+import io.roster.proto.storage.v1.StoredSentence;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.Rollout;
 import io.roster.server.config.Steps;
+import io.roster.server.text.Sentence;
 import java.util.List;
 
 /** Converts between rollouts and their stored messages. Stateless; thread: any. */
@@ -124,11 +126,14 @@ final class RolloutMapper {
                 StoredProgress.newBuilder().setStep(progress.step()).setQuota(progress.quota());
         progress.places().forEach(place -> stored.addPlaces(stored(place)));
         for (Rollout.Failure failure : progress.failures()) {
-            stored.addFailuresBuilder()
+            StoredFailure.Builder each = stored.addFailuresBuilder()
                     .setClient(stored(failure.client()))
                     .setApplication(failure.application())
                     .setKind(failure.kind().name())
-                    .setDetail(failure.detail());
+                    .setDetail(failure.detail().text());
+            if (!failure.detail().code().isEmpty()) {
+                each.setCodedDetail(stored(failure.detail()));
+            }
         }
         for (Rollout.Exclusion exclusion : progress.exclusions()) {
             stored.addExclusionsBuilder().setKind(exclusion.kind().name()).setValue(exclusion.value());
@@ -187,7 +192,7 @@ final class RolloutMapper {
                 identity(stored.getClient()),
                 stored.getApplication(),
                 StoredMapper.constant(Rollout.Failure.Kind.class, stored.getKind()),
-                stored.getDetail());
+                sentence(stored.getDetail(), stored.getCodedDetail()));
     }
 
     private static Rollout.Exclusion exclusion(StoredExclusion stored) {
@@ -211,17 +216,35 @@ final class RolloutMapper {
     }
 
     private static StoredOutcome stored(Rollout.Outcome outcome) {
-        return StoredOutcome.newBuilder()
+        StoredOutcome.Builder stored = StoredOutcome.newBuilder()
                 .setKind(outcome.kind().name())
-                .setText(outcome.text())
-                .setChange(ConfigMapper.stored(outcome.change()))
-                .build();
+                .setText(outcome.text().text())
+                .setChange(ConfigMapper.stored(outcome.change()));
+        if (!outcome.text().code().isEmpty()) {
+            stored.setCodedText(stored(outcome.text()));
+        }
+        return stored.build();
     }
 
     private static Rollout.Outcome outcome(StoredOutcome stored) {
         return new Rollout.Outcome(
                 StoredMapper.constant(Rollout.Outcome.Kind.class, stored.getKind()),
-                stored.getText(),
+                sentence(stored.getText(), stored.getCodedText()),
                 ConfigMapper.change(stored.getChange()));
+    }
+
+    private static StoredSentence.Builder stored(Sentence sentence) {
+        StoredSentence.Builder stored = StoredSentence.newBuilder().setCode(sentence.code());
+        sentence.arguments().forEach(each -> stored.addArguments(stored(each).setText(each.text())));
+        return stored;
+    }
+
+    private static Sentence sentence(String english, StoredSentence stored) {
+        return new Sentence(
+                stored.getCode(),
+                stored.getArgumentsList().stream()
+                        .map(each -> sentence(each.getText(), each))
+                        .toList(),
+                english);
     }
 }

@@ -62,6 +62,12 @@ public record Sentence(String code, List<Sentence> arguments, String text) imple
         return shortened.equals(text) ? this : of(shortened);
     }
 
+    /** This sentence or, if {@link Text#shown} changes its text, that text without a code. */
+    public Sentence shown() {
+        String shown = Text.shown(text);
+        return shown.equals(text) ? this : of(shown);
+    }
+
     @Override
     public int length() {
         return text.length();

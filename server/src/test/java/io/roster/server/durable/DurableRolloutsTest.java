@@ -39,6 +39,7 @@ import io.roster.server.core.model.Namespace;
 import io.roster.server.durable.ratis.RatisLog;
 import io.roster.server.storage.ConfigMapper;
 import io.roster.server.storage.VersionTable;
+import io.roster.server.text.RolloutText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -235,7 +236,8 @@ class DurableRolloutsTest {
                 1,
                 7,
                 List.of(place(DB, CHOSEN, Presence.BROKEN)),
-                List.of(new Failure(OTHER.identity("pr"), "billing", Failure.Kind.CRASHED, "twice")),
+                List.of(new Failure(
+                        OTHER.identity("pr"), "billing", Failure.Kind.CRASHED, RolloutText.CRASH_LOOP.of(2))),
                 List.of(new Exclusion(Exclusion.Kind.USER, "eve")),
                 change("lunch"));
         update(progress);
@@ -372,7 +374,13 @@ class DurableRolloutsTest {
 
     private ConfigCommand end(ConfigKey key, Outcome.Kind kind) {
         return new ConfigCommand.UpdateRollout(
-                key, rollout(key), rollout(key).progress(), new Outcome(kind, "observed", change("ended")));
+                key,
+                rollout(key),
+                rollout(key).progress(),
+                new Outcome(
+                        kind,
+                        RolloutText.AT_STEP.of(5, RolloutText.CANARY_REJECTED.of(2, "too small")),
+                        change("ended")));
     }
 
     private ConfigCommand publish(String gray, String content) {

@@ -3,8 +3,10 @@
 package io.roster.server.admin.api;
 
 import io.roster.proto.v1.CodedText;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Sentence;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Converts sentences to and from the messages of the API. Stateless; thread: any. */
 public final class Sentences {
@@ -35,5 +37,18 @@ public final class Sentences {
                         .map(argument -> decode(argument.getText(), argument))
                         .toList(),
                 english);
+    }
+
+    /** Sets the English field of a message and, unless the sentence is plain text, the coded one beside it. */
+    public static void set(Sentence sentence, Consumer<String> english, Consumer<CodedText> coded) {
+        english.accept(sentence.text());
+        if (!sentence.code().isEmpty()) {
+            coded.accept(encode(sentence));
+        }
+    }
+
+    /** The message of a failure; only the server's own errors have a code. */
+    public static Sentence of(Throwable failure) {
+        return failure instanceof RegistryException own ? own.sentence() : Sentence.of(failure.getMessage());
     }
 }

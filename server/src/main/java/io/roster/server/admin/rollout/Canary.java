@@ -7,6 +7,8 @@ import io.roster.server.config.Delivery;
 import io.roster.server.config.Rollout;
 import io.roster.server.config.Rollout.Failure;
 import io.roster.server.config.Rollout.Place;
+import io.roster.server.text.RolloutText;
+import io.roster.server.text.Sentence;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param healthyMs how long its present process has been healthy with the content in this step
  * @param isDrained whether all its instances were drained when it last had any
  */
-record Canary(Place place, Condition condition, String detail, long conditionMs, long healthyMs, boolean isDrained) {
+record Canary(Place place, Condition condition, Sentence detail, long conditionMs, long healthyMs, boolean isDrained) {
 
     enum Condition {
         HEALTHY,
@@ -35,7 +37,7 @@ record Canary(Place place, Condition condition, String detail, long conditionMs,
         MISSING
     }
 
-    private Canary(Place place, Condition condition, String detail) {
+    private Canary(Place place, Condition condition, Sentence detail) {
         this(place, condition, detail, 0, 0, false);
     }
 
@@ -43,20 +45,16 @@ record Canary(Place place, Condition condition, String detail, long conditionMs,
     static Canary of(Place place, @Nullable ClientGroup group, Rollout rollout, long nowMs) {
         if (place.isVacant() || group == null) {
             return switch (place.presence()) {
-                case STOPPED -> new Canary(place, Condition.STOPPED, "has stopped and has no successor");
-                case BROKEN -> new Canary(place, Condition.BROKEN, "has lost its connection and has not returned");
-                case PRESENT, UNKNOWN ->
-                    new Canary(
-                            place,
-                            Condition.MISSING,
-                            "has not returned after a server or network outage; exclude it if it is gone");
+                case STOPPED -> new Canary(place, Condition.STOPPED, RolloutText.CANARY_STOPPED.of());
+                case BROKEN -> new Canary(place, Condition.BROKEN, RolloutText.CANARY_BROKEN.of());
+                case PRESENT, UNKNOWN -> new Canary(place, Condition.MISSING, RolloutText.CANARY_MISSING.of());
             };
         }
         if (group.size() > place.size()) {
-            return new Canary(place, Condition.CROWDED, "cannot be told apart from a new client");
+            return new Canary(place, Condition.CROWDED, RolloutText.CANARY_CROWDED.of());
         }
         if (!group.has(rollout.revision())) {
-            return new Canary(place, Condition.PENDING, "has not received the content");
+            return new Canary(place, Condition.PENDING, RolloutText.CANARY_BEHIND.of());
         }
         boolean isStarting = group.sinceMs() > place.chosenMs()
                 && nowMs - group.sinceMs() < Timeouts.of(rollout.step()).restartMs();
@@ -65,21 +63,21 @@ record Canary(Place place, Condition condition, String detail, long conditionMs,
                     .filter(each -> ClientGroup.service(each).equals(service))
                     .toList();
             if (instances.isEmpty()) {
-                return new Canary(place, Condition.NOT_READY, "has no instance of " + service + " any more");
+                return new Canary(place, Condition.NOT_READY, RolloutText.CANARY_NOT_READY.of(service));
             }
             for (Instance instance : instances) {
                 if (!instance.isHealthy()) {
                     return new Canary(
                             place,
                             isStarting ? Condition.NOT_READY : Condition.UNHEALTHY,
-                            "has the unhealthy instance " + instance.address() + " of "
-                                    + instance.service().name());
+                            RolloutText.CANARY_UNHEALTHY.of(
+                                    instance.address(), instance.service().name()));
                 }
             }
         }
         return group.listeners().stream().anyMatch(each -> each.delivery().state() == Delivery.State.PENDING)
-                ? new Canary(place, Condition.PENDING, "has not reported whether it applied the content")
-                : new Canary(place, Condition.HEALTHY, "");
+                ? new Canary(place, Condition.PENDING, RolloutText.CANARY_PENDING.of())
+                : new Canary(place, Condition.HEALTHY, Sentence.EMPTY);
     }
 
     /**
@@ -148,7 +146,7 @@ record Canary(Place place, Condition condition, String detail, long conditionMs,
                 };
     }
 
-    Failure failure(Failure.Kind kind, String text) {
+    Failure failure(Failure.Kind kind, Sentence text) {
         return new Failure(place.client(), place.application(), kind, text);
     }
 }

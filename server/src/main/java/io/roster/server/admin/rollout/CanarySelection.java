@@ -9,6 +9,7 @@ import io.roster.server.config.Rollout.Presence;
 import io.roster.server.config.Rollout.Progress;
 import io.roster.server.config.Steps;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.RolloutText;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,9 +42,8 @@ record CanarySelection(Steps steps, long revision, Fleet fleet, Departures depar
         Progress first = new CanarySelection(steps, NO_REVISION, fleet, new Departures(seen, empty, NO_REVISION), nowMs)
                 .begin(empty, 0);
         if (first.places().isEmpty()) {
-            throw RegistryException.precondition(
-                    RolloutTexts.noneFits(fleet.size(), steps.all().get(0))
-                            + " (expected: clients that report their own addresses, or a larger step)");
+            throw RegistryException.precondition(RolloutText.NEEDS_LARGER_STEP.of(
+                    RolloutTexts.noneFits(fleet.size(), steps.all().get(0))));
         }
         return first;
     }

@@ -12,6 +12,8 @@ import io.roster.server.config.Rollout.Outcome;
 import io.roster.server.config.Rollout.Place;
 import io.roster.server.config.Rollout.Presence;
 import io.roster.server.config.Rollout.Progress;
+import io.roster.server.text.RolloutText;
+import io.roster.server.text.Sentence;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -110,7 +112,7 @@ final class Judge {
             boolean isTimed = isComplete && !isOutOfReach(place);
             canaries.put(place.client(), isTimed ? canary : canary.withTimers(0, canary.healthyMs()));
             if (place.crashes() > stored.crashes() && !hasFailed(canary)) {
-                record(canary.failure(Failure.Kind.CRASHED, "crashed, and a new process took its place"));
+                record(canary.failure(Failure.Kind.CRASHED, RolloutText.CANARY_CRASHED.of()));
             }
         }
     }
@@ -172,7 +174,7 @@ final class Judge {
                         each -> Application.of(each.place()), LinkedHashMap::new, Collectors.toList()));
         List<Canary> awaited = new ArrayList<>();
         for (Map.Entry<Application, List<Canary>> each : applications.entrySet()) {
-            Optional<String> damage = damage(each.getKey(), each.getValue());
+            Optional<Sentence> damage = damage(each.getKey(), each.getValue());
             if (damage.isPresent()) {
                 return rollBack(damage.get());
             }
@@ -197,7 +199,7 @@ final class Judge {
                         client,
                         client.app(),
                         Failure.Kind.REJECTED,
-                        "rejected revision " + delivery.revision() + ": " + delivery.error()))
+                        RolloutText.CANARY_REJECTED.of(delivery.revision(), delivery.error())))
                 : Optional.empty();
     }
 
@@ -215,19 +217,18 @@ final class Judge {
                                 place.client(), fleet.find(place.client()), had -> had == rollout.revision()));
             }
             if (crashes > TOLERATED_CRASHES * place.size()) {
-                return Optional.of(canary.failure(
-                        Failure.Kind.CRASH_LOOP, "is in a crash loop: it crashed " + crashes + " times"));
+                return Optional.of(canary.failure(Failure.Kind.CRASH_LOOP, RolloutText.CRASH_LOOP.of(crashes)));
             }
             if (place.restarts() > TOLERATED_RESTARTS * place.size()) {
-                return Optional.of(canary.failure(
-                        Failure.Kind.CRASH_LOOP, "is in a crash loop: it restarted " + place.restarts() + " times"));
+                return Optional.of(
+                        canary.failure(Failure.Kind.CRASH_LOOP, RolloutText.RESTART_LOOP.of(place.restarts())));
             }
         }
         return Optional.empty();
     }
 
     /** Records the failures of an application, and describes them if they are too many or have emptied a service. */
-    private Optional<String> damage(Application application, List<Canary> reached) {
+    private Optional<Sentence> damage(Application application, List<Canary> reached) {
         List<Canary> overdue =
                 reached.stream().filter(each -> each.isOverdue(timeouts)).toList();
         // Orderly stops are a scale-down as long as half of the chosen clients stay.
@@ -240,8 +241,7 @@ final class Judge {
                     .findFirst();
             Failure.Kind kind = place.isVacant() ? Failure.Kind.LOST : Failure.Kind.UNHEALTHY;
             if (emptied.isPresent()) {
-                Failure failure = canary.failure(
-                        kind, canary.detail() + ", which leaves " + emptied.get() + " without a healthy instance");
+                Failure failure = canary.failure(kind, RolloutText.CANARY_WAS_LAST.of(canary.detail(), emptied.get()));
                 record(failure);
                 return Optional.of(texts.failure(failure));
             }
@@ -287,7 +287,7 @@ final class Judge {
         Progress progress = progress();
         long healthyMs = awaited.stream().mapToLong(Canary::healthyMs).min().orElse(canaries.isEmpty() ? 0 : stepMs);
         if (isPaused()) {
-            return verdict(progress, null, "", healthyMs);
+            return verdict(progress, null, Sentence.EMPTY, healthyMs);
         }
         CanarySelection selection = new CanarySelection(rollout.steps(), rollout.revision(), fleet, departures, nowMs);
         if (progress.quota() == 0) {
@@ -302,18 +302,18 @@ final class Judge {
             return verdict(progress, null, RolloutTexts.noneFits(fleet.size(), rollout.step()), 0);
         }
         if (progress.places().size() > canaries.size()) {
-            return verdict(progress, null, "", 0);
+            return verdict(progress, null, Sentence.EMPTY, 0);
         }
         if (!awaited.isEmpty()) {
             return verdict(progress, null, texts.waiting(awaited, fleet), healthyMs);
         }
         if (!rollout.isLastStep()) {
-            return verdict(selection.begin(progress, progress.step() + 1), null, "", 0);
+            return verdict(selection.begin(progress, progress.step() + 1), null, Sentence.EMPTY, 0);
         }
         return verdict(
                 progress,
                 texts.promoted(canaries.values(), fleet, progress.failures(), seen.silent(), nowMs),
-                "",
+                Sentence.EMPTY,
                 stepMs);
     }
 
@@ -343,11 +343,11 @@ final class Judge {
                 stored.pause());
     }
 
-    private Verdict rollBack(String cause) {
-        return verdict(progress(), texts.rolledBack(cause, nowMs), "", 0);
+    private Verdict rollBack(Sentence cause) {
+        return verdict(progress(), texts.rolledBack(cause, nowMs), Sentence.EMPTY, 0);
     }
 
-    private Verdict verdict(Progress progress, @Nullable Outcome outcome, String reason, long healthyMs) {
+    private Verdict verdict(Progress progress, @Nullable Outcome outcome, Sentence reason, long healthyMs) {
         return new Verdict(
                 progress,
                 outcome,

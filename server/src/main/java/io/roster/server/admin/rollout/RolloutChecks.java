@@ -4,6 +4,7 @@ package io.roster.server.admin.rollout;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.server.admin.api.AdminContext;
+import io.roster.server.admin.api.Sentences;
 import io.roster.server.admin.api.ServerState;
 import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.admin.rollout.Observation.Listener;
@@ -18,6 +19,7 @@ import io.roster.server.config.Rollout.Progress;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.Sentence;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -56,7 +58,7 @@ final class RolloutChecks implements AutoCloseable {
      * @param reason what the rollout waits for besides the time
      * @param atMs on the registry's clock
      */
-    record Check(Verdict verdict, String reason, int listening, int delivered, int applied, long atMs) {}
+    record Check(Verdict verdict, Sentence reason, int listening, int delivered, int applied, long atMs) {}
 
     RolloutChecks(AdminContext context, ConfigOperations configs, Observer observer) {
         this.context = context;
@@ -77,7 +79,7 @@ final class RolloutChecks implements AutoCloseable {
     void onStarted(ConfigKey key, Rollout rollout, Observation seen) {
         Verdict verdict = Judge.check(
                 rollout, seen, Verdict.Timers.NONE, 0, context.members().wallClockMs());
-        remember(key, verdict, rollout.progress().places().isEmpty() ? verdict.reason() : "", seen);
+        remember(key, verdict, rollout.progress().places().isEmpty() ? verdict.reason() : Sentence.EMPTY, seen);
     }
 
     /** The rollouts continue on other members, or after the next start. */
@@ -161,7 +163,7 @@ final class RolloutChecks implements AutoCloseable {
         }
     }
 
-    private void remember(ConfigKey key, Verdict verdict, String reason, Observation seen) {
+    private void remember(ConfigKey key, Verdict verdict, Sentence reason, Observation seen) {
         List<Delivery> delivered = seen.listeners().stream()
                 .map(Listener::delivery)
                 .filter(each -> each.revision() == verdict.timers().revision())
@@ -213,7 +215,7 @@ final class RolloutChecks implements AutoCloseable {
                 key,
                 (same, check) -> new Check(
                         check.verdict(),
-                        String.valueOf(failure.getMessage()),
+                        Sentences.of(failure),
                         check.listening(),
                         check.delivered(),
                         check.applied(),

@@ -6,12 +6,15 @@ import io.roster.proto.v1.Rollout;
 import io.roster.proto.v1.RolloutClient;
 import io.roster.proto.v1.RolloutExclusion;
 import io.roster.proto.v1.RolloutFailure;
+import io.roster.server.admin.api.Sentences;
 import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.Rollout.Exclusion;
 import io.roster.server.config.Rollout.Failure;
 import io.roster.server.config.Rollout.Outcome;
 import io.roster.server.config.Rollout.Place;
 import io.roster.server.config.Rollout.Progress;
+import io.roster.server.text.RolloutText;
+import io.roster.server.text.Sentence;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -29,8 +32,8 @@ record RolloutEncoder(RolloutStatus status, Predicate<ListenerIdentity> isVisibl
     Rollout.Builder summary() {
         Rollout.Builder message = Rollout.newBuilder()
                 .setSteps(status.rollout().steps().text())
-                .setRevision(status.isReleasedForm() ? 0 : status.rollout().revision())
-                .setReason(reason());
+                .setRevision(status.isReleasedForm() ? 0 : status.rollout().revision());
+        Sentences.set(reason(), message::setReason, message::setCodedReason);
         message.getKeyBuilder()
                 .setNamespace(status.key().namespace())
                 .setGroup(status.key().group())
@@ -64,10 +67,10 @@ record RolloutEncoder(RolloutStatus status, Predicate<ListenerIdentity> isVisibl
                 .filter(failure -> isVisible.test(failure.client()))
                 .toList();
         for (Failure failure : failures.subList(Math.max(0, failures.size() - MAX_CLIENTS), failures.size())) {
-            message.addFailuresBuilder()
+            RolloutFailure.Builder encoded = message.addFailuresBuilder()
                     .setClient(client(failure.client(), failure.application()))
-                    .setKind(RolloutFailure.Kind.valueOf("KIND_" + failure.kind()))
-                    .setDetail(failure.detail());
+                    .setKind(RolloutFailure.Kind.valueOf("KIND_" + failure.kind()));
+            Sentences.set(failure.detail(), encoded::setDetail, encoded::setCodedDetail);
         }
         for (Exclusion each : progress().exclusions()) {
             RolloutExclusion.Builder exclusion = RolloutExclusion.newBuilder();
@@ -80,7 +83,7 @@ record RolloutEncoder(RolloutStatus status, Predicate<ListenerIdentity> isVisibl
     }
 
     /** The full reason may name any chosen or failed client. The message for the history names none. */
-    private String reason() {
+    private Sentence reason() {
         Stream<ListenerIdentity> clients = Stream.concat(
                 progress().places().stream().map(Place::client),
                 progress().failures().stream().map(Failure::client));
@@ -88,9 +91,10 @@ record RolloutEncoder(RolloutStatus status, Predicate<ListenerIdentity> isVisibl
             return status.reason();
         }
         Outcome outcome = status.rollout().outcome();
-        String running = progress().pause() == null ? "waiting" : "paused";
-        return (outcome == null ? running : outcome.change().message())
-                + "; details need permission for an inheriting namespace";
+        Sentence running =
+                progress().pause() == null ? RolloutText.ROLLOUT_WAITING.of() : RolloutText.ROLLOUT_PAUSED.of();
+        return RolloutText.DETAILS_HIDDEN.of(
+                outcome == null ? running : new RolloutTexts(status.rollout()).message(outcome.change()));
     }
 
     private Progress progress() {

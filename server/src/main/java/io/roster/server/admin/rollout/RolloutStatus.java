@@ -5,6 +5,7 @@ package io.roster.server.admin.rollout;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ReleasedRollouts;
 import io.roster.server.config.Rollout;
+import io.roster.server.text.Sentence;
 
 /**
  * A rollout, and what this member saw at its last check. The numbers are 0 when it has ended.
@@ -19,7 +20,7 @@ import io.roster.server.config.Rollout;
 public record RolloutStatus(
         ConfigKey key,
         Rollout rollout,
-        String reason,
+        Sentence reason,
         int listening,
         int delivered,
         int applied,

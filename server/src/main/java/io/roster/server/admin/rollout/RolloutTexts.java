@@ -10,74 +10,79 @@ import io.roster.server.config.Rollout.Failure;
 import io.roster.server.config.Rollout.Outcome;
 import io.roster.server.config.Rollout.Place;
 import io.roster.server.config.Steps;
+import io.roster.server.text.CommonText;
 import io.roster.server.text.Durations;
+import io.roster.server.text.RolloutText;
+import io.roster.server.text.Sentence;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Says why a rollout waits or has ended. All readers see the messages in the history, so these name no client. */
 record RolloutTexts(Rollout rollout) {
 
     private static final int MAX_NAMED = 3;
 
-    static String partialView(Observation seen) {
-        return "not all clients are known, because servers are silent or have just started: "
-                + String.join(", ", seen.silent());
+    static Sentence partialView(Observation seen) {
+        return RolloutText.PARTIAL_VIEW.of(String.join(", ", seen.silent()));
     }
 
-    static String noneFits(int listening, Steps.Step step) {
-        return listening == 0
-                ? "no client that it may reach is listening"
-                : "none of the " + listening + " clients fits a step of " + step.percent()
-                        + " %: they cannot be told apart, or crash already";
+    static Sentence noneFits(int listening, Steps.Step step) {
+        return listening == 0 ? RolloutText.NONE_LISTENS.of() : RolloutText.NONE_FITS.of(listening, step.percent());
     }
 
-    static String releasedForm(int percent) {
-        return "until all servers are upgraded, an older one takes the steps; it reaches " + percent
-                + " % of the addresses";
+    static Sentence releasedForm(int percent) {
+        return RolloutText.RUN_BY_OLDER_SERVER.of(percent);
     }
 
     /** The outcome, or the operator's pause and what else the rollout waits for. */
-    String status(String waiting) {
+    Sentence status(Sentence waiting) {
         Outcome outcome = rollout.outcome();
         if (outcome != null) {
             return outcome.text();
         }
         ConfigChange pause = rollout.progress().pause();
-        return pause == null ? waiting : pause.message() + (waiting.isEmpty() ? "" : "; " + waiting);
+        return pause == null ? waiting : clauses(message(pause), waiting);
     }
 
     /** Empty if the step only needs more time. */
-    String waiting(List<Canary> awaited, Fleet fleet) {
-        List<String> problems = new ArrayList<>();
-        List<String> delays = new ArrayList<>();
+    Sentence waiting(List<Canary> awaited, Fleet fleet) {
+        List<Sentence> problems = new ArrayList<>();
+        List<Sentence> delays = new ArrayList<>();
         for (Canary canary : awaited) {
             Place place = canary.place();
             ClientGroup group = fleet.find(place.client());
             if (canary.condition() != Canary.Condition.HEALTHY) {
                 problems.add(about(place.client(), canary.detail()));
             } else if (group != null && group.sinceMs() > place.chosenMs()) {
-                String delay = "has restarted or reconnected, and has yet to complete the step";
+                Sentence delay = RolloutText.CANARY_RESTARTED.of();
                 delays.add(about(place.client(), delay));
             }
         }
         return some(problems.isEmpty() ? delays : problems);
     }
 
-    String failure(Failure failure) {
+    Sentence failure(Failure failure) {
         return about(failure.client(), failure.detail());
     }
 
-    String tooMany(Application application, int count, int reached, List<Failure> failures) {
+    Sentence tooMany(Application application, int count, int reached, List<Failure> failures) {
         boolean isNamed = !application.name().isEmpty();
-        return count + " of " + reached + " chosen clients of " + (isNamed ? application.name() : "one application")
-                + " failed: " + some(failures.stream().map(this::failure).toList());
+        return RolloutText.TOO_MANY_FAILED.of(
+                count,
+                reached,
+                isNamed ? application.name() : RolloutText.ONE_APPLICATION.of(),
+                some(failures.stream().map(this::failure).toList()));
     }
 
-    Outcome rolledBack(String cause, long nowMs) {
-        String step = "at " + rollout.step().percent() + " %";
+    Outcome rolledBack(Sentence cause, long nowMs) {
+        int percent = rollout.step().percent();
         return outcome(
-                Outcome.Kind.ROLLED_BACK, step + ", " + cause, "rolled back " + step + ": clients failed", nowMs);
+                Outcome.Kind.ROLLED_BACK,
+                RolloutText.AT_STEP.of(percent, cause),
+                RolloutText.ROLLED_BACK.of(percent),
+                nowMs);
     }
 
     Outcome promoted(
@@ -97,37 +102,61 @@ record RolloutTexts(Rollout rollout) {
                 incomplete += canary.place().size();
             }
         }
-        String text = "finished: " + healthy + " of " + fleet.size() + " clients stayed healthy for "
-                + Durations.canonical(stepMs)
-                + " (" + applied + " applied, " + (healthy - applied) + " delivered)"
-                + (incomplete == 0 ? "" : "; " + incomplete + " stopped or restarted before the end")
-                + (silent.isEmpty() ? "" : "; no answer from " + String.join(", ", silent));
-        return outcome(Outcome.Kind.PROMOTED, text + tolerated(failures), "finished: all steps passed", nowMs);
+        Sentence text = clauses(
+                RolloutText.STAYED_HEALTHY.of(
+                        healthy, fleet.size(), Durations.canonical(stepMs), applied, healthy - applied),
+                incomplete == 0 ? Sentence.EMPTY : RolloutText.LEFT_EARLY.of(incomplete),
+                silent.isEmpty() ? Sentence.EMPTY : CommonText.NO_ANSWER.of(String.join(", ", silent)),
+                tolerated(failures));
+        return outcome(Outcome.Kind.PROMOTED, text, RolloutText.ALL_STEPS_PASSED.of(), nowMs);
     }
 
     Outcome byOperator(Outcome.Kind kind, ConfigChange change) {
-        return new Outcome(kind, change.message() + tolerated(rollout.progress().failures()), change);
-    }
-
-    private String tolerated(List<Failure> failures) {
-        return failures.isEmpty()
-                ? ""
-                : "; tolerated: " + some(failures.stream().map(this::failure).toList());
-    }
-
-    private Outcome outcome(Outcome.Kind kind, String text, String message, long nowMs) {
         return new Outcome(
-                kind, text, new ConfigChange(rollout.version().change().author(), "", message, nowMs));
+                kind, clauses(message(change), tolerated(rollout.progress().failures())), change);
     }
 
-    private static String about(ListenerIdentity client, String detail) {
-        return client + " (client " + client.id() + (client.user().isEmpty() ? "" : ", user " + client.user()) + ") "
-                + detail;
+    /** The history stores only English. A message that is none of the rollout's own, such as a user's, stays as it is. */
+    Sentence message(ConfigChange change) {
+        return Stream.of(
+                        RolloutText.PAUSED_BY_OPERATOR.of(),
+                        RolloutText.FINISHED_BY_OPERATOR.of(),
+                        RolloutText.STOPPED_BY_OPERATOR.of(),
+                        RolloutText.ALL_STEPS_PASSED.of(),
+                        RolloutText.ROLLED_BACK.of(rollout.step().percent()))
+                .filter(own -> own.text().equals(change.message()))
+                .findFirst()
+                .orElse(Sentence.of(change.message()));
     }
 
-    private static String some(List<String> all) {
+    private static Sentence clauses(Sentence... parts) {
+        return Sentence.join(CommonText.SEMICOLON, List.of(parts));
+    }
+
+    private Sentence tolerated(List<Failure> failures) {
+        return failures.isEmpty()
+                ? Sentence.EMPTY
+                : RolloutText.TOLERATED.of(
+                        some(failures.stream().map(this::failure).toList()));
+    }
+
+    private Outcome outcome(Outcome.Kind kind, Sentence text, Sentence message, long nowMs) {
+        return new Outcome(
+                kind, text, new ConfigChange(rollout.version().change().author(), "", message.text(), nowMs));
+    }
+
+    private static Sentence about(ListenerIdentity client, Sentence detail) {
+        CharSequence name =
+                client.app().isEmpty() ? client.address() : RolloutText.CANARY_HOST.of(client.app(), client.address());
+        return client.user().isEmpty()
+                ? RolloutText.CANARY.of(name, client.id(), detail)
+                : RolloutText.CANARY_OF_USER.of(name, client.id(), client.user(), detail);
+    }
+
+    private static Sentence some(List<Sentence> all) {
         return all.size() <= MAX_NAMED
-                ? String.join("; ", all)
-                : String.join("; ", all.subList(0, MAX_NAMED)) + "; and " + (all.size() - MAX_NAMED) + " more";
+                ? Sentence.join(CommonText.SEMICOLON, all)
+                : RolloutText.MORE_CLIENTS.of(
+                        Sentence.join(CommonText.SEMICOLON, all.subList(0, MAX_NAMED)), all.size() - MAX_NAMED);
     }
 }

@@ -19,6 +19,8 @@ import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
+import io.roster.server.text.RolloutText;
+import io.roster.server.text.Sentence;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -88,7 +90,7 @@ public final class Rollouts implements AutoCloseable {
     public RolloutStatus status(ConfigKey key) {
         return Optional.ofNullable(configs.all().find(key))
                 .flatMap(this::statusOf)
-                .orElseThrow(() -> RegistryException.notFound("configuration " + key + " has had no rollout"));
+                .orElseThrow(() -> RegistryException.notFound(RolloutText.NO_ROLLOUT_YET.of(key)));
     }
 
     /** The running or last rollouts of some configurations, sorted by key. */
@@ -108,7 +110,7 @@ public final class Rollouts implements AutoCloseable {
 
     /** Stops the step's timer. The chosen clients keep the content, and their failures still roll it back. */
     public RolloutStatus pause(Caller caller, ConfigKey key) {
-        ConfigChange pause = configs.change(caller, "paused by an operator");
+        ConfigChange pause = configs.change(caller, RolloutText.PAUSED_BY_OPERATOR.english());
         return update(key, progress -> progress.pause() == null ? progress.withPause(pause) : progress);
     }
 
@@ -127,7 +129,7 @@ public final class Rollouts implements AutoCloseable {
 
     /** Publishes the content for all clients, without the remaining steps. */
     public RolloutStatus promote(Caller caller, ConfigKey key) {
-        ConfigChange by = configs.change(caller, "finished by an operator");
+        ConfigChange by = configs.change(caller, RolloutText.FINISHED_BY_OPERATOR.english());
         return change(key, entry -> {
             configs.secretChecks()
                     .checkReadable(
@@ -141,7 +143,7 @@ public final class Rollouts implements AutoCloseable {
 
     /** Returns all clients to the stable version. */
     public RolloutStatus abort(Caller caller, ConfigKey key) {
-        ConfigChange by = configs.change(caller, "stopped by an operator");
+        ConfigChange by = configs.change(caller, RolloutText.STOPPED_BY_OPERATOR.english());
         return change(key, entry -> {
             GrayVersion released = ReleasedRollouts.running(entry);
             return released == null
@@ -162,9 +164,9 @@ public final class Rollouts implements AutoCloseable {
     private RolloutStatus statusOf(ConfigEntry entry, Rollout rollout) {
         RolloutChecks.Check check = rollout.isRunning() ? checks.last(entry.key(), rollout) : null;
         GrayVersion released = ReleasedRollouts.running(entry);
-        String reason = released != null
+        Sentence reason = released != null
                 ? RolloutTexts.releasedForm(ReleasedRollouts.percent(released))
-                : new RolloutTexts(rollout).status(check == null ? "" : check.reason());
+                : new RolloutTexts(rollout).status(check == null ? Sentence.EMPTY : check.reason());
         if (check == null) {
             return new RolloutStatus(entry.key(), rollout, reason, 0, 0, 0, 0, released != null);
         }
@@ -185,8 +187,7 @@ public final class Rollouts implements AutoCloseable {
         return change(key, entry -> {
             Rollout rollout = entry.runningRollout();
             if (rollout == null) {
-                throw RegistryException.precondition("the rollout of " + key
-                        + " can only be stopped or finished (expected: all servers are upgraded and running)");
+                throw RegistryException.precondition(RolloutText.ONLY_STOP_OR_FINISH.of(key));
             }
             return new ConfigCommand.UpdateRollout(key, rollout, update.apply(rollout.progress()), null);
         });
@@ -202,7 +203,7 @@ public final class Rollouts implements AutoCloseable {
         for (int attempt = 1; ; attempt++) {
             ConfigEntry entry = configs.all().find(key);
             if (entry == null || !entry.isRollingOut()) {
-                throw RegistryException.notFound("no rollout of " + key + " is running");
+                throw RegistryException.notFound(RolloutText.NO_ROLLOUT_RUNS.of(key));
             }
             try {
                 configs.execute(command.apply(entry)).join();

@@ -6,6 +6,7 @@ import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.Rollout;
 import io.roster.server.config.Rollout.Outcome;
 import io.roster.server.config.Rollout.Progress;
+import io.roster.server.text.Sentence;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param reason what it waits for besides the time
  * @param healthyMs how much of the step has passed
  */
-record Verdict(Progress progress, @Nullable Outcome outcome, String reason, long healthyMs, Timers timers) {
+record Verdict(Progress progress, @Nullable Outcome outcome, Sentence reason, long healthyMs, Timers timers) {
 
     /**
      * What a member remembers for its next check. Losing it only makes the step longer.

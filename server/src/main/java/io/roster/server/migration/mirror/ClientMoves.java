@@ -8,8 +8,10 @@ import io.roster.proto.v1.ClientSending;
 import io.roster.proto.v1.MoveStatus;
 import io.roster.proto.v1.MoveStatus.State;
 import io.roster.proto.v1.SendClientsRequest;
+import io.roster.server.admin.api.Sentences;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.MigrationText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +54,7 @@ public final class ClientMoves {
                 : List.of();
         MovePlan started = moves.change(plan -> {
             if (reader.isSending(plan)) {
-                throw RegistryException.precondition("clients are being sent already");
+                throw RegistryException.precondition(MigrationText.SENDING_ALREADY.of());
             }
             plan.setSendingId(ThreadLocalRandom.current().nextLong())
                     .setSending(ClientSending.newBuilder().setRunning(true).setBack(request.getBack()));
@@ -95,9 +97,12 @@ public final class ClientMoves {
     public MoveStatus stopSending() {
         moves.change(plan -> {
             if (!reader.isSending(plan)) {
-                throw RegistryException.precondition("no clients are being sent");
+                throw RegistryException.precondition(MigrationText.NOT_SENDING.of());
             }
-            plan.getSendingBuilder().setRunning(false).setProblem("an operator has stopped it");
+            plan.getSendingBuilder()
+                    .setRunning(false)
+                    .setProblem(MigrationText.SENDING_STOPPED.english())
+                    .setCodedProblem(Sentences.encode(MigrationText.SENDING_STOPPED.of()));
         });
         return reader.read();
     }

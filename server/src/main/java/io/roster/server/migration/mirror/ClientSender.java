@@ -13,6 +13,7 @@ import io.roster.proto.cluster.v1.MoveQuestion;
 import io.roster.proto.v1.ClientSending;
 import io.roster.proto.v1.SendClientsRequest;
 import io.roster.proto.v1.ServiceRef;
+import io.roster.server.admin.api.Sentences;
 import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.model.Copies;
 import io.roster.server.core.model.Instance;
@@ -23,7 +24,7 @@ import io.roster.server.loop.Threads;
 import io.roster.server.migration.mirror.ClientSource.Place;
 import io.roster.server.migration.mirror.ClientSource.Remote;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.text.Text;
+import io.roster.server.text.MigrationText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -95,7 +96,7 @@ final class ClientSender {
             }
         } catch (IOException | RuntimeException failure) {
             log.warn("no further clients are sent: {}", failure.getMessage());
-            progress.setProblem(Text.shown(String.valueOf(failure.getMessage())));
+            Sentences.set(Sentences.of(failure).shown(), progress::setProblem, progress::setCodedProblem);
         }
         shared.change(plan -> {
             if (plan.getSendingId() == id) {
@@ -108,7 +109,7 @@ final class ClientSender {
     private MovePlan report(Consumer<MovePlan.Builder> more) {
         return shared.change(plan -> {
             if (plan.getSendingId() != id || !plan.getSending().getRunning()) {
-                throw RegistryException.aborted("an operator has stopped it");
+                throw RegistryException.aborted(MigrationText.SENDING_STOPPED.of());
             }
             more.accept(plan.setSending(progress));
         });

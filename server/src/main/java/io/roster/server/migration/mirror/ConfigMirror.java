@@ -21,6 +21,9 @@ import io.roster.server.config.ReleasedRollouts;
 import io.roster.server.durable.ChangeJournal;
 import io.roster.server.durable.Subjects;
 import io.roster.server.migration.mirror.ConfigSource.Version;
+import io.roster.server.text.CommonText;
+import io.roster.server.text.MigrationText;
+import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -35,7 +38,6 @@ import org.jspecify.annotations.Nullable;
 /** Mirrors one configuration with its gray versions. */
 final class ConfigMirror extends Item {
 
-    static final String ROLLOUT_NOT_COPIED = " is not copied: the content of a rollout follows when it is promoted";
     /** The history of a configuration is copied as one entry of the log. */
     private static final int MAX_HISTORY_LENGTH = 1 << 20;
 
@@ -65,8 +67,8 @@ final class ConfigMirror extends Item {
     }
 
     @Override
-    String subject() {
-        return "configuration " + key;
+    Sentence subject() {
+        return CommonText.CONFIGURATION.of(key);
     }
 
     @Override
@@ -80,7 +82,7 @@ final class ConfigMirror extends Item {
     }
 
     @Override
-    synchronized List<String> sync(Source source) throws IOException {
+    synchronized List<Sentence> sync(Source source) throws IOException {
         ConfigSource configs = source.configs();
         if (configs == null || !mirror.owns(key) || !mirror.mayWrite()) {
             known.forEach(gray -> mirror.agreed().set(id(gray), Agreed.ABSENT));
@@ -100,27 +102,27 @@ final class ConfigMirror extends Item {
         // Deleting a configuration there would also delete the gray versions that this side has lost or never had.
         boolean hasUnknownVersion = !Sets.union(ours.keySet(), view.changes().keySet())
                 .containsAll(Sets.filter(theirs.keySet(), gray -> !ReleasedRollouts.isRolloutName(gray)));
-        List<String> differences = new ArrayList<>();
+        List<Sentence> differences = new ArrayList<>();
         for (String gray : all) {
             Version here = ours.get(gray);
             Version there = theirs.get(gray);
             if (ReleasedRollouts.isRolloutName(gray)) {
                 // A copy would reach clients that no rollout has chosen or watches.
                 if (here != null || there != null) {
-                    differences.add(gray + ROLLOUT_NOT_COPIED);
+                    differences.add(MigrationText.ROLLOUT_NOT_COPIED.of(gray));
                 }
                 settle(view.changes().get(gray));
                 continue;
             }
             if (here != null && here.rule() != null && !configs.knows(gray, here.rule())) {
-                differences.add("the source cannot have gray version " + gray);
+                differences.add(MigrationText.GRAY_UNSUPPORTED.of(gray));
                 settle(view.changes().get(gray));
                 continue;
             }
             PendingChange change = gray.isEmpty() && here == null && hasUnknownVersion
                     ? null
                     : view.changes().get(gray);
-            String what = gray.isEmpty() ? "its content" : "gray version " + gray;
+            Sentence what = gray.isEmpty() ? MigrationText.ITS_CONTENT.of() : MigrationText.PART_GRAY.of(gray);
             SealedCopyChecker secrets = new SealedCopyChecker(own, key, gray);
             Merge.Writer<Version> toHere = value -> {
                 if (value != null) {
@@ -202,7 +204,7 @@ final class ConfigMirror extends Item {
     }
 
     private String id(String gray) {
-        return subject() + ' ' + gray;
+        return "configuration " + key + ' ' + gray;
     }
 
     /** The operator's choice counts for what was there before the move; after that, the later change. */

@@ -4,6 +4,7 @@ package io.roster.server.migration.mirror;
 
 import io.roster.proto.v1.MoveStatus;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.MigrationText;
 import io.roster.server.text.Text;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,13 +24,12 @@ final class FinishChecker {
         checkKnown("the number of clients here", status.getClientsHereUnknown());
         if (status.getClientsThere() > 0 && status.getClientsHere() > 0) {
             throw RegistryException.precondition(
-                    status.getClientsThere() + " clients are there and " + status.getClientsHere()
-                            + " here; they would no longer find each other (expected: all on one side, or force)");
+                    MigrationText.CLIENTS_ON_BOTH_SIDES.of(status.getClientsThere(), status.getClientsHere()));
         }
         Moves.checkEqual(status, false);
         Source source = mirror == null ? null : mirror.source();
         if (mirror == null || source == null) {
-            throw RegistryException.precondition("this server does not reach the source");
+            throw RegistryException.precondition(MigrationText.SOURCE_UNREACHABLE.of());
         }
         // The status may be older than the newest client.
         OwnSide own = mirror.own();

@@ -11,8 +11,11 @@ import io.roster.proto.v1.MoveStatus;
 import io.roster.proto.v1.ResolveHeldChangesRequest;
 import io.roster.proto.v1.ResolveHeldChangesRequest.Decision;
 import io.roster.proto.v1.ResolveHeldChangesResponse;
+import io.roster.server.admin.api.Sentences;
 import io.roster.server.cluster.member.Answers;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.MigrationText;
+import io.roster.server.text.Sentence;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -64,7 +67,7 @@ public final class HeldChanges {
         SharedPlan shared = worker.get().shared();
         shared.ask(MoveQuestion.newBuilder());
         if (shared.plan().getState() != MoveStatus.State.STATE_RUNNING) {
-            throw RegistryException.precondition("no mirror runs");
+            throw RegistryException.precondition(MigrationText.NO_MIRROR.of());
         }
         Answers<ListHeldChangesResponse> answers = OwnSide.await(
                         own.members().others().call(LIST, new byte[0]))
@@ -72,19 +75,23 @@ public final class HeldChanges {
                 .withOwn(listOwn());
         Collection<ListHeldChangesResponse> parts = answers.values();
         // The others take over the share of a disconnected member.
-        String silent = answers.failed().isEmpty() ? "" : answers.problem();
+        Sentence silent = answers.failed().isEmpty() ? Sentence.EMPTY : answers.problemSentence();
+        // Two members may report one change, and an older one without codes.
+        Set<String> ids = new HashSet<>();
         return response(
                 parts.stream()
                         .flatMap(each -> each.getChangesList().stream())
-                        .distinct()
+                        .filter(change -> ids.add(change.getId()))
                         .toList(),
                 parts.stream()
                         .mapToInt(each -> each.getTotal() - each.getChangesCount())
                         .sum(),
-                Stream.concat(Stream.of(silent), parts.stream().map(ListHeldChangesResponse::getProblem))
+                Stream.concat(
+                                Stream.of(silent),
+                                parts.stream().map(each -> Sentences.decode(each.getProblem(), each.getCodedProblem())))
                         .filter(each -> !each.isEmpty())
                         .findFirst()
-                        .orElse(""));
+                        .orElse(Sentence.EMPTY));
     }
 
     public ResolveHeldChangesResponse resolve(ResolveHeldChangesRequest request) {
@@ -136,22 +143,22 @@ public final class HeldChanges {
     private ListHeldChangesResponse listOwn() {
         SourceMirror mirror = worker.get().mirror();
         if (mirror == null) {
-            return response(List.of(), 0, "the mirror is starting");
+            return response(List.of(), 0, MigrationText.MIRROR_STARTING.of());
         }
-        String problem = mirror.problem();
+        Sentence problem = mirror.problem();
         if (problem.isEmpty() && !mirror.items().allMatch(Item::isCompared)) {
-            problem = "some values were not compared; roster migrate status says why";
+            problem = MigrationText.SOME_NOT_COMPARED.of();
         }
         return response(
                 mirror.items().flatMap(item -> item.holds.all().stream()).toList(), 0, problem);
     }
 
-    private static ListHeldChangesResponse response(List<HeldChange> changes, int omitted, String problem) {
-        return ListHeldChangesResponse.newBuilder()
+    private static ListHeldChangesResponse response(List<HeldChange> changes, int omitted, Sentence problem) {
+        ListHeldChangesResponse.Builder response = ListHeldChangesResponse.newBuilder()
                 .addAllChanges(changes.stream().sorted(ORDER).limit(MAX_CHANGES).toList())
-                .setTotal(changes.size() + omitted)
-                .setProblem(problem)
-                .build();
+                .setTotal(changes.size() + omitted);
+        Sentences.set(problem, response::setProblem, response::setCodedProblem);
+        return response.build();
     }
 
     private ResolveHeldChangesResponse resolveOwn(ResolveHeldChangesRequest request) {

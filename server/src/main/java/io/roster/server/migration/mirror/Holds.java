@@ -5,6 +5,9 @@ package io.roster.server.migration.mirror;
 import io.roster.proto.v1.HeldChange;
 import io.roster.proto.v1.ResolveHeldChangesRequest.Decision;
 import io.roster.proto.v1.ResolveHeldChangesResponse;
+import io.roster.server.admin.api.Sentences;
+import io.roster.server.text.MigrationText;
+import io.roster.server.text.Sentence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -56,14 +59,14 @@ final class Holds {
         begin(null);
     }
 
-    static String describe(HeldChange change) {
-        String reason = switch (change.getReason()) {
-            case REASON_MISSING_IN_SOURCE -> "missing in the source, without evidence of a deletion";
-            case REASON_OLDER_IN_SOURCE -> "the source has an older value";
-            case REASON_DELETED_WHILE_READ_ONLY -> "deleted here while the migration was read-only";
-            case REASON_DELETED_IN_COPIED_DIRECTORY -> "deleted in a data directory that was copied";
+    static Sentence describe(HeldChange change) {
+        Sentence reason = switch (change.getReason()) {
+            case REASON_MISSING_IN_SOURCE -> MigrationText.MISSING_IN_SOURCE.of();
+            case REASON_OLDER_IN_SOURCE -> MigrationText.OLDER_IN_SOURCE.of();
+            case REASON_DELETED_WHILE_READ_ONLY -> MigrationText.DELETED_WHILE_READ_ONLY.of();
+            case REASON_DELETED_IN_COPIED_DIRECTORY -> MigrationText.DELETED_IN_COPY.of();
             case REASON_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalArgumentException("a hold without a reason");
         };
-        return change.getPart() + ": " + reason + "; resolve it with roster migrate held";
+        return MigrationText.HELD_CHANGE.of(Sentences.decode(change.getPart(), change.getCodedPart()), reason);
     }
 }

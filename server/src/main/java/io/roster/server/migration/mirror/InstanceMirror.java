@@ -14,6 +14,9 @@ import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.SnapshotListener;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.CommonText;
+import io.roster.server.text.MigrationText;
+import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -66,8 +69,8 @@ final class InstanceMirror extends Item implements SnapshotListener {
     }
 
     @Override
-    String subject() {
-        return "service " + service;
+    Sentence subject() {
+        return CommonText.SERVICE.of(service);
     }
 
     @Override
@@ -100,7 +103,7 @@ final class InstanceMirror extends Item implements SnapshotListener {
     }
 
     @Override
-    synchronized List<String> sync(Source source) throws IOException {
+    synchronized List<Sentence> sync(Source source) throws IOException {
         own.check(service);
         long version = mirror.plan().getVersion();
         boolean isOwned = mirror.owns(service);
@@ -259,7 +262,7 @@ final class InstanceMirror extends Item implements SnapshotListener {
                 && durable.isGone();
     }
 
-    private List<String> differences(
+    private List<Sentence> differences(
             List<ClaimView> claims, Source.Listing now, WantedCopies copies, Map<InstanceKey, String> refusals) {
         Map<InstanceKey, Instance> here = OwnSide.byKey(claims.stream()
                 .filter(ClaimView::isNewest)
@@ -267,56 +270,59 @@ final class InstanceMirror extends Item implements SnapshotListener {
                 .filter(Instance::isEnabled));
         Map<InstanceKey, Instance> there =
                 OwnSide.byKey(now.instances().stream().sorted(Comparator.comparing(Copies::isCopy)));
-        List<String> found = new ArrayList<>();
+        List<Sentence> found = new ArrayList<>();
         for (InstanceKey key : new TreeSet<>(Sets.union(here.keySet(), there.keySet()))) {
-            String difference = difference(here.get(key), there.get(key), now.isProtected());
+            Sentence difference = difference(here.get(key), there.get(key), now.isProtected());
             if (difference != null) {
                 boolean isOverridden = claims.stream()
                         .anyMatch(claim ->
                                 (claim.override() != null || !claim.drains().isEmpty())
                                         && claim.effective().key().equals(key));
-                String reason = refusals.containsKey(key)
-                        ? "Roster refuses it: " + refusals.get(key)
+                Sentence reason = refusals.containsKey(key)
+                        ? MigrationText.REJECTED_HERE.of(refusals.get(key))
                         : remote.refusal(key) != null
-                                ? "the source refuses it: " + remote.refusal(key)
+                                ? MigrationText.REJECTED_THERE.of(remote.refusal(key))
                                 : copies.isMissing(key)
-                                        ? "its client may still return to the source"
+                                        ? MigrationText.MAY_RETURN_TO_SOURCE.of()
                                         : isOverridden && copies.here().containsKey(key)
-                                                ? "an operator has changed its copy here"
+                                                ? MigrationText.COPY_CHANGED_HERE.of()
                                                 : reason(here.get(key), there.get(key));
-                found.add(Text.address(key.ip(), key.port()) + ' ' + difference + "; " + reason);
+                found.add(MigrationText.INSTANCE_DIFFERS.of(Text.address(key.ip(), key.port()), difference, reason));
             }
         }
         return found;
     }
 
-    private String reason(@Nullable Instance here, @Nullable Instance there) {
+    private Sentence reason(@Nullable Instance here, @Nullable Instance there) {
         if (there == null
                 && here != null
                 && !Copies.isCopy(here)
                 && mirror.plan().getReadOnly()) {
             return ReadOnlySource.REASON;
         } else if ((here != null && here.isPersistent()) || (there != null && there.isPersistent())) {
-            return "it is persistent, and each side checks its health";
+            return MigrationText.CHECKED_ON_BOTH_SIDES.of();
         } else if (here != null && there != null && !Copies.isCopy(here) && !Copies.isCopy(there)) {
-            return "it is registered on both sides";
+            return MigrationText.ON_BOTH_SIDES.of();
         } else if (here != null && !Copies.isCopy(here)) {
-            return "an operator may have changed its copy there";
+            return MigrationText.COPY_CHANGED_THERE.of();
         }
         return Stream.of(here, there).filter(Objects::nonNull).allMatch(Copies::isCopy)
-                ? "it is a copy without an original on either side"
-                : "its copy here has a health check, or is on its way";
+                ? MigrationText.COPY_WITHOUT_ORIGINAL.of()
+                : MigrationText.COPY_ON_ITS_WAY.of();
     }
 
-    private static @Nullable String difference(@Nullable Instance here, @Nullable Instance there, boolean isProtected) {
+    private static @Nullable Sentence difference(
+            @Nullable Instance here, @Nullable Instance there, boolean isProtected) {
         if (here == null || there == null) {
-            return here == null ? "is listed only there" : "is listed only here";
+            return here == null ? MigrationText.LISTED_ONLY_THERE.of() : MigrationText.LISTED_ONLY_HERE.of();
         } else if (here.isHealthy() != there.isHealthy() && !isProtected) {
-            return here.isHealthy() ? "is healthy only here" : "is healthy only there";
+            return here.isHealthy() ? MigrationText.HEALTHY_ONLY_HERE.of() : MigrationText.HEALTHY_ONLY_THERE.of();
         } else if (here.weight() != there.weight()) {
-            return "has the weight " + here.weight() + " here and " + there.weight() + " there";
+            return MigrationText.WEIGHTS_DIFFER.of(here.weight(), there.weight());
         }
-        return Copies.plain(here).metadata().equals(Copies.plain(there).metadata()) ? null : "has other metadata there";
+        return Copies.plain(here).metadata().equals(Copies.plain(there).metadata())
+                ? null
+                : MigrationText.METADATA_DIFFERS.of();
     }
 
     /** Ends it; its copies stay. */

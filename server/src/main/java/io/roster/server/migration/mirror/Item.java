@@ -5,8 +5,11 @@ package io.roster.server.migration.mirror;
 import io.roster.proto.cluster.v1.PendingChange;
 import io.roster.proto.v1.ResolveHeldChangesRequest.Decision;
 import io.roster.proto.v1.ResolveHeldChangesResponse;
+import io.roster.server.admin.api.Sentences;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.text.Text;
+import io.roster.server.text.CommonText;
+import io.roster.server.text.MigrationText;
+import io.roster.server.text.Sentence;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,7 +35,7 @@ abstract class Item {
 
     private static final long FIRST_RETRY_MS = 1_000;
     private static final int MAX_DIFFERENCES = 20;
-    private static final String WAITING = "it was not compared yet";
+    private static final Sentence WAITING = MigrationText.NOT_COMPARED.of();
 
     final SourceMirror mirror;
     final Observations observations;
@@ -41,7 +44,7 @@ abstract class Item {
     private final AtomicBoolean isRequested = new AtomicBoolean();
 
     /** Since when each difference has existed. */
-    private volatile Map<String, Long> differences;
+    private volatile Map<Sentence, Long> differences;
 
     /** Until then, a difference that the first comparison has found may still be on its way. */
     private volatile long firstUntilMs;
@@ -61,13 +64,13 @@ abstract class Item {
     abstract String namespace();
 
     /** Its kind and name, for people. */
-    abstract String subject();
+    abstract Sentence subject();
 
     /** The time between two comparisons without a reason. */
     abstract long periodMs();
 
     /** Changes what differs, as far as it can. Returns the differences that remain, as sentences. */
-    abstract List<String> sync(Source source) throws IOException;
+    abstract List<Sentence> sync(Source source) throws IOException;
 
     /** Runs in place of {@link #sync} while the source cannot be reached. */
     void syncAlone() {}
@@ -116,7 +119,9 @@ abstract class Item {
         ResolveHeldChangesResponse.Builder results = ResolveHeldChangesResponse.newBuilder();
         compare(new Holds.Resolution(decision, ids, results));
         if (!isCompared) {
-            String problem = mirror.problem().isEmpty() ? String.join("; ", differences.keySet()) : mirror.problem();
+            String problem = mirror.problem().isEmpty()
+                    ? String.join("; ", differences.keySet())
+                    : mirror.problem().text();
             ids.forEach(id -> results.putFailures(id, problem));
             results.getResolvedList().forEach(each -> results.removeFailures(each.getId()));
         }
@@ -144,7 +149,7 @@ abstract class Item {
             } else {
                 observations.begin(source);
                 holds.begin(resolution);
-                List<String> found = sync(source);
+                List<Sentence> found = sync(source);
                 observations.end();
                 holds.end();
                 report(found);
@@ -152,20 +157,20 @@ abstract class Item {
             }
         } catch (IOException | RegistryException failure) {
             isCompared = false;
-            report(List.of(String.valueOf(failure.getMessage())));
+            report(List.of(Sentences.of(failure)));
         } catch (RuntimeException failure) {
             log.error("the mirror has failed at {}", subject(), failure);
             isCompared = false;
-            report(List.of(RegistryException.serverFailed().text()));
+            report(List.of(RegistryException.serverFailed().sentence()));
         }
     }
 
-    private synchronized void report(List<String> found) {
-        Map<String, Long> before = differences;
-        Map<String, Long> next = new LinkedHashMap<>();
+    private synchronized void report(List<Sentence> found) {
+        Map<Sentence, Long> before = differences;
+        Map<Sentence, Long> next = new LinkedHashMap<>();
         found.stream()
                 .limit(MAX_DIFFERENCES)
-                .map(Text::shown)
+                .map(Sentence::shown)
                 .forEach(each -> next.put(each, before.getOrDefault(each, mirror.nowMs())));
         firstUntilMs = next.isEmpty() ? 0 : before.containsKey(WAITING) ? mirror.nowMs() + ON_ITS_WAY_MS : firstUntilMs;
         differences = next;
@@ -187,7 +192,7 @@ abstract class Item {
     }
 
     /** The differences that are no changes on their way. */
-    final Stream<String> differences(long nowMs) {
+    final Stream<Sentence> differences(long nowMs) {
         return differences.entrySet().stream()
                 .filter(each ->
                         nowMs - each.getValue() >= ON_ITS_WAY_MS || !holds.all().isEmpty())
@@ -201,12 +206,12 @@ abstract class Item {
     }
 
     /** Makes a change; its refusal becomes a difference, and the other changes go on. */
-    static boolean attempt(String what, List<String> differences, Write write) throws IOException {
+    static boolean attempt(Sentence what, List<Sentence> differences, Write write) throws IOException {
         try {
             write.run();
             return true;
         } catch (RegistryException refusal) {
-            differences.add(what + ": " + refusal.text());
+            differences.add(CommonText.DETAIL.of(what, refusal.sentence()));
             return false;
         }
     }

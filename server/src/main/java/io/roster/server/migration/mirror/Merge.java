@@ -8,7 +8,10 @@ import io.roster.proto.v1.HeldChange;
 import io.roster.proto.v1.HeldChange.Direction;
 import io.roster.proto.v1.HeldChange.Reason;
 import io.roster.proto.v1.ResolveHeldChangesRequest.Decision;
+import io.roster.server.admin.api.Sentences;
 import io.roster.server.durable.ChangeJournal;
+import io.roster.server.text.MigrationText;
+import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -31,11 +34,11 @@ final class Merge<V> {
     private final ChangeJournal journal;
     private final ValueKind<V> kind;
     private final String id;
-    private final String what;
+    private final Sentence what;
     private final @Nullable V here;
     private final @Nullable V there;
     private final @Nullable PendingChange change;
-    private final List<String> differences = new ArrayList<>();
+    private final List<Sentence> differences = new ArrayList<>();
     private boolean winsConflict;
     private boolean mayCreate;
     private Evidence evidence;
@@ -57,7 +60,7 @@ final class Merge<V> {
             Item item,
             ValueKind<V> kind,
             String id,
-            String what,
+            Sentence what,
             @Nullable V here,
             @Nullable V there,
             @Nullable PendingChange change) {
@@ -101,7 +104,7 @@ final class Merge<V> {
     }
 
     /** Makes both sides equal, as far as it may. Returns the differences that remain. */
-    List<String> run(Writer<V> toHere, Writer<V> toThere) throws IOException {
+    List<Sentence> run(Writer<V> toHere, Writer<V> toThere) throws IOException {
         long theirs = kind.digest(there);
         item.observations.onCompared(id);
         if (change != null && !agreed.isSent(id) && kind.isReplacedBy(change, there)) {
@@ -170,7 +173,7 @@ final class Merge<V> {
         boolean isChosen = change != null && isInitial(change) && !difference().looksLikeLoss();
         switch (here == null || isChosen ? Evidence.Verdict.PROVEN : evidence.judge(difference())) {
             case PROVEN -> take(toHere);
-            case UNCONFIRMED -> differences.add(what + ": its change in the source is not confirmed yet");
+            case UNCONFIRMED -> differences.add(MigrationText.CHANGE_UNCONFIRMED.of(what));
             case DOUBTFUL -> holdFromSource(toHere, toThere);
         }
     }
@@ -185,8 +188,10 @@ final class Merge<V> {
     private void hold(Direction direction, Reason reason, Writer<V> toHere, Writer<V> toThere) throws IOException {
         HeldChange held = HeldChange.newBuilder()
                 .setId(HexFormat.of().toHexDigits(Agreed.digest(id, kind.digest(here), kind.digest(there))))
-                .setSubject(Text.shown(item.subject()))
-                .setPart(Text.shown(what))
+                .setSubject(item.subject().shown().text())
+                .setCodedSubject(Sentences.encode(item.subject().shown()))
+                .setPart(what.shown().text())
+                .setCodedPart(Sentences.encode(what.shown()))
                 .setDirection(direction)
                 .setReason(reason)
                 .build();
@@ -218,20 +223,20 @@ final class Merge<V> {
         if (change != null) {
             log.info(
                     "the value of the source replaces a change made here: {}, {}",
-                    Text.shown(item.subject()),
-                    Text.shown(what));
+                    item.subject().shown(),
+                    what.shown());
         }
         return true;
     }
 
     private boolean copyHere(@Nullable V value, Writer<V> toHere) throws IOException {
-        return Item.attempt(what + " cannot be copied here", differences, () -> toHere.write(value));
+        return Item.attempt(MigrationText.COPY_HERE_FAILED.of(what), differences, () -> toHere.write(value));
     }
 
     private boolean send(@Nullable V value, Writer<V> toThere) throws IOException {
         boolean isSent;
         try {
-            isSent = Item.attempt(what + " cannot be copied there", differences, () -> {
+            isSent = Item.attempt(MigrationText.COPY_THERE_FAILED.of(what), differences, () -> {
                 journal.ensureSaved();
                 toThere.write(value);
             });
@@ -250,11 +255,11 @@ final class Merge<V> {
     private String describe(@Nullable V value) {
         return (value == null ? "deleted" : there == null ? "created" : "overwritten") + " in " + item.mirror.origin()
                 + ": "
-                + Text.shown(item.subject()) + ", " + Text.shown(what)
+                + item.subject().shown() + ", " + what.shown()
                 + (change == null ? "" : " (Raft log index " + change.getLastIndex() + ")");
     }
 
     private void reportNotShown() {
-        differences.add(what + " was copied there, but the source does not show it");
+        differences.add(MigrationText.COPY_NOT_SHOWN.of(what));
     }
 }

@@ -7,6 +7,8 @@ import io.roster.proto.v1.MoveFinding;
 import io.roster.proto.v1.MoveLoad;
 import io.roster.proto.v1.MoveStatus;
 import io.roster.proto.v1.MovedNamespace;
+import io.roster.server.admin.api.Sentences;
+import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,12 +30,11 @@ final class MoveReport {
         this.nowMs = nowMs;
     }
 
-    static MoveFinding finding(MoveFinding.Kind kind, String subject, String text) {
-        return MoveFinding.newBuilder()
-                .setKind(kind)
-                .setSubject(Text.shown(subject))
-                .setText(Text.shown(text))
-                .build();
+    static MoveFinding finding(MoveFinding.Kind kind, CharSequence subject, CharSequence text) {
+        MoveFinding.Builder finding = MoveFinding.newBuilder().setKind(kind);
+        Sentences.set(Sentence.of(subject).shown(), finding::setSubject, finding::setCodedSubject);
+        Sentences.set(Sentence.of(text).shown(), finding::setText, finding::setCodedText);
+        return finding.build();
     }
 
     private MovedNamespace.Builder namespace(String id) {
@@ -67,7 +68,7 @@ final class MoveReport {
 
     /** Returns whether the parts of one subject have any. */
     boolean addDifferences(Item... parts) {
-        List<String> texts = Stream.of(parts)
+        List<Sentence> texts = Stream.of(parts)
                 .filter(part -> !part.isWaiting(nowMs))
                 .flatMap(part -> part.differences(nowMs))
                 .distinct()
@@ -97,23 +98,27 @@ final class MoveReport {
             all.differences.addAll(part.getDifferencesList());
             add(part.getLoad(), load);
         }
-        MoveStatus.Builder status = all.status()
-                .setLoad(load)
-                .setServers(parts.size())
-                .setProblem(first(parts, MoveStatus::getProblem))
-                .setUsageUnknown(first(parts, MoveStatus::getUsageUnknown));
+        MoveStatus.Builder status = all.status().setLoad(load).setServers(parts.size());
+        Sentences.set(
+                first(parts, part -> Sentences.decode(part.getProblem(), part.getCodedProblem())),
+                status::setProblem,
+                status::setCodedProblem);
+        Sentences.set(
+                first(parts, part -> Sentences.decode(part.getUsageUnknown(), part.getCodedUsageUnknown())),
+                status::setUsageUnknown,
+                status::setCodedUsageUnknown);
         return parts.stream().allMatch(MoveStatus::hasEqualMs)
                 ? status.setEqualMs(
                         parts.stream().mapToLong(MoveStatus::getEqualMs).min().orElse(0))
                 : status;
     }
 
-    private static String first(List<MoveStatus> parts, Function<MoveStatus, String> text) {
+    private static Sentence first(List<MoveStatus> parts, Function<MoveStatus, Sentence> text) {
         return parts.stream()
                 .map(text)
                 .filter(each -> !each.isEmpty())
                 .findFirst()
-                .orElse("");
+                .orElse(Sentence.EMPTY);
     }
 
     private static void add(Message part, Message.Builder sum) {

@@ -18,6 +18,7 @@ import io.roster.proto.v1.UndoSourceWritesRequest;
 import io.roster.proto.v1.UndoSourceWritesResponse;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.MigrationText;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -157,7 +158,7 @@ public final class Moves implements AutoCloseable {
             }
             if (plan.getState() == State.STATE_CHECKING && nowMs() - plan.getSinceMs() < SharedPlan.SILENT_MS) {
                 throw RegistryException.precondition(
-                        "the check of " + plan.getSource().getSource() + " still runs");
+                        MigrationText.SOURCE_CHECK_RUNS.of(plan.getSource().getSource()));
             }
             String finished = plan.getFinishedId();
             reader.forget();
@@ -182,8 +183,8 @@ public final class Moves implements AutoCloseable {
                 result = SourceCheck.newBuilder()
                         .addFindings(MoveReport.finding(
                                 Kind.KIND_PROBLEM,
-                                "this server",
-                                RegistryException.serverFailed().text()))
+                                MigrationText.OWN_SERVER.of(),
+                                RegistryException.serverFailed().sentence()))
                         .build();
             }
             finishCheck(checked.getId(), result);
@@ -211,8 +212,8 @@ public final class Moves implements AutoCloseable {
             if (plan.getState() != State.STATE_CHECKED || nowMs() - plan.getSinceMs() > CHECK_VALID_MS) {
                 throw RegistryException.precondition(
                         plan.getState() == State.STATE_RUNNING
-                                ? "the mirror runs already"
-                                : "the source was not checked in the last hour (expected: roster migrate check ADDRESS)");
+                                ? MigrationText.MIRROR_RUNS.of()
+                                : MigrationText.SOURCE_NOT_CHECKED.of());
             }
             if (plan.getReadOnly() && !isReadOnly) {
                 throw RegistryException.precondition(
@@ -254,8 +255,7 @@ public final class Moves implements AutoCloseable {
 
     static void checkEqual(MoveStatus status, boolean isForced) {
         if (!status.hasEqualMs() && !isForced) {
-            throw RegistryException.precondition(
-                    "the sides are not equal; roster migrate status says why (expected: no difference, or force)");
+            throw RegistryException.precondition(MigrationText.SIDES_DIFFER.of());
         }
     }
 
@@ -274,7 +274,7 @@ public final class Moves implements AutoCloseable {
         }
         MoveStatus status = reader.read(0);
         if (status.getState() != State.STATE_RUNNING) {
-            throw RegistryException.precondition("no mirror runs");
+            throw RegistryException.precondition(MigrationText.NO_MIRROR.of());
         }
         if (!isForced) {
             FinishChecker.check(status, worker().mirror());

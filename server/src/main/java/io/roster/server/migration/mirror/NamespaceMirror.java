@@ -16,6 +16,9 @@ import io.roster.server.security.Account;
 import io.roster.server.security.AccountEditor;
 import io.roster.server.security.PrincipalView;
 import io.roster.server.security.UserRole;
+import io.roster.server.text.CommonText;
+import io.roster.server.text.MigrationText;
+import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -46,8 +49,8 @@ final class NamespaceMirror extends Item {
     }
 
     @Override
-    String subject() {
-        return KEY;
+    Sentence subject() {
+        return MigrationText.NAMESPACES_AND_USERS.of();
     }
 
     @Override
@@ -56,8 +59,8 @@ final class NamespaceMirror extends Item {
     }
 
     @Override
-    List<String> sync(Source source) throws IOException {
-        List<String> differences = new ArrayList<>();
+    List<Sentence> sync(Source source) throws IOException {
+        List<Sentence> differences = new ArrayList<>();
         if (!mirror.owns(KEY) || !mirror.mayWrite()) {
             return differences;
         }
@@ -70,13 +73,13 @@ final class NamespaceMirror extends Item {
         }
         for (Namespace here : own.namespaces().all()) {
             if (mirror.has(here.id())) {
-                missingParent(theirs.get(here.id()), here, "here")
-                        .ifPresent(text -> differences.add(name(here.id()) + ": " + text));
+                missingParent(theirs.get(here.id()), here, MigrationText.PARENT_MISSING_HERE)
+                        .ifPresent(text -> differences.add(CommonText.DETAIL.of(name(here.id()), text)));
             }
         }
         if (own.access().isOn() && mirror.plan().getCheck().getUsers() > 0) {
             attempt(
-                    "users cannot be read",
+                    MigrationText.USERS_UNREADABLE.of(),
                     differences,
                     () -> copyUsers(source.clients().users(), differences));
         }
@@ -84,12 +87,12 @@ final class NamespaceMirror extends Item {
     }
 
     /** Describes a parent that a copy lacks. Parents are not copied, because they widen what users may read. */
-    static Optional<String> missingParent(@Nullable Namespace original, @Nullable Namespace copy, String where) {
+    static Optional<Sentence> missingParent(
+            @Nullable Namespace original, @Nullable Namespace copy, MigrationText text) {
         return Optional.ofNullable(original)
                 .map(Namespace::parent)
                 .filter(parent -> !parent.isEmpty() && (copy == null || !parent.equals(copy.parent())))
-                .map(parent ->
-                        "its parent " + Text.shown(parent) + " is not copied, so it does not inherit from it " + where);
+                .map(parent -> text.of(Text.shown(parent)));
     }
 
     /** Whether the source has the namespace itself, and not only data in it. */
@@ -101,8 +104,8 @@ final class NamespaceMirror extends Item {
         return all.stream().collect(Collectors.toMap(Namespace::id, each -> each, (first, same) -> first));
     }
 
-    private List<String> merge(Source source, String id, @Nullable Namespace listed) throws IOException {
-        String what = name(id);
+    private List<Sentence> merge(Source source, String id, @Nullable Namespace listed) throws IOException {
+        Sentence what = name(id);
         ChangeJournal.View view = own.journal().view(Subjects.ofNamespace(id));
         PendingChange change = view.changes().get(SubjectData.MAIN);
         Namespace here = view.data().namespace();
@@ -113,7 +116,7 @@ final class NamespaceMirror extends Item {
             // It replaces no name or description here.
             there = null;
         }
-        if (there == null ? mirror.agreed().get(what) != Agreed.ABSENT : here == null && change != null) {
+        if (there == null ? mirror.agreed().get(what.text()) != Agreed.ABSENT : here == null && change != null) {
             // An operator has removed it on one side. A removal here stays pending, unlike lost data.
             return List.of();
         }
@@ -123,7 +126,7 @@ final class NamespaceMirror extends Item {
         }
         // One that only has services here is in no list.
         Namespace ours = here == null && there == null ? new Namespace(id, id, "") : here;
-        return new Merge<>(this, ValueKind.NAMESPACE, what, what, ours, there, change)
+        return new Merge<>(this, ValueKind.NAMESPACE, what.text(), what, ours, there, change)
                 .creatingIf(true)
                 .guarding(Subjects.ofNamespace(id), SubjectData.MAIN)
                 .run(
@@ -138,11 +141,12 @@ final class NamespaceMirror extends Item {
 
     /** The source has lost data of a namespace. If it lacks the namespace too, no operator has removed that. */
     static void createAgain(Agreed agreed, String id) {
-        agreed.set(name(id), Agreed.ABSENT);
+        agreed.set(name(id).text(), Agreed.ABSENT);
     }
 
-    private static String name(String id) {
-        return "namespace " + id;
+    /** Its English text is also a stored key of {@link Agreed}, as with roles and users. */
+    private static Sentence name(String id) {
+        return CommonText.NAMESPACE.of(id);
     }
 
     static long digest(@Nullable Namespace namespace) {
@@ -150,11 +154,11 @@ final class NamespaceMirror extends Item {
     }
 
     /** A user or a role that exists here stays as it is. Its copy follows the source. */
-    private void copyUsers(ClientSource.Users users, List<String> differences) throws IOException {
+    private void copyUsers(ClientSource.Users users, List<Sentence> differences) throws IOException {
         AccountEditor editor = own.access().editor();
         for (UserRole role : users.roles()) {
             copy(
-                    "role " + role.name(),
+                    CommonText.ROLE.of(role.name()),
                     Agreed.digest(role.grants()),
                     editor.accounts().role(role.name()) != null,
                     differences,
@@ -165,7 +169,7 @@ final class NamespaceMirror extends Item {
         for (Account user : users.accounts()) {
             if (objection(editor, user) == null) {
                 copy(
-                        "user " + user.name(),
+                        CommonText.USER.of(user.name()),
                         Agreed.digest(user.secret(), user.roles()),
                         names.contains(user.name()),
                         differences,
@@ -174,15 +178,15 @@ final class NamespaceMirror extends Item {
         }
     }
 
-    private void copy(String what, long theirs, boolean isHere, List<String> differences, Write write)
+    private void copy(Sentence what, long theirs, boolean isHere, List<Sentence> differences, Write write)
             throws IOException {
         // After each loss of data, the copies are made again. A digest is odd.
         long digest = theirs + 2L * own.journal().losses();
-        long copied = mirror.agreed().get(what);
+        long copied = mirror.agreed().get(what.text());
         if (copied != digest
                 && (copied != Agreed.ABSENT || !isHere)
-                && attempt(what + " cannot be copied here", differences, write)) {
-            mirror.agreed().set(what, digest);
+                && attempt(MigrationText.COPY_HERE_FAILED.of(what), differences, write)) {
+            mirror.agreed().set(what.text(), digest);
         }
     }
 

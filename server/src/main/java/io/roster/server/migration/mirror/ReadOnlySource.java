@@ -15,6 +15,8 @@ import io.roster.server.migration.mirror.ClientSource.Place;
 import io.roster.server.migration.mirror.ClientSource.Remote;
 import io.roster.server.migration.mirror.ConfigSource.Version;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.MigrationText;
+import io.roster.server.text.Sentence;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** A source that rejects every write without sending it. A read-only check or migration gets no other. */
 record ReadOnlySource(Source source) implements Source {
 
-    static final String REASON = "the migration is read-only (expected: roster migrate enable-writes)";
+    static final Sentence REASON = MigrationText.MIGRATION_READ_ONLY.of();
 
     static RegistryException rejection() {
         return RegistryException.precondition(REASON);

@@ -19,6 +19,9 @@ import io.roster.server.durable.SubjectData;
 import io.roster.server.durable.Subjects;
 import io.roster.server.migration.mirror.Evidence.Verdict;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.CommonText;
+import io.roster.server.text.MigrationText;
+import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -65,8 +68,8 @@ final class ServiceMirror extends Item {
     }
 
     @Override
-    String subject() {
-        return "service " + service;
+    Sentence subject() {
+        return CommonText.SERVICE.of(service);
     }
 
     @Override
@@ -80,7 +83,7 @@ final class ServiceMirror extends Item {
     }
 
     @Override
-    synchronized List<String> sync(Source source) throws IOException {
+    synchronized List<Sentence> sync(Source source) throws IOException {
         if (!mirror.owns(service) || !mirror.mayWrite()) {
             forget();
             return List.of();
@@ -101,7 +104,7 @@ final class ServiceMirror extends Item {
         }
         Set<String> earlier = Sets.union(parts, view.changes().keySet()).immutableCopy();
         Set<String> present = new HashSet<>();
-        List<String> differences = mergeSettings(source, view, there == null ? null : there.settings(), present);
+        List<Sentence> differences = mergeSettings(source, view, there == null ? null : there.settings(), present);
         if (!mirror.isReserve()) {
             Map<InstanceKey, Instance> theirs = OwnSide.byKey(
                     there == null ? Stream.of() : there.instances().stream().filter(Instance::isPersistent));
@@ -129,11 +132,16 @@ final class ServiceMirror extends Item {
 
     private synchronized String id(String part) {
         parts.add(part);
-        return subject() + ' ' + part;
+        return "service " + service + ' ' + part;
     }
 
     private <V> Merge<V> merge(
-            ValueKind<V> kind, ChangeJournal.View view, String part, String what, @Nullable V here, @Nullable V there) {
+            ValueKind<V> kind,
+            ChangeJournal.View view,
+            String part,
+            Sentence what,
+            @Nullable V here,
+            @Nullable V there) {
         if (kind.digest(there) != Agreed.ABSENT) {
             vacant.remove(part);
         }
@@ -153,14 +161,20 @@ final class ServiceMirror extends Item {
     }
 
     /** @param present gets the parts that either side has */
-    private List<String> mergeSettings(
+    private List<Sentence> mergeSettings(
             Source source, ChangeJournal.View view, @Nullable ServiceSettings there, Set<String> present)
             throws IOException {
         ServiceSettings here = view.data().settings();
-        List<String> differences = new ArrayList<>();
+        List<Sentence> differences = new ArrayList<>();
         if (there != null) {
             present.add(SubjectData.SETTINGS);
-            differences.addAll(merge(ValueKind.SETTINGS, view, SubjectData.SETTINGS, "its settings", here, there)
+            differences.addAll(merge(
+                            ValueKind.SETTINGS,
+                            view,
+                            SubjectData.SETTINGS,
+                            MigrationText.ITS_SETTINGS.of(),
+                            here,
+                            there)
                     .run(
                             value -> own.copy(command(own, service, here, Objects.requireNonNull(value))),
                             value -> source.configure(service, Objects.requireNonNull(value))));
@@ -182,7 +196,7 @@ final class ServiceMirror extends Item {
                             ValueKind.CLUSTER,
                             view,
                             part,
-                            "the settings of cluster " + name,
+                            MigrationText.ITS_CLUSTER.of(name),
                             view.data().cluster(name),
                             theirs)
                     .run(
@@ -226,7 +240,7 @@ final class ServiceMirror extends Item {
         return new DurableCommand.ConfigureCluster(service, limits.cluster(name), settings);
     }
 
-    private List<String> mergeInstance(
+    private List<Sentence> mergeInstance(
             Source source,
             ChangeJournal.View view,
             InstanceKey key,
@@ -322,8 +336,8 @@ final class ServiceMirror extends Item {
     }
 
     /** Mirrors the health if no check finds it out, so that operators set it. */
-    private List<String> mergeHealth(Source source, ChangeJournal.View view, InstanceKey key, @Nullable Instance there)
-            throws IOException {
+    private List<Sentence> mergeHealth(
+            Source source, ChangeJournal.View view, InstanceKey key, @Nullable Instance there) throws IOException {
         String part = SubjectData.healthPart(key);
         Instance here = view.data().effective(key);
         if (here == null || there == null || digest(here) != digest(there)) {
@@ -332,7 +346,7 @@ final class ServiceMirror extends Item {
             settle(view.changes().get(part));
             return List.of();
         }
-        return merge(ValueKind.HEALTH, view, part, "the health of " + name(key), here, there)
+        return merge(ValueKind.HEALTH, view, part, MigrationText.ITS_HEALTH.of(name(key)), here, there)
                 // With only two values, an earlier one is no sign of loss.
                 .judgedBy(difference -> Verdict.PROVEN)
                 .run(
@@ -340,8 +354,8 @@ final class ServiceMirror extends Item {
                         value -> source.register(service, here));
     }
 
-    private static String name(InstanceKey key) {
-        return "instance " + Text.address(key.ip(), key.port());
+    private static Sentence name(InstanceKey key) {
+        return MigrationText.PART_INSTANCE.of(Text.address(key.ip(), key.port()));
     }
 
     static Map<String, String> metadata(ServiceSettings settings) {

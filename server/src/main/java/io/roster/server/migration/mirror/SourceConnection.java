@@ -2,8 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.migration.mirror;
 
+import io.roster.server.admin.api.Sentences;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.text.Text;
+import io.roster.server.text.MigrationText;
+import io.roster.server.text.Sentence;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
@@ -16,7 +18,7 @@ final class SourceConnection implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SourceConnection.class);
 
     private static final long RETRY_MS = 1_000;
-    private static final String CONNECTING = "the mirror is connecting";
+    private static final Sentence CONNECTING = MigrationText.MIRROR_CONNECTING.of();
 
     /** The pauses after rejected logins; the last one repeats. A directory locks an account after a few failures. */
     private static final List<Long> LOGIN_RETRY_MS = List.of(10_000L, 60_000L, 600_000L, 1_800_000L);
@@ -26,7 +28,7 @@ final class SourceConnection implements AutoCloseable {
     private final Runnable onConnected;
 
     private volatile @Nullable Source source;
-    private volatile String problem = CONNECTING;
+    private volatile Sentence problem = CONNECTING;
     private volatile long connectedMs;
     private volatile boolean hasFailed;
     private volatile boolean isClosed;
@@ -47,8 +49,8 @@ final class SourceConnection implements AutoCloseable {
     }
 
     /** Why there is none; empty if there is one. */
-    String problem() {
-        return isOutdated ? CONNECTING : source == null ? problem : "";
+    Sentence problem() {
+        return isOutdated ? CONNECTING : source == null ? problem : Sentence.EMPTY;
     }
 
     long connectedMs() {
@@ -80,12 +82,12 @@ final class SourceConnection implements AutoCloseable {
                 connect();
             }
         } catch (Exception failure) {
-            String text = Text.shown(String.valueOf(failure.getMessage()));
+            Sentence text = Sentences.of(failure).shown();
             long pauseMs = RETRY_MS;
             if (failure instanceof RegistryException refusal
                     && refusal.code() == RegistryException.Code.PERMISSION_DENIED) {
                 pauseMs = LOGIN_RETRY_MS.get(Math.min(rejections++, LOGIN_RETRY_MS.size() - 1));
-                text += "; the next attempt follows after " + pauseMs / 1_000 + " s";
+                text = MigrationText.MIRROR_RETRY.of(text, pauseMs / 1_000);
             }
             if (!isClosed && (present != null || !text.equals(problem))) {
                 log.warn("the mirror cannot reach its source; all copies stay: {}", text);

@@ -9,6 +9,7 @@ import io.roster.proto.cluster.v1.ChangeSubject;
 import io.roster.proto.cluster.v1.MovePlan;
 import io.roster.proto.v1.MoveStatus;
 import io.roster.proto.v1.StartMoveRequest;
+import io.roster.server.admin.api.Sentences;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.core.model.InstanceKey;
@@ -16,6 +17,8 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.durable.Subjects;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.MigrationText;
+import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.util.Comparator;
@@ -79,7 +82,7 @@ final class SourceMirror implements Source.Listener {
     private volatile Workers workers;
 
     /** Why the names of the source are not known; empty if they are. */
-    private volatile String namesProblem = "the mirror is reading the names";
+    private volatile Sentence namesProblem = MigrationText.MIRROR_READING.of();
 
     /** Since when nothing has differed; null while something does. */
     private volatile @Nullable Long equalSinceMs;
@@ -217,11 +220,11 @@ final class SourceMirror implements Source.Listener {
                 }
             }
             boolean isFull = services.size() >= MAX_ITEMS || configs.size() >= MAX_ITEMS;
-            namesProblem =
-                    isFull ? "the mirror has " + MAX_ITEMS + " services or configurations, and takes no more" : "";
+            namesProblem = isFull ? MigrationText.MIRROR_FULL.of(MAX_ITEMS) : Sentence.EMPTY;
         } catch (IOException | RegistryException failure) {
             log.debug("the names of the source cannot be read", failure);
-            namesProblem = Text.shown("new names cannot be read: " + failure.getMessage());
+            namesProblem =
+                    MigrationText.NAMES_UNREADABLE.of(Sentences.of(failure)).shown();
         }
     }
 
@@ -330,10 +333,13 @@ final class SourceMirror implements Source.Listener {
         configs.values().forEach(report::addConfig);
         report.addDifferences(namespaces);
         UsageRead used = usage;
-        MoveStatus.Builder status = report.status()
-                .setUsageUnknown(used == null ? "it has not been read yet" : used.unknown())
-                .setProblem(problem())
-                .setLoad(load.numbers().setSubscriptions(source() == null ? 0 : services.size()));
+        MoveStatus.Builder status =
+                report.status().setLoad(load.numbers().setSubscriptions(source() == null ? 0 : services.size()));
+        Sentences.set(
+                used == null ? MigrationText.USAGE_NOT_READ.of() : Sentence.of(used.unknown()),
+                status::setUsageUnknown,
+                status::setCodedUsageUnknown);
+        Sentences.set(problem(), status::setProblem, status::setCodedProblem);
         return (sinceMs == null
                                 || status.getDifferencesCount() > 0
                                 || !status.getProblem().isEmpty()
@@ -342,9 +348,9 @@ final class SourceMirror implements Source.Listener {
                 .build();
     }
 
-    String problem() {
+    Sentence problem() {
         return !mayWrite()
-                ? "this server does not reach half of its cluster"
+                ? MigrationText.MIRROR_IN_MINORITY.of()
                 : connection.problem().isEmpty() ? namesProblem : connection.problem();
     }
 
@@ -421,7 +427,7 @@ final class SourceMirror implements Source.Listener {
     void checkMayMerge() {
         own.configs().checkPresent();
         if (!shared.isRunning(plan.getId())) {
-            throw RegistryException.unavailable("this server does not reach half of its cluster");
+            throw RegistryException.unavailable(MigrationText.MIRROR_IN_MINORITY.of());
         }
     }
 

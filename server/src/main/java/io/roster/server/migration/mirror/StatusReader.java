@@ -10,8 +10,11 @@ import io.roster.proto.cluster.v1.MoveQuestion;
 import io.roster.proto.v1.MoveStatus;
 import io.roster.proto.v1.MoveStatus.State;
 import io.roster.proto.v1.MovedNamespace;
+import io.roster.server.admin.api.Sentences;
 import io.roster.server.core.model.Copies;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.MigrationText;
+import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.util.List;
@@ -36,7 +39,7 @@ final class StatusReader {
      *
      * @param unknown why they could not be counted; empty if they were
      */
-    private record Count(long atMs, int clients, String unknown) {}
+    private record Count(long atMs, int clients, Sentence unknown) {}
 
     StatusReader(OwnSide own, Supplier<MoveWorker> worker) {
         this.own = own;
@@ -64,7 +67,11 @@ final class StatusReader {
                     .filter(each -> isReached ? each.getReachesSource() : each.getIsWorking())
                     .map(MoveAnswer::getStatus)
                     .toList();
-            status = parts.isEmpty() ? status.setProblem("the mirror is starting") : MoveReport.sum(parts);
+            if (parts.isEmpty()) {
+                Sentences.set(MigrationText.MIRROR_STARTING.of(), status::setProblem, status::setCodedProblem);
+            } else {
+                status = MoveReport.sum(parts);
+            }
             status.setClientsHere(answers.stream()
                             .mapToInt(each -> each.getStatus().getClientsHere())
                             .sum())
@@ -73,14 +80,18 @@ final class StatusReader {
             addClientsThere(status, countedMs);
             Workers workers = worker.get().shared().workers();
             if (answers.size() < workers.known() + workers.lost()) {
-                status.setClientsHereUnknown("a member of the cluster does not respond");
+                Sentences.set(
+                        MigrationText.WORKER_SILENT.of(),
+                        status::setClientsHereUnknown,
+                        status::setCodedClientsHereUnknown);
             }
             if (plan.hasSending()) {
                 status.setSending(
                         plan.getSending().getRunning() && !isSending(plan)
                                 ? plan.getSending().toBuilder()
                                         .setRunning(false)
-                                        .setProblem("its server has ended")
+                                        .setProblem(MigrationText.SENDER_ENDED.english())
+                                        .setCodedProblem(Sentences.encode(MigrationText.SENDER_ENDED.of()))
                                         .build()
                                 : plan.getSending());
             }
@@ -108,31 +119,31 @@ final class StatusReader {
         int instances = status.getNamespacesList().stream()
                 .mapToInt(MovedNamespace::getInstancesThere)
                 .sum();
-        status.setClientsThere(count.unknown().isEmpty() ? count.clients() : Math.max(count.clients(), instances))
-                .setClientsThereUnknown(count.unknown());
+        status.setClientsThere(count.unknown().isEmpty() ? count.clients() : Math.max(count.clients(), instances));
+        Sentences.set(count.unknown(), status::setClientsThereUnknown, status::setCodedClientsThereUnknown);
     }
 
     private Count countClients() {
         Source source = worker.get().source();
         if (source == null) {
-            return unknown("this server does not reach the source");
+            return unknown(MigrationText.SOURCE_UNREACHABLE.of());
         }
         Count count;
         try {
             List<ClientSource.Remote> all = source.clients().all();
             count = all == null
-                    ? unknown("the source cannot list its clients")
+                    ? unknown(MigrationText.CLIENTS_NOT_LISTED.of())
                     : new Count(
-                            own.members().wallClockMs(), withoutCopies(own, all).size(), "");
+                            own.members().wallClockMs(), withoutCopies(own, all).size(), Sentence.EMPTY);
         } catch (IOException | RegistryException failure) {
-            count = unknown(Text.shown(String.valueOf(failure.getMessage())));
+            count = unknown(Sentences.of(failure).shown());
         }
         counted = count;
         return count;
     }
 
     /** Keeps the last known number. */
-    private Count unknown(String reason) {
+    private Count unknown(Sentence reason) {
         Count last = counted;
         return new Count(own.members().wallClockMs(), last == null ? 0 : last.clients(), reason);
     }

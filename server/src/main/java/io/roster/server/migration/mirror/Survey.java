@@ -10,6 +10,7 @@ import io.roster.proto.v1.MoveFinding;
 import io.roster.proto.v1.MoveFinding.Kind;
 import io.roster.proto.v1.SourceCheck;
 import io.roster.proto.v1.SourceNamespace;
+import io.roster.server.admin.api.Sentences;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ReleasedRollouts;
@@ -24,6 +25,10 @@ import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.durable.Namespaces;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Account;
+import io.roster.server.text.CommonText;
+import io.roster.server.text.ErrorText;
+import io.roster.server.text.MigrationText;
+import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -77,8 +82,8 @@ final class Survey {
         return SourceCheck.newBuilder()
                 .addFindings(MoveReport.finding(
                         Kind.KIND_PROBLEM,
-                        "source " + plan.getSource().getSource(),
-                        String.valueOf(failure.getMessage())))
+                        MigrationText.SOURCE.of(plan.getSource().getSource()),
+                        Sentences.of(failure)))
                 .build();
     }
 
@@ -102,26 +107,26 @@ final class Survey {
         ClientSource.Usage used =
                 UsedNames.find(source, key -> isChosen(key.namespace()), service -> isChosen(service.namespace()));
         if (!used.unknown().isEmpty()) {
-            add(Kind.KIND_NOTE, "clients", "what they use is unknown: " + used.unknown());
+            add(Kind.KIND_NOTE, MigrationText.SOURCE_CLIENTS.of(), MigrationText.USAGE_UNKNOWN.of(used.unknown()));
         }
         Set<String> known = new TreeSet<>(Sets.union(theirs.keySet(), own.namespaceIds()));
         used.configs().forEach(key -> known.add(key.namespace()));
         used.services().forEach(service -> known.add(service.namespace()));
         if (own.namespaces().equals(Namespaces.NONE)) {
-            add(Kind.KIND_PROBLEM, "this server", "it keeps no durable data (expected: durable=true)");
+            add(Kind.KIND_PROBLEM, MigrationText.OWN_SERVER.of(), MigrationText.NEEDS_DURABLE_DATA.of());
         }
         for (String id : chosen(known)) {
-            String subject = "namespace " + id;
+            Sentence subject = CommonText.NAMESPACE.of(id);
             SourceNamespace.Builder counts = SourceNamespace.newBuilder().setId(Text.shown(id));
             compare(
                     subject,
-                    "name or description",
+                    MigrationText.PART_NAME.of(),
                     NamespaceMirror.digest(ours.get(id)),
                     NamespaceMirror.digest(Maps.filterValues(theirs, NamespaceMirror::isCreated)
                             .get(id)));
-            NamespaceMirror.missingParent(theirs.get(id), ours.get(id), "here")
+            NamespaceMirror.missingParent(theirs.get(id), ours.get(id), MigrationText.PARENT_MISSING_HERE)
                     .ifPresent(text -> add(Kind.KIND_DIFFERENCE, subject, text));
-            NamespaceMirror.missingParent(ours.get(id), theirs.get(id), "in the source")
+            NamespaceMirror.missingParent(ours.get(id), theirs.get(id), MigrationText.PARENT_MISSING_THERE)
                     .ifPresent(text -> add(Kind.KIND_NOTE, subject, text));
             Stream.ofNullable(theirs.get(id))
                     .forEach(there -> check(
@@ -137,7 +142,7 @@ final class Survey {
                 surveyConfigs(
                         id, Sets.filter(used.configs(), each -> each.namespace().equals(id)), counts);
                 if (!known.contains(id) && counts.getServices() == 0 && counts.getConfigs() == 0) {
-                    add(Kind.KIND_PROBLEM, subject, "neither side has it");
+                    add(Kind.KIND_PROBLEM, subject, MigrationText.ON_NEITHER_SIDE.of());
                 }
             } catch (RegistryException refusal) {
                 addRefused(id, refusal);
@@ -147,7 +152,9 @@ final class Survey {
         }
         surveyClients(source.clients());
         surveyUsers(source.clients());
-        source.clients().notes().forEach(note -> add(Kind.KIND_NOTE, result.getProduct(), note));
+        source.clients()
+                .notes()
+                .forEach(note -> add(Kind.KIND_NOTE, Sentence.of(result.getProduct()), Sentence.of(note)));
         return build();
     }
 
@@ -174,11 +181,10 @@ final class Survey {
     private void addRefused(String namespace, RegistryException refusal) {
         add(
                 Kind.KIND_PROBLEM,
-                "namespace " + namespace,
-                refusal.text()
-                        + (plan.getReadOnly()
-                                ? " (expected: an account that may read it, or a move of other namespaces)"
-                                : " (expected: an account that may read and write it, or a move of other namespaces)"));
+                CommonText.NAMESPACE.of(namespace),
+                CommonText.EXPECTED.of(
+                        refusal.sentence(),
+                        plan.getReadOnly() ? MigrationText.READING_ACCOUNT : MigrationText.WRITING_ACCOUNT));
     }
 
     private SourceCheck build() {
@@ -186,7 +192,7 @@ final class Survey {
         return result.build();
     }
 
-    private void add(Kind kind, String subject, String text) {
+    private void add(Kind kind, Sentence subject, Sentence text) {
         List<MoveFinding> ofKind = findings.computeIfAbsent(kind, same -> new ArrayList<>());
         if (ofKind.size() < MAX_FINDINGS) {
             ofKind.add(MoveReport.finding(kind, subject, text));
@@ -194,19 +200,19 @@ final class Survey {
     }
 
     /** Returns whether this server accepts something. */
-    private boolean check(String subject, Runnable check) {
+    private boolean check(Sentence subject, Runnable check) {
         try {
             check.run();
             return true;
         } catch (RegistryException refusal) {
-            add(Kind.KIND_DIFFERENCE, subject, "it is not copied, because Roster refuses it: " + refusal.text());
+            add(Kind.KIND_DIFFERENCE, subject, MigrationText.NOT_COPIED_HERE.of(refusal.sentence()));
             return false;
         }
     }
 
-    private void compare(String subject, String what, long here, long there) {
+    private void compare(Sentence subject, Sentence what, long here, long there) {
         if (here != there && here != Agreed.ABSENT && there != Agreed.ABSENT) {
-            add(Kind.KIND_CONFLICT, subject, "both sides have it, with other " + what);
+            add(Kind.KIND_CONFLICT, subject, MigrationText.SIDES_CONFLICT.of(what));
         }
     }
 
@@ -217,7 +223,7 @@ final class Survey {
         counts.setServices(theirs.size());
         for (ServiceName service :
                 new TreeSet<>(Sets.union(theirs, own.services(namespace).collect(Collectors.toSet())))) {
-            String subject = "service " + service;
+            Sentence subject = CommonText.SERVICE.of(service);
             if (!check(subject, () -> own.check(service))) {
                 continue;
             }
@@ -226,7 +232,8 @@ final class Survey {
                     .map(each -> source.objection(service, each))
                     .filter(Objects::nonNull)
                     .distinct()
-                    .forEach(objection -> add(Kind.KIND_DIFFERENCE, subject, "it is not copied there: " + objection));
+                    .forEach(objection ->
+                            add(Kind.KIND_DIFFERENCE, subject, MigrationText.NOT_COPIED_THERE.of(objection)));
             Source.Details there = theirs.contains(service) ? source.details(service) : null;
             if (there != null) {
                 surveySettings(service, there.settings());
@@ -242,18 +249,22 @@ final class Survey {
     }
 
     private void surveySettings(ServiceName service, ServiceSettings there) {
-        String subject = "service " + service;
+        Sentence subject = CommonText.SERVICE.of(service);
         ServiceSettings here = ReleasedForm.settings(own.registry().settings(service));
-        check(subject + ", settings", () -> ServiceMirror.command(own, service, here, there));
-        compare(subject, "settings", ServiceMirror.digest(here), ServiceMirror.digest(there));
+        check(
+                MigrationText.PART_OF.of(subject, MigrationText.PART_SETTINGS),
+                () -> ServiceMirror.command(own, service, here, there));
+        compare(subject, MigrationText.PART_SETTINGS.of(), ServiceMirror.digest(here), ServiceMirror.digest(there));
         if (!there.selector().isEmpty()) {
-            add(Kind.KIND_DIFFERENCE, subject, "Roster stores its selector, but gives each client all instances");
+            add(Kind.KIND_DIFFERENCE, subject, MigrationText.SELECTOR_IGNORED.of());
         }
         there.clusters().forEach((name, cluster) -> {
-            check(subject + ", settings of cluster " + name, () -> ServiceMirror.command(own, service, name, cluster));
+            check(
+                    MigrationText.PART_OF.of(subject, MigrationText.PART_CLUSTER.of(name)),
+                    () -> ServiceMirror.command(own, service, name, cluster));
             compare(
                     subject,
-                    "settings of cluster " + name,
+                    MigrationText.PART_CLUSTER.of(name),
                     ServiceMirror.digest(here.clusters().getOrDefault(name, ClusterSettings.DEFAULT)),
                     ServiceMirror.digest(cluster));
         });
@@ -265,36 +276,33 @@ final class Survey {
             List<Instance> theirs,
             SourceNamespace.Builder counts) {
         for (Instance there : theirs) {
-            String subject = "service " + service + ", instance "
-                    + Text.address(there.key().ip(), there.key().port());
+            Sentence subject = MigrationText.PART_OF.of(
+                    CommonText.SERVICE.of(service),
+                    MigrationText.PART_INSTANCE.of(
+                            Text.address(there.key().ip(), there.key().port())));
             check(subject, () -> own.check(there));
             Instance here = ours.get(there.key());
             if (there.isPersistent()) {
                 counts.setPersistentInstances(counts.getPersistentInstances() + 1);
-                compare(subject, "values", ServiceMirror.digest(here), ServiceMirror.digest(there));
+                compare(
+                        subject,
+                        MigrationText.PART_VALUES.of(),
+                        ServiceMirror.digest(here),
+                        ServiceMirror.digest(there));
                 if (!own.registry().limits().checked().allows(there.key().ip())) {
-                    add(
-                            Kind.KIND_DIFFERENCE,
-                            subject,
-                            "Roster does not check its health, because checked-networks lacks its address");
+                    add(Kind.KIND_DIFFERENCE, subject, MigrationText.COPY_UNCHECKED.of());
                 }
             } else {
                 counts.setEphemeralInstances(counts.getEphemeralInstances() + 1);
                 if (!there.isEnabled()) {
-                    add(
-                            Kind.KIND_NOTE,
-                            subject,
-                            "it is disabled; it stays so if the mirror sends its client, but not if that comes by itself");
+                    add(Kind.KIND_NOTE, subject, MigrationText.DISABLED_IN_SOURCE.of());
                 }
             }
         }
         if (!theirs.isEmpty()
                 && ours.values().stream()
                         .anyMatch(here -> here.isPersistent() != theirs.get(0).isPersistent())) {
-            add(
-                    Kind.KIND_DIFFERENCE,
-                    "service " + service,
-                    "one side has persistent instances and the other one ephemeral ones; Nacos allows only one kind");
+            add(Kind.KIND_DIFFERENCE, CommonText.SERVICE.of(service), MigrationText.MIXED_KINDS.of());
         }
     }
 
@@ -308,12 +316,12 @@ final class Survey {
         counts.setConfigs(keys.size());
         for (ConfigKey key :
                 new TreeSet<>(Sets.union(keys, own.configKeys(namespace).collect(Collectors.toSet())))) {
-            String subject = "configuration " + key;
+            Sentence subject = CommonText.CONFIGURATION.of(key);
             Map<String, ConfigSource.Version> ours =
                     own.versions(own.configs().configs().find(key));
             ours.forEach((gray, here) -> {
                 if (here.rule() != null && !configs.knows(gray, here.rule())) {
-                    add(Kind.KIND_DIFFERENCE, subject, "the source cannot have gray version " + gray);
+                    add(Kind.KIND_DIFFERENCE, subject, MigrationText.GRAY_UNSUPPORTED.of(gray));
                 } else if (!keys.contains(key)) {
                     check(subject, () -> new SealedCopyChecker(own, key, gray).checkCopyThere(here, null));
                 }
@@ -327,14 +335,15 @@ final class Survey {
     private void surveyConfig(
             ConfigSource configs, ConfigKey key, Map<String, ConfigSource.Version> ours, SourceNamespace.Builder counts)
             throws IOException {
-        String subject = "configuration " + key;
+        Sentence subject = CommonText.CONFIGURATION.of(key);
         try {
             configs.read(key).forEach((gray, there) -> {
                 if (ReleasedRollouts.isRolloutName(gray)) {
-                    add(Kind.KIND_DIFFERENCE, subject, gray + ConfigMirror.ROLLOUT_NOT_COPIED);
+                    add(Kind.KIND_DIFFERENCE, subject, MigrationText.ROLLOUT_NOT_COPIED.of(gray));
                     return;
                 }
-                String version = subject + (gray.isEmpty() ? "" : ", gray version " + gray);
+                Sentence version =
+                        gray.isEmpty() ? subject : MigrationText.PART_OF.of(subject, MigrationText.PART_GRAY.of(gray));
                 counts.setGrayVersions(counts.getGrayVersions() + (gray.isEmpty() ? 0 : 1));
                 check(version, () -> ConfigMirror.publication(key, gray, there, ConfigCommand.Condition.NONE));
                 check(
@@ -343,7 +352,7 @@ final class Survey {
                                 .checkCopyHere(there, ConfigMirror.served(ours, gray)));
                 compare(
                         version,
-                        "content or attributes",
+                        MigrationText.PART_CONTENT.of(),
                         ConfigMirror.digest(ours.get(gray)),
                         ConfigMirror.digest(there));
             });
@@ -354,7 +363,7 @@ final class Survey {
                             ? Kind.KIND_PROBLEM
                             : Kind.KIND_DIFFERENCE,
                     subject,
-                    "it is not copied: " + refusal.text());
+                    MigrationText.NOT_COPIED.of(refusal.sentence()));
         }
     }
 
@@ -369,13 +378,13 @@ final class Survey {
             }
             long unable = all.stream().filter(client -> !client.canBeSent()).count();
             if (unable > 0) {
-                add(
-                        Kind.KIND_NOTE,
-                        "clients",
-                        unable + " of them cannot be sent; they follow a DNS name or an address server");
+                add(Kind.KIND_NOTE, MigrationText.SOURCE_CLIENTS.of(), MigrationText.CANNOT_BE_SENT.of(unable));
             }
         } catch (IOException | RegistryException failure) {
-            add(Kind.KIND_DIFFERENCE, "clients", "they cannot be counted or sent: " + failure.getMessage());
+            add(
+                    Kind.KIND_DIFFERENCE,
+                    MigrationText.SOURCE_CLIENTS.of(),
+                    MigrationText.CANNOT_BE_COUNTED.of(Sentences.of(failure)));
         }
     }
 
@@ -384,39 +393,39 @@ final class Survey {
         if (result.getLogin() != own.access().isOn()) {
             add(
                     Kind.KIND_DIFFERENCE,
-                    "users",
-                    result.getLogin()
-                            ? "Roster needs no login, so no user is copied (expected: the setting users)"
-                            : "Roster needs a login, which the clients of the source may lack");
+                    MigrationText.SOURCE_USERS.of(),
+                    result.getLogin() ? MigrationText.LOGIN_ONLY_THERE.of() : MigrationText.LOGIN_ONLY_HERE.of());
         }
         // By default, Nacos 3 has users although its clients need no login.
         if ((!result.getLogin() && clients.token().isEmpty()) || !own.access().isOn()) {
             return;
         }
         if (result.getLogin() && !clients.token().isEmpty() && !own.access().acceptsSignatureOf(clients.token())) {
-            add(
-                    Kind.KIND_DIFFERENCE,
-                    "login tokens",
-                    "Roster refuses those of the source until a client logs in again (expected: the same token-key, and nacos-tokens=true)");
+            add(Kind.KIND_DIFFERENCE, MigrationText.LOGIN_TOKENS.of(), MigrationText.SOURCE_TOKENS_REJECTED.of());
         }
         try {
             ClientSource.Users users = clients.users();
             users.leftOut()
-                    .forEach((role, permission) ->
-                            add(Kind.KIND_DIFFERENCE, "role " + role, "it lacks this permission here: " + permission));
+                    .forEach((role, permission) -> add(
+                            Kind.KIND_DIFFERENCE,
+                            CommonText.ROLE.of(role),
+                            MigrationText.PERMISSION_NOT_COPIED.of(permission)));
             for (Account user : users.accounts()) {
-                String objection = own.access().editor().accounts().find(user.name()) != null
-                        ? user.name() + " exists already"
+                CharSequence objection = own.access().editor().accounts().find(user.name()) != null
+                        ? ErrorText.EXISTS_ALREADY.of(user.name())
                         : NamespaceMirror.objection(own.access().editor(), user);
                 if (objection == null) {
                     result.setUsers(result.getUsers() + 1);
                 } else {
-                    add(Kind.KIND_DIFFERENCE, "user " + user.name(), "it is not copied: " + objection);
+                    add(Kind.KIND_DIFFERENCE, CommonText.USER.of(user.name()), MigrationText.NOT_COPIED.of(objection));
                 }
             }
         } catch (RegistryException refusal) {
             result.setUsersUnknown(true);
-            add(Kind.KIND_DIFFERENCE, "users", "they are not copied: " + refusal.text());
+            add(
+                    Kind.KIND_DIFFERENCE,
+                    MigrationText.SOURCE_USERS.of(),
+                    MigrationText.NONE_COPIED.of(refusal.sentence()));
         }
     }
 }

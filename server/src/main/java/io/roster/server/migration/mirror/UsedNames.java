@@ -7,7 +7,8 @@ import io.roster.server.core.model.Copies;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.migration.mirror.ClientSource.Usage;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.text.Text;
+import io.roster.server.text.CommonText;
+import io.roster.server.text.Sentence;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -28,15 +29,15 @@ final class UsedNames {
     static Usage find(Source source, Predicate<ConfigKey> isWantedConfig, Predicate<ServiceName> isWantedService) {
         Set<ConfigKey> keys = new HashSet<>();
         Set<ServiceName> services = new HashSet<>();
-        List<String> unknown = new ArrayList<>();
+        List<Sentence> unknown = new ArrayList<>();
         try {
             Usage usage = source.clients().usage();
             if (!usage.unknown().isEmpty()) {
-                unknown.add(usage.unknown());
+                unknown.add(Sentence.of(usage.unknown()));
             }
             ConfigSource configs = source.configs();
             for (ConfigKey key : usage.configs()) {
-                Item.attempt("configuration " + key, unknown, () -> {
+                Item.attempt(CommonText.CONFIGURATION.of(key), unknown, () -> {
                     if (configs != null
                             && isWantedConfig.test(key)
                             && !configs.read(key).isEmpty()) {
@@ -45,16 +46,17 @@ final class UsedNames {
                 });
             }
             for (ServiceName service : usage.services()) {
-                Item.attempt("service " + service, unknown, () -> {
+                Item.attempt(CommonText.SERVICE.of(service), unknown, () -> {
                     if (isWantedService.test(service) && hasInstances(source.details(service))) {
                         services.add(service);
                     }
                 });
             }
         } catch (IOException | RegistryException failure) {
-            unknown.add(String.valueOf(failure.getMessage()));
+            unknown.add(Sentence.of(failure.getMessage()));
         }
-        return new Usage(keys, services, unknown.isEmpty() ? "" : Text.shown(unknown.get(0)));
+        return new Usage(
+                keys, services, unknown.isEmpty() ? "" : unknown.get(0).shown().text());
     }
 
     private static boolean hasInstances(Source.@Nullable Details details) {

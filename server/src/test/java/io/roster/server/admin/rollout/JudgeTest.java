@@ -256,7 +256,7 @@ class JudgeTest {
     private String end(Outcome.Kind expected) {
         site.advance(10 * MINUTE);
         Outcome outcome = Objects.requireNonNull(site.rollout().outcome(), site.reason);
-        assertThat(outcome.kind()).as(outcome.text()).isEqualTo(expected);
-        return outcome.text();
+        assertThat(outcome.kind()).as(outcome.text().text()).isEqualTo(expected);
+        return outcome.text().text();
     }
 }

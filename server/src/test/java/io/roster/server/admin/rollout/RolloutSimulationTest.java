@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.rollout;
 
+import io.roster.server.text.Sentence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.admin.rollout.SimulatedClient.Kind;
@@ -254,7 +255,7 @@ class RolloutSimulationTest {
                                 step,
                                 shares,
                                 stepBeganMs,
-                                new RolloutTexts(site.rollout()).status(site.reason),
+                                new RolloutTexts(site.rollout()).status(Sentence.of(site.reason)).text(),
                                 applications,
                                 events));
             }

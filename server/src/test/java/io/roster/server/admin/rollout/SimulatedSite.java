@@ -256,7 +256,7 @@ final class SimulatedSite {
             }
             Verdict verdict = Judge.check(rollout, seen, member.timers, checkIntervalMs, nowMs);
             member.timers = verdict.timers();
-            reason = verdict.reason();
+            reason = verdict.reason().text();
             if (verdict.changes(rollout) && rollout().serial() == rollout.serial()) {
                 execute(new ConfigCommand.UpdateRollout(KEY, rollout, verdict.progress(), verdict.outcome()));
             }
