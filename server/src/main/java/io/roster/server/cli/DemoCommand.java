@@ -22,19 +22,6 @@ import picocli.CommandLine.Model.CommandSpec;
 /** {@code roster demo}: runs a {@link Demo} until the process is stopped. Stateless. */
 final class DemoCommand {
 
-    private static final String WELCOME = """
-        Roster demo, with sample data: http://%1$s
-        It has no login, and only this machine can reach it. Ctrl-C stops it and deletes all its data.
-
-        Try this in the console, in the namespace prod:
-          - Find out why shipping has no healthy instance, and which services depend on it.
-          - Fix payments.yaml, which its application has rejected.
-          - Change pool-size in orders.yaml as a canary: 30 succeeds, and 0 is rolled back.
-          - Preview a drain of zone-b.
-
-        Commands work too: roster service list --server %1$s -n prod
-        """;
-
     private DemoCommand() {}
 
     static CommandSpec spec() {
@@ -63,10 +50,7 @@ final class DemoCommand {
         Demo demo = new Demo();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(demo, err)));
         try {
-            out.printf(
-                            WELCOME,
-                            Demo.HOST + ':' + (chosen == null ? startPreferring(port, demo, out) : demo.start(port)))
-                    .flush();
+            welcome(chosen == null ? startPreferring(port, demo, out) : demo.start(port), out);
         } catch (BindFailedException busy) {
             err.printf("roster: port: %s (expected: a free port, with a free one 1000 above it; or --port 0)%n", port)
                     .flush();
@@ -86,6 +70,21 @@ final class DemoCommand {
             out.printf("Port %s or %s is in use, so the demo takes a free one.%n", port, port + 1_000);
             return demo.start(0);
         }
+    }
+
+    private static void welcome(int port, PrintWriter out) {
+        out.printf("""
+        Roster demo, with sample data: http://%1$s
+        It has no login, and only this machine can reach it. Ctrl-C stops it and deletes all its data.
+
+        Try this in the console, in the namespace prod:
+          - Find out why shipping has no healthy instance, and which services depend on it.
+          - Fix payments.yaml, which its application has rejected.
+          - Change pool-size in orders.yaml as a canary: 30 succeeds, and 0 is rolled back.
+          - Preview a drain of zone-b.
+
+        Commands work too: roster service list --server %1$s -n prod
+        """, Demo.HOST + ':' + port).flush();
     }
 
     private static void stop(Demo demo, PrintWriter err) {
