@@ -39,7 +39,8 @@ final class Walkthrough implements AutoCloseable {
 
     private static final String QUICK_START = "-XX:TieredStopAtLevel=1";
 
-    private static final Pattern SERVER = Pattern.compile("(server/target/)?roster server( .*)?");
+    private static final Pattern SERVER = Pattern.compile("(server/target/)?roster (server|demo)( .*)?");
+    private static final Pattern STARTED = Pattern.compile(" serves on |Roster demo, ");
     private static final Pattern LOCAL_COMMAND =
             Pattern.compile("roster (hash-password|new-token|backup .*|restore .*)");
     private static final Pattern CLIENT_COMMAND = Pattern.compile("(echo .* \\| )?roster .*");
@@ -205,7 +206,8 @@ final class Walkthrough implements AutoCloseable {
         server = started;
         // The ports are bound earlier, and a login is not repeated.
         await().atMost(TIMEOUT)
-                .until(() -> !started.isAlive() || Files.readString(log).contains(" serves on "));
+                .until(() -> !started.isAlive()
+                        || STARTED.matcher(Files.readString(log)).find());
         assertThat(started.isAlive())
                 .as("%s: %s", command, Files.readString(log))
                 .isTrue();

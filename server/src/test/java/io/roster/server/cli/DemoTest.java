@@ -55,7 +55,7 @@ class DemoTest {
 
     @BeforeAll
     void startBesideABusyPort() throws IOException {
-        try (ServerSocket busy = new ServerSocket(0, 1, InetAddress.getByName(Demo.HOST))) {
+        try (ServerSocket busy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = DemoCommand.startPreferring(busy.getLocalPort(), demo, new PrintWriter(printed));
         }
         channel = NettyChannelBuilder.forAddress(Demo.HOST, port).usePlaintext().build();

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.rollout;
 
-import io.roster.server.text.Sentence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.admin.rollout.SimulatedClient.Kind;
@@ -13,6 +12,7 @@ import io.roster.server.config.ContentStore;
 import io.roster.server.config.ListenerSession.End;
 import io.roster.server.config.Rollout.Outcome;
 import io.roster.server.config.Rollout.Place;
+import io.roster.server.text.Sentence;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -255,7 +255,9 @@ class RolloutSimulationTest {
                                 step,
                                 shares,
                                 stepBeganMs,
-                                new RolloutTexts(site.rollout()).status(Sentence.of(site.reason)).text(),
+                                new RolloutTexts(site.rollout())
+                                        .status(Sentence.of(site.reason))
+                                        .text(),
                                 applications,
                                 events));
             }
