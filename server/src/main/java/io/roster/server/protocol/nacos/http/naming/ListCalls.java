@@ -3,6 +3,7 @@
 package io.roster.server.protocol.nacos.http.naming;
 
 import io.roster.server.client.ClientHosts;
+import io.roster.server.client.ClientInfo;
 import io.roster.server.core.model.ListConsumer;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
@@ -47,13 +48,15 @@ final class ListCalls extends NacosCalls {
         if (udpPort > 0 && shared.startupGrace().mayMissMostInstances()) {
             throw shared.startupGrace().refusal();
         }
+        // The exchange drops its parameters with the response.
+        ClientInfo subscriber =
+                udpPort > 0 ? InstanceCalls.clientInfo(exchange, exchange.host() + ':' + udpPort) : null;
         ServiceSnapshot snapshot = answer(exchange, service, clusters, view, false);
-        if (udpPort > 0) {
+        if (subscriber != null) {
             udp.subscribe(
                     new UdpPush.Target(exchange.peer().getAddress(), udpPort, service, clusters, view),
                     shared.clients(),
-                    InstanceCalls.clientInfo(exchange, exchange.host() + ':' + udpPort)
-                            .reporting(parameters.text("clientIP", ""), ""),
+                    subscriber.reporting(parameters.text("clientIP", ""), ""),
                     snapshot.revision());
         }
     }
