@@ -203,6 +203,11 @@ SPDX-License-Identifier: Apache-2.0
       </dependency>
       <dependency>
         <groupId>org.webjars.npm</groupId>
+        <artifactId>d3-hierarchy</artifactId>
+        <version>3.1.2</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
         <artifactId>uplot</artifactId>
         <version>1.6.30</version>
       </dependency>

@@ -77,6 +77,11 @@ SPDX-License-Identifier: Apache-2.0
     </dependency>
     <dependency>
       <groupId>org.webjars.npm</groupId>
+      <artifactId>d3-hierarchy</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
       <artifactId>uplot</artifactId>
       <scope>runtime</scope>
     </dependency>
@@ -288,6 +293,13 @@ SPDX-License-Identifier: Apache-2.0
                   <includes>
                     <include>META-INF/resources/_static/htm/*/preact/standalone.module.js</include>
                     <include>META-INF/resources/_static/htm/*/LICENSE</include>
+                  </includes>
+                </filter>
+                <filter>
+                  <artifact>org.webjars.npm:d3-hierarchy</artifact>
+                  <includes>
+                    <include>META-INF/resources/webjars/d3-hierarchy/*/dist/d3-hierarchy.min.js</include>
+                    <include>META-INF/resources/webjars/d3-hierarchy/*/LICENSE</include>
                   </includes>
                 </filter>
                 <filter>

@@ -7,6 +7,7 @@ import io.roster.server.admin.api.Feature;
 import io.roster.server.admin.api.ServerInfo;
 import io.roster.server.admin.backup.Backups;
 import io.roster.server.admin.console.Console;
+import io.roster.server.admin.graph.DependencyCalls;
 import io.roster.server.admin.metrics.MetricsRoutes;
 import io.roster.server.admin.secrets.SecretCalls;
 import io.roster.server.admin.secrets.SecretKeyFile;
@@ -68,6 +69,7 @@ final class Features {
         add(health);
         add(context.operator());
         add(new MetricsRoutes(context.admin(), context.metrics()));
+        add(new DependencyCalls(context.admin()));
         add(secrets());
         add(new Backups(context.admin(), data.durable()));
         add(migration(data, commands, configs, mainPort));

@@ -17,10 +17,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +40,9 @@ public final class Fanout implements SnapshotListener {
 
     /** Subscriptions served in one slice when startup grace ends. */
     private static final int SLICE = 500;
+
+    /** Subscriptions tested in one slice of a scan. */
+    private static final int SCAN_SLICE = 4_000;
 
     /**
      * The effort of one slice of a push: so many short messages, about a millisecond. Then the loop serves other clients.
@@ -200,6 +205,24 @@ public final class Fanout implements SnapshotListener {
                 .filter(subscription -> subscription.outbox().client() == client)
                 .map(SubscriptionView::of)
                 .toList();
+    }
+
+    /** See {@link Fanouts#subscriptions}. Any thread. */
+    CompletableFuture<List<SubscriptionView>> select(BiPredicate<Client, ServiceName> filter) {
+        CompletableFuture<List<SubscriptionView>> done = new CompletableFuture<>();
+        List<SubscriptionView> found = new ArrayList<>();
+        loop.execute(() -> loop.inSlices(
+                feeds.values().iterator(),
+                SCAN_SLICE,
+                0,
+                feed -> {
+                    feed.subscriptions().stream()
+                            .filter(each -> filter.test(each.outbox().client(), feed.service()))
+                            .forEach(each -> found.add(SubscriptionView.of(each)));
+                    return 1 + feed.subscriptions().size();
+                },
+                () -> done.complete(found)));
+        return done;
     }
 
     /** One subscription of each client that has any in a namespace. */

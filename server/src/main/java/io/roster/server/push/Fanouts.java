@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 
 /** The {@link Fanout} of each push loop. Thread: any. */
 public final class Fanouts {
@@ -90,6 +91,12 @@ public final class Fanouts {
     /** At least one subscription of each client that has any in a namespace. */
     public CompletableFuture<List<SubscriptionView>> subscribersIn(String namespace) {
         return EventLoop.gather(all, Fanout::loop, fanout -> fanout.subscribersIn(namespace));
+    }
+
+    /** The subscriptions that pass a filter. The loops call it at the same time, in slices. */
+    public CompletableFuture<List<SubscriptionView>> subscriptions(BiPredicate<Client, ServiceName> filter) {
+        return EventLoop.concatenate(
+                all.stream().map(fanout -> fanout.select(filter)).toList());
     }
 
     /** All subscriptions of a client. */

@@ -35,6 +35,9 @@ final class StaticFiles {
             own("index.html", "text/html;charset=UTF-8"),
             own("icon.svg", "image/svg+xml"),
             Map.entry(
+                    "d3-hierarchy.js",
+                    new Source("/META-INF/resources/webjars/d3-hierarchy/3.1.2/dist/d3-hierarchy.min.js", SCRIPT)),
+            Map.entry(
                     "preact.js",
                     new Source("/META-INF/resources/_static/htm/3.1.1/preact/standalone.module.js", SCRIPT)),
             codeMirror("codemirror.js", "lib/codemirror.js"),

@@ -9,6 +9,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.roster.proto.v1.AuthGrpc;
 import io.roster.proto.v1.ConfigGrpc;
+import io.roster.proto.v1.DependenciesGrpc;
 import io.roster.proto.v1.DiagnosisGrpc;
 import io.roster.proto.v1.DrainsGrpc;
 import io.roster.proto.v1.MoveGrpc;
@@ -91,6 +92,7 @@ final class CallCommand extends ServerCommand {
                         DrainsGrpc.getServiceDescriptor(),
                         SecretsGrpc.getServiceDescriptor(),
                         DiagnosisGrpc.getServiceDescriptor(),
+                        DependenciesGrpc.getServiceDescriptor(),
                         AuthGrpc.getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream())
                 .filter(each -> each.getType() == MethodDescriptor.MethodType.UNARY);

@@ -1,0 +1,163 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.graph;
+
+import com.google.common.collect.Iterables;
+import io.roster.proto.v1.DependenciesGrpc;
+import io.roster.proto.v1.DependencyConsumer;
+import io.roster.proto.v1.DependencyNode;
+import io.roster.proto.v1.DrainTargets;
+import io.roster.proto.v1.GetDependenciesRequest;
+import io.roster.proto.v1.GetDependenciesResponse;
+import io.roster.server.admin.api.AdminContext;
+import io.roster.server.admin.api.Feature;
+import io.roster.server.admin.api.NativeEncoder;
+import io.roster.server.admin.api.Question;
+import io.roster.server.admin.api.UnaryMethods;
+import io.roster.server.cluster.member.Answers;
+import io.roster.server.core.model.InstanceFacts;
+import io.roster.server.core.model.ServiceFacts;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.loop.Threads;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.Caller;
+import io.roster.server.security.Permission;
+import io.roster.server.security.Role;
+import io.roster.server.transport.grpc.ProtectedService;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** The Dependencies service. It merges the edges of all members, and keeps those that the user may read. Thread: any. */
+public final class DependencyCalls implements Feature {
+
+    /** Keeps a response with usual names below a megabyte. */
+    private static final int MAX_NEIGHBOURS = 2_500;
+
+    private static final int MAX_TARGETS = 1_000;
+    private static final int MAX_QUEUED = 100;
+
+    private final AdminContext context;
+    private final Question<GetDependenciesRequest, GetDependenciesResponse> edges;
+
+    /** Any reader may call, so scans run one at a time, and not on the threads for drains. It waits for no member. */
+    private final Executor thread = Threads.pool("roster-graph", 1, MAX_QUEUED, (task, full) -> {
+        throw RegistryException.exhausted("calls of operators that wait", MAX_QUEUED, "try again later");
+    });
+
+    public DependencyCalls(AdminContext context) {
+        this.context = context;
+        this.edges = new Question<>(
+                context,
+                DependenciesGrpc.getGetDependenciesMethod(),
+                request -> CompletableFuture.supplyAsync(
+                        () -> new LocalEdges(context, context.decoder().service(request.getService())).collect(),
+                        thread));
+    }
+
+    @Override
+    public List<ProtectedService> definitions() {
+        UnaryMethods methods = new UnaryMethods(context, DependenciesGrpc.getServiceDescriptor());
+        methods.later(DependenciesGrpc.getGetDependenciesMethod(), (request, caller) -> {
+            ServiceName service = context.decoder().service(request.getService());
+            context.access().authorize(caller, Role.READ, service, "GetDependencies");
+            return edges.askAll(GetDependenciesRequest.newBuilder()
+                            .setService(NativeEncoder.ref(service))
+                            .build())
+                    .thenApplyAsync(answers -> merge(service, answers, caller), thread);
+        });
+        return List.of(new ProtectedService(methods.service().build(), Permission.READ_ANY));
+    }
+
+    private GetDependenciesResponse merge(
+            ServiceName service, Answers<GetDependenciesResponse> answers, Caller caller) {
+        GetDependenciesResponse.Builder all = GetDependenciesResponse.newBuilder();
+        answers.values().forEach(all::mergeFrom);
+        Predicate<ServiceName> readable = context.access().readable(caller);
+        Predicate<ServiceName> operable = context.access().permitted(caller, Role.OPERATE);
+        ServiceName source = context.registry().inheritance().source(service);
+        if (!readable.test(source)) {
+            all.clearDependencies().clearAmbiguous();
+        }
+        // Spring Cloud applications subscribe to their own service.
+        List<DependencyNode> subscribers = nodes(all.getSubscribersList(), readable.and(each -> !each.equals(service)));
+        List<DependencyNode> dependencies = nodes(all.getDependenciesList(), readable);
+        List<DependencyConsumer> consumers = all.getConsumersList().stream()
+                .filter(each -> operable.test(service.in(each.getNamespace())))
+                .distinct()
+                .sorted(Comparator.comparing(DependencyConsumer::getHost)
+                        .thenComparing(DependencyConsumer::getApp)
+                        .thenComparing(DependencyConsumer::getNamespace))
+                .toList();
+        int longest = Math.max(consumers.size(), Math.max(subscribers.size(), dependencies.size()));
+        GetDependenciesResponse.Builder response = GetDependenciesResponse.newBuilder()
+                .setNode(node(service))
+                .addAllSubscribers(Iterables.limit(subscribers, MAX_NEIGHBOURS))
+                .addAllConsumers(Iterables.limit(consumers, MAX_NEIGHBOURS))
+                .addAllDependencies(Iterables.limit(dependencies, MAX_NEIGHBOURS))
+                .setTruncated(all.getTruncated() || longest > MAX_NEIGHBOURS)
+                .setAmbiguous(all.getAmbiguous())
+                .addAllSilentMembers(Iterables.concat(answers.failed(), answers.disconnected()))
+                .setStarting(all.getStarting())
+                .setMigrating(context.migrating().contains(service.namespace()));
+        if (operable.test(source)) {
+            response.setDrainTargets(
+                    drainTargets(context.registry().facts(source).join()));
+        }
+        return response.build();
+    }
+
+    /** One node for each service, the least healthy first. An edge is inferred only if no subscriber proves it. */
+    private List<DependencyNode> nodes(List<DependencyNode> found, Predicate<ServiceName> shown) {
+        Map<ServiceName, Boolean> byAddress = new TreeMap<>();
+        found.forEach(each -> byAddress.merge(
+                new ServiceName(
+                        each.getService().getNamespace(),
+                        each.getService().getGroup(),
+                        each.getService().getName()),
+                each.getByAddress(),
+                Boolean::logicalAnd));
+        return byAddress.entrySet().stream()
+                .filter(each -> shown.test(each.getKey()))
+                .map(each -> node(each.getKey()).setByAddress(each.getValue()).build())
+                .sorted(Comparator.comparingDouble(
+                        each -> each.getHealthyInstances() / Math.max(1.0, each.getInstances())))
+                .toList();
+    }
+
+    private DependencyNode.Builder node(ServiceName service) {
+        ServiceSnapshot list = context.registry().snapshot(service);
+        ServiceSnapshot origin = list.origin();
+        return DependencyNode.newBuilder()
+                .setService(NativeEncoder.ref(service))
+                .setInstances(list.all().total())
+                .setHealthyInstances(list.all().healthy())
+                .setInheritedFrom(origin == null ? "" : origin.service().namespace())
+                .setMissing(!context.registry().inheritance().exists(service));
+    }
+
+    private static DrainTargets drainTargets(ServiceFacts facts) {
+        return DrainTargets.newBuilder()
+                .setNamespace(facts.service().namespace())
+                .addAllApps(values(facts, InstanceFacts::application))
+                .addAllZones(values(facts, facts::zoneOf))
+                .addAllIps(values(facts, each -> each.key().ip()))
+                .build();
+    }
+
+    private static List<String> values(ServiceFacts facts, Function<InstanceFacts, String> value) {
+        return facts.instances().stream()
+                .map(value)
+                .filter(each -> !each.isEmpty())
+                .distinct()
+                .sorted()
+                .limit(MAX_TARGETS)
+                .toList();
+    }
+}

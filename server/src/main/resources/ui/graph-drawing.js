@@ -1,0 +1,107 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Draws the dependency graph. Each side shows one page of its nodes, so the text never shrinks.
+import { html, useLayoutEffect, useRef, useState } from './preact.js';
+import { HEADING_HEIGHT, layOut, NODE_HEIGHT, nodesPerSide } from './graph-layout.js';
+import { count, t } from './text.js';
+
+/** @typedef {import('./graph-nodes.js').GraphNode} GraphNode */
+
+const symbols = { good: '●', warn: '▲', bad: '✕', soft: '○' };
+
+/** The key of the node whose link was followed. It keeps the focus as the centre of the next graph. */
+let followed = '';
+
+/** @param {{node: GraphNode, box: import('./graph-layout.js').Box}} props */
+function Card({ node, box: { x, y, width } }) {
+  const text = [node.name, node.place, node.state, node.isInferred && t('matched by address')];
+  return html`<foreignObject x=${x} y=${y} width=${width} height=${NODE_HEIGHT}>
+    <a class="graph-node" data-kind=${node.kind} href=${node.link} tabindex=${node.link ? 0 : -1}
+        title=${text.filter(Boolean).join(', ')} onClick=${() => { followed = node.key; }}>
+      <strong><bdi>${node.name}</bdi></strong>
+      <small><span class=${node.kind}><span aria-hidden="true">${symbols[node.kind]}</span> ${node.state}</span>
+        ${node.place && ` · ${node.place}`}</small>
+    </a></foreignObject>`;
+}
+
+/**
+ * The buttons are never disabled, so that they keep the focus: the first page follows the last.
+ * @param {{title: string, nodes: GraphNode[], page: number, pages: number, turnTo: (page: number) => void}} props
+ */
+function Heading({ title, nodes, page, pages, turnTo }) {
+  const troubled = nodes.filter(({ kind }) => kind === 'warn' || kind === 'bad').length;
+  const details = [
+    pages > 1 && t('Page {0} of {1}', page + 1, pages),
+    troubled && t('{0} with problems', count(troubled)),
+  ];
+  /** @type {(label: string, step: number, symbol: string) => unknown} */
+  const button = (label, step, symbol) => html`<button type="button" aria-label=${t('{0}: {1}', title, label)}
+    onClick=${() => turnTo((page + step + pages) % pages)}>${symbol}</button>`;
+  return html`<div class="graph-heading">
+    <strong>${t('{0}: {1}', title, count(nodes.length))}</strong>
+    ${pages > 1 && [button(t('Previous page'), -1, '‹'), button(t('Next page'), 1, '›')]}
+    <small class="soft">${details.filter(Boolean).join(' · ')}</small>
+  </div>`;
+}
+
+/** @param {KeyboardEvent & {target: HTMLAnchorElement, currentTarget: Element}} event */
+function moveFocus(event) {
+  const all = [...event.currentTarget.querySelectorAll('a')];
+  const at = all.indexOf(event.target);
+  const column = event.target.closest('g');
+  const next = {
+    ArrowUp: all[at - 1],
+    ArrowDown: all[at + 1],
+    ArrowLeft: column?.previousElementSibling?.querySelector('a'),
+    ArrowRight: column?.nextElementSibling?.querySelector('a'),
+  }[event.key];
+  if (at < 0 || !next || event.altKey || event.metaKey) return;
+  event.preventDefault();
+  next.focus();
+}
+
+/** @param {{centre: GraphNode, subscribers: GraphNode[], dependencies: GraphNode[]}} props */
+export function Drawing({ centre, subscribers, dependencies }) {
+  const element = useRef();
+  const [width, setWidth] = useState(300);
+  const [turned, turn] = useState({});
+  useLayoutEffect(() => {
+    const frame = element.current;
+    const measure = () => frame.clientWidth && setWidth(frame.clientWidth);
+    // The height follows the width, and must not change while the observer runs.
+    const observer = new ResizeObserver(() => requestAnimationFrame(measure));
+    observer.observe(frame);
+    measure();
+    if (followed === centre.key) frame.querySelector('.graph-centre a').focus({ preventScroll: true });
+    followed = '';
+    return () => observer.disconnect();
+  }, []);
+  const size = nodesPerSide(width);
+  const sides = [subscribers, dependencies].map((nodes, side) => {
+    const pages = Math.max(1, Math.ceil(nodes.length / size));
+    const page = Math.min(turned[side] ?? 0, pages - 1);
+    return { nodes, page, pages, shown: nodes.slice(page * size, (page + 1) * size) };
+  });
+  const layout = layOut(width, sides.map(({ shown }) => shown.length));
+  /** @type {(side: number, title: string, isHit: (node: GraphNode) => unknown) => unknown} */
+  const column = (side, title, isHit) => {
+    const { heading, leaves } = layout.sides[side];
+    const { shown } = sides[side];
+    return html`<g role="group" aria-label=${title}>
+      <foreignObject ...${heading} height=${HEADING_HEIGHT}><${Heading} title=${title} ...${sides[side]}
+        turnTo=${(/** @type {number} */ page) => turn({ ...turned, [side]: page })} /></foreignObject>
+      ${shown.map((node, i) => html`<path d=${leaves[i].edge} marker-end="url(#graph-arrow)"
+        class=${`graph-edge${node.isInferred ? ' inferred' : ''}${isHit(node) ? ' hit' : ''}`} />`)}
+      ${shown.map((node, i) => html`<${Card} key=${node.key} node=${node} box=${leaves[i]} />`)}
+    </g>`;
+  };
+  return html`<div class="graph-drawing" ref=${element} onKeyDown=${moveFocus}>
+    <svg width="100%" height=${layout.height} role="group" aria-label=${t('Dependencies of {0}', centre.name)}>
+      <marker id="graph-arrow" markerUnits="userSpaceOnUse" markerWidth="10" markerHeight="10" refX="9" refY="5"
+        orient="auto"><path d="M0,0 L10,5 L0,10 Z" /></marker>
+      ${column(0, t('Subscribers'), () => centre.losesInstances)}
+      <g class="graph-centre"><${Card} node=${centre} box=${layout.centre} /></g>
+      ${column(1, t('Subscribes to'), (node) => node.losesInstances)}
+    </svg></div>`;
+}

@@ -1,0 +1,151 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// The dependency graph of one service, and the page that starts from a list of services.
+import { html, useEffect, useMemo, useState } from './preact.js';
+import { onEvent, useCall } from './api.js';
+import { Effect } from './deployments.js';
+import { Drawing } from './graph-drawing.js';
+import { graphHref, health, keyOf, nodesOf } from './graph-nodes.js';
+import { load } from './libraries.js';
+import { compare, sortKey } from './order.js';
+import { Badge, Failure, may, mayEverywhere, Scope, Table, useFilter } from './parts.js';
+import { href, namespace, parameters, serviceHref } from './route.js';
+import { count, t } from './text.js';
+
+/** @typedef {import('./graph-nodes.js').Graph} Graph */
+/** @typedef {Event & {target: HTMLInputElement}} FieldEvent */
+
+/** Subscriptions change without an event, and each call is work for all members. A tick is a second. */
+const REFRESH_TICKS = 3;
+
+const CHOICES = 50;
+
+/** @type {(method: string, request: object | null) => ReturnType<typeof useCall>} */
+function useRefreshed(method, request) {
+  const state = useCall(method, request, 'never');
+  useEffect(() => {
+    let ticks = 0;
+    return onEvent((/** @type {string} */ event) => {
+      if (event === 'connected' || (event === 'tick' && ++ticks % REFRESH_TICKS === 0)) state.reload();
+    });
+  }, [state.reload]);
+  return state;
+}
+
+/**
+ * Why edges may be missing.
+ * @param {{graph: Graph}} props
+ */
+function Gaps({ graph: { silentMembers, starting, migrating, ambiguous, truncated } }) {
+  return [
+    silentMembers && t('Subscriptions on {0} are missing: no response, or an older release.', silentMembers.join(', ')),
+    starting && t('A server has just started. Some subscribers may not have reconnected yet.'),
+    migrating && t('A migration is running. Subscribers at the source registry are missing.'),
+    ambiguous && t('Dependencies may be missing: clients without an application name share an address.'),
+    truncated && t('There are too many neighbours. Some are neither shown nor counted.'),
+  ].filter(Boolean).map((text) => html`<div class="notice" role="status" key=${text}>${text}</div>`);
+}
+
+/**
+ * The value is a selector as JSON, or empty.
+ * @param {{targets: import('./graph-nodes.js').DrainTargets, value: string, onChange: (value: string) => void}} props
+ */
+function DrainChoice({ targets, value, onChange }) {
+  const chosen = JSON.parse(value || '{}');
+  /** @type {(by: string, label: string, present?: string[]) => unknown} */
+  const options = (by, label, present = []) => {
+    // The chosen one stays when its instances are gone.
+    const all = [...new Set([...present, chosen[by]])].filter(Boolean).sort((a, b) => compare(sortKey(a), sortKey(b)));
+    return all.length > 0 && html`<optgroup label=${label}>
+      ${all.map((each) => html`<option key=${each} value=${JSON.stringify({ [by]: each })}>${each}</option>`)}<//>`;
+  };
+  return html`<label>${t('Dry run of a drain')}
+    <select value=${value} onChange=${(/** @type {FieldEvent} */ event) => onChange(event.target.value)}>
+      <option value="">${t('none')}</option>
+      ${options('app', t('Application'), targets.apps)}
+      ${options('zone', t('Zone'), targets.zones)}
+      ${options('ip', t('Host (IP address)'), targets.ips)}
+    </select></label>`;
+}
+
+/** @param {{graph: Graph}} props */
+function Neighbourhood({ graph }) {
+  const [filter, setFilter] = useState('');
+  const [drained, setDrained] = useState('');
+  const targets = graph.drainTargets;
+  const scope = targets && may('operate', { ...targets, name: '' }) && { namespace: targets.namespace };
+  const selector = scope && drained && { scoped: { ...JSON.parse(drained), scope } };
+  const dryRun = useRefreshed('Drains/Rehearse', selector ? { selector } : null);
+  const effect = !dryRun.error && dryRun.data;
+  const { centre, subscribers, dependencies } = useMemo(() => nodesOf(graph, effect?.services ?? []), [graph, effect]);
+  /** @param {import('./graph-nodes.js').GraphNode} node */
+  const matches = ({ name, place }) => `${name} ${place}`.toLowerCase().includes(filter.trim().toLowerCase());
+  const legend = [
+    t('Arrow keys move between services, and Enter follows one.'),
+    [...subscribers, ...dependencies].some((each) => each.isInferred) && t('Dashed lines are matched by address.'),
+    t('Consumers that only query, such as DNS clients, are not shown.'),
+    !mayEverywhere('operate') && t('You see only what your permissions allow.'),
+  ];
+  return html`<div class="row">
+      <label>${t('Filter neighbours')}<input type="search" value=${filter}
+        onInput=${(/** @type {FieldEvent} */ event) => setFilter(event.target.value)} /></label>
+      ${scope && html`<${DrainChoice} targets=${targets} value=${drained} onChange=${setDrained} />`}
+    </div>
+    <${Gaps} graph=${graph} /><${Failure} error=${dryRun.error} />
+    ${scope && effect && html`<p role="status"><${Scope} ...${scope} /> ${[
+      t('Nothing is drained. Thick lines lead to services that would lose healthy instances.'),
+      effect.total > effect.services.length && t('Only the {0} greatest losses are shown.', effect.services.length),
+    ].filter(Boolean).join(' ')}</p>`}
+    <${Drawing} key=${filter + drained} centre=${{ ...centre, link: serviceHref(graph.node.service) }}
+      subscribers=${subscribers.filter(matches)} dependencies=${dependencies.filter(matches)} />
+    <small class="soft">${legend.filter(Boolean).join(' ')}</small>
+    ${effect && html`<div><${Effect} effect=${effect} /></div>`}`;
+}
+
+/** @param {{service: import('./graph-nodes.js').Service}} props */
+export function ServiceGraph({ service }) {
+  const [library, setLibrary] = useState({});
+  useEffect(() => {
+    load('d3-hierarchy.js').then(() => setLibrary({ isLoaded: true }), (error) => setLibrary({ error }));
+  }, []);
+  const { data, error } = useRefreshed('Dependencies/GetDependencies', { service });
+  const isOlder = ['unimplemented', '404'].includes(String(error?.code));
+  const failure = isOlder ? { message: t('A member runs an older release without the dependency graph.') } : error;
+  return html`<section class="card graph"><${Failure} error=${library.error ?? failure} />
+    ${data && library.isLoaded && html`<${Neighbourhood} key=${keyOf(service)} graph=${data} />`}</section>`;
+}
+
+function ServiceChoice() {
+  const filter = useFilter();
+  const text = filter.get('search');
+  const { data, error } = useCall('Registry/Search', { text, namespace: namespace(), pageSize: CHOICES });
+  /** @type {{summary: import('./graph-nodes.js').Neighbour}[]} */
+  const found = data?.services ?? [];
+  const rows = found.map(({ summary }) => ({ ...summary.service, ...health(summary), key: keyOf(summary.service) }));
+  /** @type {[string, (row: typeof rows[0]) => unknown][]} */
+  const columns = [
+    [t('Service'), (row) => html`<a href=${graphHref(row)}>${row.name}</a>`],
+    [t('Group'), (row) => row.group],
+    [t('Namespace'), (row) => row.namespace],
+    [t('State'), (row) => html`<${Badge} kind=${row.kind}>${row.state}<//>`],
+  ];
+  return html`<section class="card graph">
+    <label>${t('Start from a service')}<input type="search" value=${text} maxlength="256"
+      placeholder=${t('name, IP, port, application or key=value')} onInput=${filter.set('search')} /></label>
+    <${Failure} error=${error} />
+    ${data && html`<${Table} caption=${t('Services')} rows=${rows} columns=${columns} filter=${false}
+      paged=${data.more} empty=${t('There is no such service.')} />`}
+    ${data?.more && html`<p class="soft">${t('Search to find the other {0}.', count(data.total - rows.length))}</p>`}
+  </section>`;
+}
+
+export function GraphPage() {
+  const name = namespace() && parameters().get('service');
+  if (!name) return html`<div class="head"><h1>${t('Dependencies')}</h1></div><${ServiceChoice} />`;
+  const service = { namespace: namespace(), group: parameters().get('group') || 'DEFAULT_GROUP', name };
+  return html`<div class="head"><h1>${t('Dependencies of {0}', name)}</h1>
+      <span class="soft">${t('Group {0}, namespace {1}', service.group, service.namespace)}</span>
+      <a href=${href('graph')}>${t('Choose another service')}</a></div>
+    <${ServiceGraph} service=${service} />`;
+}
