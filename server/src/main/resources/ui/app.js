@@ -21,6 +21,7 @@ import { Audit } from './audit.js';
 import { Move } from './move.js';
 import { Deployments } from './deployments.js';
 import { Diagnosis } from './diagnosis.js';
+import { GraphPage } from './graph.js';
 
 const dark = matchMedia('(prefers-color-scheme: dark)');
 const themeNow = () => localStorage.getItem('theme') ?? (dark.matches ? 'dark' : 'light');
@@ -33,6 +34,7 @@ const sections = [
   [t('Overview'), [['', t('Overview'), Overview]]],
   [t('Services'), [
     ['services', t('List'), Services],
+    ['graph', t('Dependencies'), GraphPage],
     ['clients', t('Clients'), Clients, isOperator],
     ['diagnosis', t('Diagnosis'), Diagnosis, isOperator],
   ]],

@@ -4,6 +4,7 @@ package io.roster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.client.Instance;
 import io.roster.client.RosterClient;
 import io.roster.server.config.secret.SecretKeys;
 import java.io.BufferedReader;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -170,6 +172,37 @@ class ConsoleIT {
             if (second.isDone()) {
                 second.join().close();
             }
+        }
+    }
+
+    @Test
+    void aPersonFollowsDependenciesToAServiceWithThousandsOfSubscribers() throws Exception {
+        try (RosterProcess server = RosterProcess.start("--startup-grace", "0");
+                RosterClient orders = server.client().build();
+                RosterClient shop = server.client().build();
+                RosterClient report = server.client().app("<b>report</b>").build();
+                RosterClient even = server.client().build();
+                RosterClient odd = server.client().build();
+                RosterClient providers = server.client().build()) {
+            Instance inZone =
+                    Instance.builder("127.1.0.1", 8080).metadata("zone", "a").build();
+            orders.registerInstance("orders", inZone);
+            providers.registerInstance("orders", "127.1.0.2", 8080);
+            providers.registerInstance("stock", inZone);
+            providers.registerInstance("accounts", "127.1.0.3", 8080);
+            shop.registerInstance("shop", "127.1.0.4", 8080);
+            CompletableFuture.allOf(IntStream.range(0, 2_000)
+                            .mapToObj(i -> (i % 2 == 0 ? even : odd)
+                                    .registerInstanceAsync(
+                                            "providers:com.example.warehouse.api.Service%04d".formatted(i),
+                                            "127.1.0.5",
+                                            8080))
+                            .toArray(CompletableFuture<?>[]::new))
+                    .join();
+            List.of("stock", "payments", "accounts").forEach(each -> orders.subscribe(each, event -> {}));
+            List.of(shop, report).forEach(each -> each.subscribe("orders", event -> {}));
+            List.of(even, odd).forEach(each -> each.subscribe("accounts", event -> {}));
+            run("graph", server.port());
         }
     }
 
