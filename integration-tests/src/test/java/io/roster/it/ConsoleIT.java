@@ -76,7 +76,8 @@ class ConsoleIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"pages", "navigation", "commands", "configs", "live", "hostile", "held", "traffic"})
+    @ValueSource(
+            strings = {"pages", "chinese", "navigation", "commands", "configs", "live", "hostile", "held", "traffic"})
     void aPersonUsesTheConsole(String scenario) throws Exception {
         try (RosterProcess server = RosterProcess.start("--startup-grace", "0")) {
             run(scenario, server.port());
