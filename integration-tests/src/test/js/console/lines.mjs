@@ -17,6 +17,7 @@ const merges = [
   ['\uFEFFa\n', '\uFEFFx\na\n', '\uFEFFA\n', '\uFEFFx\nA\n'],
   ['a\n', 'a\nb\n', 'a\nc\n', `a\n${conflict('b\n', 'c\n')}`],
   ['a\nb\nc\n', 'c\n', 'a\nB\nc\n', `${conflict('', 'a\nB\n')}c\n`],
+  ['a\nb\n', `a\n${many('x')}b\n`, 'A\nb\n', `A\n${many('x')}b\n`],
   [many('a'), many('b'), many('c'), conflict(many('b'), many('c'))],
 ];
 

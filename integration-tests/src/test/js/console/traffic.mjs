@@ -7,6 +7,7 @@ import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { base, checkAccessibility, click, confirm, EVENT, http, open, page, publish, read, register, see, selectNamespace, shot } from './browser.mjs';
+import { setContent } from './editing.mjs';
 
 const list = async (query) => JSON.parse(await http('GET', `/nacos/v1/ns/instance/list?${query}`)).hosts.map((each) => each.ip);
 await register('orders', '10.0.0.1', { zone: 'a' });
@@ -134,8 +135,9 @@ await see('Consumers get the instances of the namespace public.');
 
 await publish('orders.yaml', 'limit: 5');
 await open('config/public/DEFAULT_GROUP/orders.yaml');
-await page.getByRole('textbox', { name: 'Content' }).fill('limit: 6');
-await page.getByText('Publish as a canary rollout').click();
+await setContent(page, 'limit: 6');
+await click('Publish');
+await page.getByLabel('Canary rollout').check();
 await page.getByLabel('Excluded clients').fill('user:batch');
 await click('Start the rollout');
 await see('no client that it may reach is listening');

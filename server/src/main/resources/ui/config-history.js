@@ -5,7 +5,7 @@
 import { html, useState } from './preact.js';
 import { call } from './api.js';
 import { ReplaceDialog } from './config-review.js';
-import { useContent } from './config-versions.js';
+import { isRollout, useContent } from './config-versions.js';
 import { Difference } from './difference.js';
 import { Dialog, Failure, Table } from './parts.js';
 import { clock, count, number, t } from './text.js';
@@ -40,7 +40,7 @@ export function History({ config }) {
   const restore = (request) => call('Config/Rollback', { ...request, toRevision: restored.revision });
   /** @param {Version} row */
   const stateOf = (row) => [
-    row.gray && t('gray release: {0}', row.gray),
+    row.gray && (isRollout(row) ? t('Canary rollout') : t('gray release: {0}', row.gray)),
     row.removed && t('removed'),
     row.revision === config.stable.revision && t('current'),
   ].filter(Boolean).join(', ');

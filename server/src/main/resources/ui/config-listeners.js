@@ -5,6 +5,7 @@
 import { html } from './preact.js';
 import { incomplete } from './api.js';
 import { useOperatorCall } from './config-versions.js';
+import { compare, sortKey } from './order.js';
 import { address, Badge, Failure, Table } from './parts.js';
 import { count, number, t } from './text.js';
 
@@ -66,7 +67,8 @@ export function Recipients({ config, mode, gray, rule }) {
   const listeners = data?.listeners ?? [];
   const kept = config.grays.filter((each) => mode !== 'delete' && each.gray !== gray).map((each) => each.gray);
   const matching = listeners.filter((each) => !rule || each.reached);
-  const reached = matching.filter((each) => !kept.includes(each.gray));
+  const reached = matching.filter((each) => !kept.includes(each.gray))
+    .sort((one, other) => compare(sortKey(addressOf(one)), sortKey(addressOf(other))));
   const numbers = [count(reached.length), count(listeners.length)];
   return html`<${Failure} error=${error ?? incomplete(data)} />
     ${isDenied && html`<${Denied} />`}

@@ -32,6 +32,9 @@ export const isInherited = (key, version) => version.key !== undefined && versio
 /** The expectedRevision of a write that replaces a stable version. @param {ConfigKey} key @param {Version} version */
 export const ownRevision = (key, version) => (isInherited(key, version) ? '0' : version.revision);
 
+/** The API lists a rollout as a gray version that is named after its steps. @param {Version} version */
+export const isRollout = ({ gray = '' }) => /^rollout(_\d+:[^_]+)+$/.test(gray);
+
 /** Text is the default, and choosing it would turn the check by name off. @param {Version} version */
 export const chosenType = ({ type = '' }) => (type === 'text' ? '' : type);
 

@@ -11,7 +11,7 @@ import { Grays } from './config-grays.js';
 import { History } from './config-history.js';
 import { Listeners } from './config-listeners.js';
 import { ReplaceDialog } from './config-review.js';
-import { isInherited, ownRevision, useOperatorCall, useVersions } from './config-versions.js';
+import { isInherited, isRollout, ownRevision, useOperatorCall, useVersions } from './config-versions.js';
 import { Failure } from './parts.js';
 import { Rollout } from './rollout.js';
 import { configHref, href } from './route.js';
@@ -51,8 +51,9 @@ export function Config({ path: [namespace, group, dataId] }) {
   const key = { namespace, group, dataId };
   const { state, error, onPublished } = useVersions(key);
   const rollout = useOperatorCall('Config/GetRollout', { key });
-  // The API lists a running rollout among the gray versions.
-  const canary = state?.grays.find((each) => each.revision === rollout.data?.revision);
+  // Only operators learn the revision of a rollout, and older members do not report it.
+  const revision = rollout.error?.code === 'not_found' ? '0' : rollout.data?.revision;
+  const canary = state?.grays.find((each) => (revision ? each.revision === revision : isRollout(each)));
   const config = state && { ...state, canary, grays: state.grays.filter((each) => each !== canary) };
   const progress = rollout.data && html`<${Rollout} key=${rollout.data.revision} config=${config} ...${rollout} />`;
   // The result of a rollout stays at the top until the next publication.

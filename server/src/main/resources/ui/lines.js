@@ -5,8 +5,8 @@
 
 /** @typedef {{ start: number, end: number, lines: string[] }} Hunk Replaces the old lines from start to before end. */
 
-/** Enough for about 1,000 changed lines. The time of a diff grows with the square of that number. */
-const MAX_COMPARISONS = 500_000;
+/** The time of a diff grows with the square of the changed lines. */
+const MAX_CHANGED_LINES = 1000;
 
 export const BOM = '\uFEFF';
 const MARKERS = ['<<<<<<< draft', '=======', '>>>>>>> published'];
@@ -26,6 +26,15 @@ export const endingsOf = (text) => [...new Set(text.match(/\r\n?|\n/g))];
 /** @param {string} ending */
 export const endingName = (ending) => ending.replace('\r', 'CR').replace('\n', 'LF');
 
+/** Everything from the first changed line to the last. @param {string[]} before @param {string[]} after */
+function oneHunk(before, after) {
+  const shorter = Math.min(before.length, after.length);
+  let [start, tail] = [0, 0];
+  while (start < shorter && before[start] === after[start]) start += 1;
+  while (start + tail < shorter && before.at(-1 - tail) === after.at(-1 - tail)) tail += 1;
+  return { start, end: before.length - tail, lines: after.slice(start, after.length - tail) };
+}
+
 /**
  * The changes from one list of lines to another. Too many become one hunk.
  * @param {string[]} before
@@ -33,7 +42,8 @@ export const endingName = (ending) => ending.replace('\r', 'CR').replace('\n', '
  * @returns {Hunk[]}
  */
 export function hunksOf(before, after) {
-  let remaining = MAX_COMPARISONS + 4 * (before.length + after.length);
+  if (Math.abs(before.length - after.length) > MAX_CHANGED_LINES) return [oneHunk(before, after)];
+  let remaining = MAX_CHANGED_LINES ** 2 / 2 + 4 * (before.length + after.length);
   /** @type {(one: string, other: string) => boolean} */
   const comparator = (one, other) => {
     if (--remaining < 0) throw new RangeError('too many changes');
@@ -44,7 +54,7 @@ export function hunksOf(before, after) {
     parts = Reflect.get(globalThis, 'Diff').diffArrays(before, after, { comparator });
   } catch (error) {
     if (remaining >= 0) throw error;
-    return [{ start: 0, end: before.length, lines: after }];
+    return [oneHunk(before, after)];
   }
   /** @type {Hunk[]} */
   const hunks = [];

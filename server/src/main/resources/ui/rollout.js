@@ -62,12 +62,12 @@ function Clients({ rollout, change }) {
     ...(rollout.exclusions ?? []).map(({ client, user }) => ({ id: client, user, state: t('excluded') })),
   ].map((row) => ({ ...row, key: [row.id, row.user, row.state, row.detail].join() }));
   return rows.length > 0 && html`<${Table} caption=${t('Canary rollout')} rows=${rows} columns=${[
-    [t('Client'), (row) => html`${row.app} ${row.address}<span class="meta mono">${row.id}</span>`],
+    [t('Client'), (row) => html`${row.app} ${row.address} <span class="meta mono">${row.id}</span>`],
     [t('User'), (row) => row.user],
     [t('Namespace'), (row) => row.namespace],
-    [t('State'), (row) => html`${row.state}<span class="meta">${fromServer(row.detail ?? '', row.codedDetail)}</span>`],
+    [t('State'), (row) => html`${row.state} ${row.detail && html`<span class="meta">${fromServer(row.detail, row.codedDetail)}</span>`}`],
     ['', (row) => row.isChosen && html`<${Action} question=${t('This client returns to the main version and is no longer judged.')}
-      run=${change('ExcludeFromRollout', { exclusion: { client: row.id } })}>${t('Exclude')}<//>`],
+      run=${change('ExcludeFromRollout', { exclusion: { client: row.id } })}>${t('Exclude')}<//>`, 'actions'],
   ]} />`;
 }
 
@@ -81,7 +81,7 @@ export function Rollout({ config, data, reload }) {
   const isFinished = data.state === 'STATE_FINISHED';
   const outcome = isFinished ? t('Published for all; {0}.', reason) : t('Rolled back: {0}.', reason);
   const promotion = html`${t('All applications get this content at once.')}<${Changes} config=${config} />`;
-  return html`<section class="card config-stack">
+  return html`<section class="card config-stack rollout">
     <div class="head"><h2>${t('Canary rollout')} ${!isRunning && html`<small class="soft mono">${data.steps}</small>`}</h2>
       ${isRunning && html`<div class="row">
         <${Action} run=${change(data.paused ? 'ResumeRollout' : 'PauseRollout')}>${data.paused ? t('Resume') : t('Pause')}<//>
