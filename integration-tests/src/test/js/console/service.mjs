@@ -90,6 +90,17 @@ await closed();
 assert.equal(await listed(), 12);
 assert.equal((await overrideOf('10.0.0.2')).weight, 5);
 
+// With another name, this server rejects the field as a member of an older release does.
+await override('10.0.0.1', { metadata: { team: 'shop' } });
+await page.route('**/SetOverride', (route) =>
+  route.continue({ postData: route.request().postData().replace('addedMetadata', 'laterField') }));
+await press(page, 'Change');
+await dialog.getByLabel('Metadata key').fill('tier');
+await dialog.getByLabel('Value').fill('silver');
+await page.keyboard.press('Enter');
+await closed();
+assert.deepEqual((await overrideOf('10.0.0.1')).metadata, { team: 'shop', tier: 'silver' });
+
 // An instance that registers behind the dialog is not drained.
 await page.getByLabel('Select all rows').press('Space');
 await see('12 selected');

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // The instances of a service: one line each, the unhealthy ones first.
-import { html, useState } from './preact.js';
-import { useCall } from './api.js';
+import { html, useEffect, useState } from './preact.js';
+import { onEvent, useCall } from './api.js';
 import { overrideText, pairs, rowOf } from './claims.js';
 import { actions, targetsOf } from './instance-actions.js';
 import { InstanceDialog } from './instance-dialog.js';
@@ -18,6 +18,9 @@ import { t } from './text.js';
  * @typedef {import('./table.js').Column<Row>} Column
  * @typedef {{ key: object, action: import('./instance-actions.js').InstanceAction, selected: Row[] }} OpenDialog
  */
+
+/** Longer lists are too costly to read every second. */
+const MAX_POLLED = 500;
 
 /** @param {import('./claims.js').Claim[]} claims */
 const rowsOf = (claims) => claims.map(rowOf)
@@ -50,9 +53,11 @@ function state(row) {
     ${' '}<span>${notes.filter(Boolean).join('; ')}</span></span>`;
 }
 
-/** The heartbeat settings come last, because the cell may be cut off. @param {Row} row */
-const metadata = (row) => pairs(row.metadata)
-  .sort((a, b) => Number(a.startsWith('preserved.')) - Number(b.startsWith('preserved.'))).join(' ');
+/** The cell may be cut off, so the zone comes first and settings for the server come last. @param {string} pair */
+const rank = (pair) => (pair.startsWith('zone=') ? -1 : Number(/^(preserved|roster)\./.test(pair)));
+
+/** @param {Row} row */
+const metadata = (row) => pairs(row.metadata).sort((a, b) => rank(a) - rank(b)).join(' ');
 
 /** @type {Column[]} */
 const columns = [
@@ -70,6 +75,10 @@ export function Instances({ service }) {
   /** @type {[OpenDialog[], (next: (open: OpenDialog[]) => OpenDialog[]) => void]} */
   const [dialogs, setDialogs] = useState([]);
   const rows = rowsOf(data?.claims ?? []);
+  // A change of a disabled instance causes no event, and the member that responds to an event may lag.
+  const isPolled = rows.length <= MAX_POLLED;
+  useEffect(() => onEvent((/** @type {string} */ event) => event === 'tick' && isPolled && reload()),
+    [isPolled, reload]);
   /** @param {OpenDialog} dialog */
   const close = (dialog) => {
     setDialogs((open) => open.filter((each) => each !== dialog));

@@ -43,7 +43,7 @@ export function Service({ service }) {
         <span>${t('{0} of {1} enabled instances healthy', count(summary.healthyInstances), count(summary.instances))}
         </span>`}</div>
       <span class="soft">${t('Group {0}, namespace {1}', service.group, service.namespace)}
-        ${summary && ` · ${t('Revision')} ${count(summary.revision)}`}</span></div>
+        ${summary && ` · ${t('Revision')}\u00a0${count(summary.revision)}`}</span></div>
     <${Failure} error=${!isMissing && error} />
     ${summary && html`<${Notices} summary=${summary} />`}
     <${Tabs} label=${t('Service')} tabs=${tabs.filter(Boolean)} />`;
