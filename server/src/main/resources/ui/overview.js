@@ -1,73 +1,79 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-import { html, useEffect, useRef, useState } from './preact.js';
-import { call, incomplete, useCall } from './api.js';
-import { access, Action, Failure, Plot } from './parts.js';
-import { Members } from './server.js';
+import { html } from './preact.js';
+import { call } from './api.js';
+import { access, Action, Failure, mayEverywhere, Scope } from './parts.js';
+import { Plot } from './plot.js';
+import { callNew, silence, usePoll } from './poll.js';
+import { PAUSE_MS, Problems } from './problems.js';
+import { href } from './route.js';
 import { bytes, count, duration, number, t } from './text.js';
+import { Timeline } from './timeline.js';
 
-/** Five minutes. */
-const MAX_POINTS = 300;
-
-/** Rates per second of counters that the server sends every second, as points of plots. */
-function useRates(data, names) {
-  const last = useRef(null);
-  const [points, setPoints] = useState(names.map(() => []));
-  useEffect(() => {
-    if (!data) return;
-    const at = Date.now() / 1000;
-    const before = last.current;
-    last.current = { at, data };
-    if (!before || at - before.at < 0.5 || data.epoch !== before.data.epoch || data.servers !== before.data.servers) return;
-    setPoints((old) => names.map((name, index) => {
-      const rate = (number(data[name]) - number(before.data[name])) / (at - before.at);
-      return [...old[index], [at, Math.max(0, rate)]].slice(-MAX_POINTS);
-    }));
-  }, [data]);
-  return points;
-}
+const SAMPLES_PAUSE_MS = 10000;
 
 function Notices({ server }) {
-  const held = number(server.heldRemovals);
   const grace = number(server.startupGraceMs);
   return html`
     ${grace > 0 && html`<div class="notice" role="status"><span>${t('Startup grace: missing instances stay listed. It ends in {0} if no more clients connect.', duration(grace))}</span>
-      <${Action} question=${t('Instances whose applications have not returned yet are removed.')} run=${() => call('Operator/EndStartupGrace')}>${t('End startup grace')}<//></div>`}
-    ${server.plainTextClients && html`<div class="notice" role="status">${t('These hosts still use plain text: {0}', server.plainTextClients.join(', '))}</div>`}
-    ${held > 0 && html`<div class="notice" role="status"><span>${t('Self-preservation has suspended the eviction of {0} instances.', count(held))}</span>
-      <a href="#/held">${t('Decide')}</a></div>`}`;
+      <${Action} namespace=${null} question=${t('Instances whose applications have not returned yet are removed.')} run=${() => call('Operator/EndStartupGrace')}>${t('End startup grace')}<//></div>`}
+    ${server.plainTextClients && html`<div class="notice" role="status">${t('These hosts still use plain text: {0}', server.plainTextClients.join(', '))}</div>`}`;
 }
 
-function DurableNotice() {
-  const { data } = useCall('Operator/ListMembers', {}, 'tick');
-  const problem = data?.durableLog?.problem;
-  return problem && html`<div class="notice" role="status"><span>${t('Durable data: {0}', problem)}</span></div>`;
+function Plots({ samples = [], sinceMs, untilMs, stepMs }) {
+  const byTime = new Map(samples.map((sample) => [number(sample.atMs), sample]));
+  const times = Array.from({ length: (untilMs - sinceMs) / stepMs + 1 }, (each, step) => number(sinceMs) + step * stepMs);
+  const plot = (title, value) => html`<${Plot} title=${title} times=${times}
+    values=${times.map((time) => (byTime.has(time) ? value(byTime.get(time)) : null))} />`;
+  return html`<div class="plots">
+    ${plot(t('Healthy instances'), (sample) => number(sample.healthyInstances))}
+    ${plot(t('Unhealthy instances'), (sample) => number(sample.unhealthyInstances))}
+    ${plot(t('Clients'), (sample) => ('clients' in sample ? number(sample.clients) : null))}
+    ${plot(t('Changed lists per second'), (sample) => number(sample.changedListsPerSecond))}
+  </div>`;
 }
 
-export function Overview() {
-  const { data: server, error } = useCall('Operator/GetServer', { allServers: true }, 'tick');
-  const [changes, heartbeats] = useRates(server, ['publishedLists', 'heartbeats']);
-  if (!server) return html`<h1>${t('Overview')}</h1><${Failure} error=${error} />`;
-  const tiles = [
-    [t('services'), server.services, '#/services'],
+function LastHour() {
+  const { data, error } = usePoll(() => callNew('Overview/ListSamples'), SAMPLES_PAUSE_MS);
+  return html`<section class="card overview">
+    <div class="head"><h2>${t('Last hour')}</h2><${Scope} namespace=${null} /></div>
+    <${Failure} error=${error ?? silence(data)} />
+    ${data && html`<${Plots} ...${data} />`}
+  </section>`;
+}
+
+function Totals({ server }) {
+  const everywhere = (path, query) => href(path, { ...query, namespace: '' });
+  const totals = [
+    ...(access.cluster ? [[t('members answering'), server.servers, href('cluster')]] : []),
+    [t('services'), server.services, everywhere('services')],
     [t('healthy instances'), server.healthyInstances],
-    [t('unhealthy instances'), number(server.listedInstances) - number(server.healthyInstances), '#/services?problems=yes'],
-    [t('clients'), server.clients, '#/clients'],
+    [t('unhealthy instances'), number(server.listedInstances) - number(server.healthyInstances), everywhere('services', { problems: 'yes' })],
+    [t('suspended evictions'), server.heldRemovals, everywhere('held')],
+    [t('clients'), server.clients, everywhere('clients')],
     [t('subscriptions'), server.subscriptions],
     [t('connections'), server.connections],
     [t('rejected commands'), server.rejectedCommands],
     [t('rejected connections'), number(server.rejectedStreams) + number(server.rejectedConnections)],
     [t('slow consumers disconnected'), server.slowConsumers],
   ];
+  return html`<section class="card overview">
+    <div class="head"><h2>${t('Totals')}</h2><${Scope} namespace=${null} /></div>
+    <ul class="totals">${totals.map(([title, value, link]) => html`<li><strong>${count(value)}</strong>
+      ${' '}${link ? html`<a href=${link}>${title}</a>` : title}</li>`)}</ul>
+  </section>`;
+}
+
+export function Overview() {
+  const isOperator = mayEverywhere('operate');
+  const request = { allServers: true, problemReport: true };
+  const polled = usePoll(async () => (isOperator ? call('Operator/GetServer', request) : {}), PAUSE_MS);
+  const server = isOperator && polled.data;
   return html`<div class="head"><h1>${t('Overview')}</h1>
-      <span class="soft">${t('Version {0}, running for {1}, {2} used by the registry', server.version, duration(server.uptimeMs), bytes(server.registryBytes))}</span></div>
-    <${Failure} error=${error ?? incomplete(server)} />
-    <${Notices} server=${server} />
-    <${DurableNotice} />
-    <div class="tiles">${tiles.map(([title, value, href]) => html`<${href ? 'a' : 'div'} class="tile" href=${href}><strong>${count(value)}</strong><span>${title}</span><//>`)}</div>
-    <div class="plots">
-      <${Plot} title=${t('Changed lists per second')} points=${changes} />
-      <${Plot} title=${t('Heartbeats per second')} points=${heartbeats} />
-    </div>
-    ${access.cluster && html`<${Members} />`}`;
+      ${server && html`<span class="soft">${t('Version {0}, running for {1}, {2} used by the registry', server.version, duration(server.uptimeMs), bytes(server.registryBytes))}</span>`}</div>
+    ${server && html`<${Notices} server=${server} />`}
+    <${Problems} server=${polled} />
+    <${Timeline} />
+    ${isOperator && html`<${LastHour} />`}
+    ${server && html`<${Totals} server=${server} />`}`;
 }

@@ -9,6 +9,7 @@ import io.roster.server.admin.backup.Backups;
 import io.roster.server.admin.console.Console;
 import io.roster.server.admin.graph.DependencyCalls;
 import io.roster.server.admin.metrics.MetricsRoutes;
+import io.roster.server.admin.overview.OverviewCalls;
 import io.roster.server.admin.secrets.SecretCalls;
 import io.roster.server.admin.secrets.SecretKeyFile;
 import io.roster.server.admin.server.HealthRoutes;
@@ -70,6 +71,7 @@ final class Features {
         add(context.operator());
         add(new MetricsRoutes(context.admin(), context.metrics()));
         add(new DependencyCalls(context.admin()));
+        add(new OverviewCalls(context.admin(), context.operator().configs()));
         add(secrets());
         add(new Backups(context.admin(), data.durable()));
         add(migration(data, commands, configs, mainPort));

@@ -180,6 +180,8 @@ class RoutePermissionsTest {
             "roster.v1.Config/ListQuotas",
             "roster.v1.Config/ListRollouts",
             "roster.v1.Config/Search",
+            "roster.v1.Overview/GetTimeline",
+            "roster.v1.Overview/ListProblems",
             "roster.v1.Registry/Connect",
             "roster.v1.Registry/ListServices",
             "roster.v1.Registry/Search",
@@ -231,6 +233,7 @@ class RoutePermissionsTest {
                 "roster.v1.Config/Get",
                 "roster.v1.Config/History",
                 "roster.v1.Config/Watch",
+                "roster.v1.Dependencies/GetDependencies",
                 "roster.v1.Registry/GetService",
                 "roster.v1.Registry/ListInstances",
                 "roster.v1.Registry/Watch");

@@ -62,6 +62,11 @@ public final class ListeningClients implements ConfigListener {
             return List.of();
         }
 
+        /** The configurations whose last sent version the client has rejected. */
+        default List<ConfigKey> rejected() {
+            return List.of();
+        }
+
         /** Keys or grants for secrets have changed, so the client may be due another content of the same version. */
         default void onSecretsChanged() {}
 
@@ -149,6 +154,11 @@ public final class ListeningClients implements ConfigListener {
                         byKey.values().stream().flatMap(clients -> clients.keySet().stream()),
                         byPrefix.keySet().stream())
                 .filter(client -> !client.isAbsent());
+    }
+
+    /** Each configuration once for each client that has rejected it. Not for an event loop. */
+    public List<ConfigKey> rejections() {
+        return all().distinct().flatMap(client -> client.rejected().stream()).toList();
     }
 
     /** How many configurations all clients together listen to, by protocol. */

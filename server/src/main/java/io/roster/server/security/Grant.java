@@ -72,7 +72,7 @@ public record Grant(Role role, String namespace, Scope scope, String prefix, boo
         return scope != Scope.SERVICES && role.includes(wanted) && isIn(inNamespace);
     }
 
-    boolean coversAll(Role wanted) {
+    public boolean coversAll(Role wanted) {
         return scope == Scope.ALL && role.includes(wanted) && namespace.equals(EVERY);
     }
 

@@ -14,6 +14,7 @@ import io.roster.proto.v1.DiagnosisGrpc;
 import io.roster.proto.v1.DrainsGrpc;
 import io.roster.proto.v1.MoveGrpc;
 import io.roster.proto.v1.OperatorGrpc;
+import io.roster.proto.v1.OverviewGrpc;
 import io.roster.proto.v1.RegistryGrpc;
 import io.roster.proto.v1.SecretsGrpc;
 import io.roster.server.text.Suggestion;
@@ -91,6 +92,7 @@ final class CallCommand extends ServerCommand {
                         MoveGrpc.getServiceDescriptor(),
                         DrainsGrpc.getServiceDescriptor(),
                         SecretsGrpc.getServiceDescriptor(),
+                        OverviewGrpc.getServiceDescriptor(),
                         DiagnosisGrpc.getServiceDescriptor(),
                         DependenciesGrpc.getServiceDescriptor(),
                         AuthGrpc.getServiceDescriptor())

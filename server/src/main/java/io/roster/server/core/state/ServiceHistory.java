@@ -11,4 +11,10 @@ import java.util.List;
  * @param changes the newest first
  * @param knownSinceMs all changes after this time are known: wall clock, milliseconds since 1970
  */
-public record ServiceHistory(ServiceName service, List<ListChange> changes, long knownSinceMs) {}
+public record ServiceHistory(ServiceName service, List<ListChange> changes, long knownSinceMs) {
+
+    /** Whether older changes may have been dropped to make room for these. */
+    public boolean isFull() {
+        return changes.size() >= RecentChanges.PER_SERVICE;
+    }
+}

@@ -331,6 +331,13 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     }
 
     @Override
+    public List<ConfigKey> rejected() {
+        return versions.rejected()
+                .filter(key -> describe(key, "").delivery().state() == Delivery.State.REJECTED)
+                .toList();
+    }
+
+    @Override
     public Collection<ConfigKey> selectors() {
         return selected.keys();
     }

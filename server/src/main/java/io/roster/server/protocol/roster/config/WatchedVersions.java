@@ -10,6 +10,7 @@ import io.roster.server.core.model.Budget;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +64,13 @@ final class WatchedVersions {
         if (replaced != null) {
             memory.remove(bytes(key, replaced));
         }
+    }
+
+    /** The configurations whose last report is a rejection, of whichever revision. */
+    Stream<ConfigKey> rejected() {
+        return reports.entrySet().stream()
+                .filter(each -> each.getValue().state() == Delivery.State.REJECTED)
+                .map(Map.Entry::getKey);
     }
 
     /** Earlier reports may be about other contents with the same revisions. */

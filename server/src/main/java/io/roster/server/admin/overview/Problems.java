@@ -1,0 +1,176 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.overview;
+
+import com.google.common.base.Strings;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.TreeMultimap;
+import io.roster.proto.v1.ListProblemsRequest;
+import io.roster.proto.v1.ListProblemsResponse;
+import io.roster.proto.v1.OverviewGrpc;
+import io.roster.proto.v1.ProblemGroup;
+import io.roster.proto.v1.ProblemGroup.Kind;
+import io.roster.server.admin.api.AdminContext;
+import io.roster.server.admin.api.NativeEncoder;
+import io.roster.server.admin.api.Question;
+import io.roster.server.admin.configs.ConfigOperations;
+import io.roster.server.cluster.member.Answers;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.core.model.SelectedInstances;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.Registry;
+import io.roster.server.security.Caller;
+import io.roster.server.security.Role;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * Finds the services and configurations in trouble. Each member knows the health of all instances, but only its own
+ * subscribers, listeners and suspended evictions. Thread: any.
+ */
+final class Problems {
+
+    private static final int MAX_SHOWN = 100;
+
+    /** Of each kind, from another member. They are filtered by permission afterwards. */
+    private static final int MAX_SENT = 2_000;
+
+    private final AdminContext context;
+    private final Registry registry;
+    private final ConfigOperations configs;
+    private final Executor threads;
+    private final Question<ListProblemsRequest, ListProblemsResponse> question;
+
+    Problems(AdminContext context, ConfigOperations configs, Executor threads) {
+        this.context = context;
+        this.registry = context.registry();
+        this.configs = configs;
+        this.threads = threads;
+        this.question = new Question<>(
+                context,
+                OverviewGrpc.getListProblemsMethod(),
+                request -> own(Visibility.of(context, request.getNamespace(), null))
+                        .thenApplyAsync(found -> found.response(MAX_SENT).build(), threads));
+    }
+
+    CompletableFuture<ListProblemsResponse> list(ListProblemsRequest request, Caller caller) {
+        Visibility visible = Visibility.of(context, request.getNamespace(), caller);
+        var asked = ListProblemsRequest.newBuilder()
+                .setNamespace(visible.namespace())
+                .build();
+        return own(visible).thenCombineAsync(question.askOthers(asked), Problems::merge, threads);
+    }
+
+    private CompletableFuture<Found> own(Visibility visible) {
+        return registry.heldRemovals()
+                .thenApplyAsync(
+                        held -> {
+                            Found found = new Found(visible);
+                            held.forEach(each -> found.add(Kind.KIND_SUSPENDED_EVICTIONS, each.service()));
+                            context.fanouts()
+                                    .unavailableServices()
+                                    .forEach(each -> found.add(Kind.KIND_NO_INSTANCE_FOR_SUBSCRIBER, each));
+                            configs.clients().rejections().forEach(key -> found.addRejections(key, 1));
+                            return found;
+                        },
+                        threads);
+    }
+
+    private static ListProblemsResponse merge(Found found, Answers<ListProblemsResponse> others) {
+        List<ProblemGroup> groups = others.values().stream()
+                .flatMap(each -> each.getGroupsList().stream())
+                .toList();
+        groups.forEach(found::addAll);
+        found.addUnhealthy();
+        return found.response(MAX_SHOWN)
+                .addAllSilentMembers(others.silent())
+                .setTruncated(groups.stream().anyMatch(group -> group.getTotal() > group.getEntriesCount()))
+                .build();
+    }
+
+    /** The visible problems of one call. Used by one thread at a time. */
+    private final class Found {
+
+        private final Visibility visible;
+        private final SetMultimap<Kind, ServiceName> services = TreeMultimap.create();
+        private final Map<ConfigKey, Integer> rejections = new TreeMap<>();
+
+        Found(Visibility visible) {
+            this.visible = visible;
+        }
+
+        void add(Kind kind, ServiceName service) {
+            if (kind != Kind.UNRECOGNIZED && visible.has(service)) {
+                services.put(kind, service);
+            }
+        }
+
+        void addRejections(ConfigKey key, int listeners) {
+            if (visible.has(key, Role.OPERATE)) {
+                rejections.merge(key, listeners, Integer::sum);
+            }
+        }
+
+        void addAll(ProblemGroup group) {
+            for (ProblemGroup.Entry each : group.getEntriesList()) {
+                if (each.hasConfig()) {
+                    addRejections(Names.of(each.getConfig()), each.getFailing());
+                } else {
+                    add(group.getKind(), Names.of(each.getService()));
+                }
+            }
+        }
+
+        /** Comes last, so that a service is listed only with the worst of its health problems. */
+        void addUnhealthy() {
+            registry.names(Strings.emptyToNull(visible.namespace()), null, null).forEachRemaining(service -> {
+                SelectedInstances all = registry.snapshot(service).all();
+                if (all.healthy() == 0 && (registry.hasKind(service, true) || registry.hasKind(service, false))) {
+                    services.remove(Kind.KIND_NO_INSTANCE_FOR_SUBSCRIBER, service);
+                    add(Kind.KIND_NO_HEALTHY_INSTANCE, service);
+                } else if (all.healthy() < all.total()
+                        && !services.containsEntry(Kind.KIND_NO_INSTANCE_FOR_SUBSCRIBER, service)) {
+                    add(Kind.KIND_UNHEALTHY_INSTANCES, service);
+                }
+            });
+        }
+
+        ListProblemsResponse.Builder response(int most) {
+            ListMultimap<Kind, ProblemGroup.Entry> entries =
+                    MultimapBuilder.enumKeys(Kind.class).arrayListValues().build();
+            services.entries().forEach(each -> entries.put(each.getKey(), entry(each.getValue())));
+            rejections.forEach((key, listeners) -> entries.put(
+                    Kind.KIND_REJECTED_CONFIG,
+                    ProblemGroup.Entry.newBuilder()
+                            .setConfig(Names.message(key))
+                            .setFailing(listeners)
+                            .build()));
+            ListProblemsResponse.Builder response = ListProblemsResponse.newBuilder();
+            entries.asMap()
+                    .forEach((kind, all) -> response.addGroupsBuilder()
+                            .setKind(kind)
+                            .setTotal(all.size())
+                            .addAllEntries(all.stream()
+                                    .sorted(Comparator.comparingInt(ProblemGroup.Entry::getFailing)
+                                            .reversed())
+                                    .limit(most)
+                                    .toList()));
+            return response;
+        }
+
+        private ProblemGroup.Entry entry(ServiceName service) {
+            SelectedInstances all = registry.snapshot(service).all();
+            return ProblemGroup.Entry.newBuilder()
+                    .setService(NativeEncoder.ref(service))
+                    .setInstances(all.total())
+                    .setFailing(all.total() - all.healthy())
+                    .build();
+        }
+    }
+}

@@ -1,0 +1,47 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.overview;
+
+import io.roster.server.admin.api.AdminContext;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.security.AccessControl;
+import io.roster.server.security.Caller;
+import io.roster.server.security.Role;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a response may contain. Thread: any.
+ *
+ * @param namespace empty for all
+ * @param caller null for another member, which filters for its own caller
+ */
+record Visibility(
+        AccessControl access, String namespace, @Nullable Caller caller) {
+
+    static Visibility of(AdminContext context, String namespace, @Nullable Caller caller) {
+        return new Visibility(
+                context.access(),
+                namespace.isEmpty() ? "" : context.registry().limits().namespace(namespace),
+                caller);
+    }
+
+    boolean hasNamespace(String other) {
+        return namespace.isEmpty() || namespace.equals(other);
+    }
+
+    boolean has(ServiceName service) {
+        return hasNamespace(service.namespace())
+                && (caller == null || access.readable(caller).test(service));
+    }
+
+    boolean has(ConfigKey key, Role role) {
+        return hasNamespace(key.namespace())
+                && (caller == null
+                        || access.mayConfig(caller, role, key.namespace(), key.group() + '/' + key.dataId()));
+    }
+
+    boolean hasAuditLog() {
+        return caller == null || access.grants(caller).stream().anyMatch(grant -> grant.coversAll(Role.OPERATE));
+    }
+}

@@ -1,0 +1,63 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Data that is read at a fixed rate, however often the registry changes.
+import { useEffect, useState } from './preact.js';
+import { call, CallError } from './api.js';
+import { t } from './text.js';
+
+/**
+ * @template T
+ * @typedef {{data?: T, error?: Error}} Polled After an error, the data is that of the last success.
+ */
+
+/**
+ * Loads now, and again after each pause while the page is visible.
+ * @template T
+ * @param {() => Promise<T>} load only the function of the first render is used
+ * @param {number} pauseMs
+ * @returns {Polled<T>}
+ */
+export function usePoll(load, pauseMs) {
+  const [state, setState] = useState({});
+  useEffect(() => {
+    let timer = 0;
+    let isOpen = true;
+    let isRunning = false;
+    const poll = async () => {
+      if (document.hidden || isRunning) return;
+      clearTimeout(timer);
+      isRunning = true;
+      const next = await load().then((data) => ({ data, error: undefined }), (error) => ({ error }));
+      isRunning = false;
+      if (!isOpen) return;
+      setState((/** @type {Polled<T>} */ before) => ({ ...before, ...next }));
+      timer = setTimeout(poll, pauseMs);
+    };
+    poll();
+    document.addEventListener('visibilitychange', poll);
+    return () => {
+      isOpen = false;
+      clearTimeout(timer);
+      document.removeEventListener('visibilitychange', poll);
+    };
+  }, []);
+  return state;
+}
+
+/**
+ * Calls a method that older members lack.
+ * @param {string} method
+ * @param {object} request
+ */
+export const callNew = (method, request = {}) => call(method, request).catch((error) => {
+  if (!['404', 'unimplemented', 'not_found'].includes(String(error.code))) throw error;
+  throw new CallError(error.code, t('A member with an older version got the request. This part may be out of date.'));
+});
+
+/**
+ * An error to show beside a response that lacks some members.
+ * @param {{silentMembers?: string[]}} [data]
+ */
+export const silence = (data) => data?.silentMembers
+  && { message: t('Incomplete: no answer from {0} (down, busy or an older version).', data.silentMembers.join(', ')) };

@@ -1,0 +1,127 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Turns responses into the groups of the overview's list of problems.
+import { address, mayEverywhere } from './parts.js';
+import { configHref, href, namespace, serviceHref } from './route.js';
+import { count, duration, number, t } from './text.js';
+
+/**
+ * @typedef {{namespace: string, group: string}} Place
+ * @typedef {Place & {name: string}} Service
+ * @typedef {Place & {dataId: string}} ConfigKey
+ * @typedef {{name: string, link: string, place?: string, detail: string}} Row
+ * @typedef {{title: string, kind: string, rows: Row[], total?: number, isCut?: boolean}} Group
+ * @typedef {{service: Service, config: ConfigKey, failing?: number, instances?: number}} Entry
+ * @typedef {{groups?: {kind: string, entries: Entry[], total: number}[], truncated?: boolean}} Found
+ * @typedef {{problems?: {member?: string, kind: string, reason: string}[]}} Report
+ * @typedef {{members?: {name: string, state: string, stateMs?: string}[],
+ *   durableLog?: {problem?: string}}} Members
+ * @typedef {{rollouts?: {key: ConfigKey, percent?: number, reached?: number, programs?: number, paused?: boolean}[],
+ *   more?: boolean}} Rollouts
+ * @typedef {{ip?: string, zone?: string, app?: string, scope?: Place}} Selector
+ * @typedef {{selector: Selector & {scoped?: Selector, instance?: {service: Service, key: {ip: string, port: number}}},
+ *   instances?: number, details?: {author?: string, reason?: string}}} Drain
+ */
+
+/** @param {unknown[]} parts */
+export const joined = (...parts) => parts.filter(Boolean).join(' · ');
+
+/**
+ * The namespace and the group, unless they go without saying.
+ * @param {Place} place
+ */
+export const placeOf = (place) =>
+  [!namespace() && place.namespace, place.group !== 'DEFAULT_GROUP' && place.group].filter(Boolean).join(' / ');
+
+/** @type {(service: Service, detail: string, link?: string) => Row} */
+export const serviceRow = (service, detail, link = serviceHref(service)) =>
+  ({ name: service.name, link, place: placeOf(service), detail });
+
+/** @type {(key: ConfigKey, detail: string, tab?: string) => Row} */
+export const configRow = (key, detail, tab) =>
+  ({ name: key.dataId, link: configHref(key, { tab }), place: placeOf(key), detail });
+
+/** @type {(entry: Entry) => Row} */
+const unhealthy = ({ service, failing, instances }) => serviceRow(service, instances
+  ? t('{0} of {1} unhealthy', count(failing), count(instances))
+  : t('all instances are drained or disabled'));
+
+/** @type {(entry: Entry) => Row} */
+const unavailable = ({ service, instances }) => serviceRow(service, instances
+  ? t('no healthy instance with a weight in the subscribed clusters')
+  : t('has subscribers, but no instance'));
+
+/** @type {(entry: Entry) => Row} */
+const suspended = ({ service }) => serviceRow(service, t('instances of lost clients are still listed'),
+  mayEverywhere('operate') ? href('held') : undefined);
+
+/** @type {(entry: Entry) => Row} */
+const rejected = ({ config, failing }) =>
+  configRow(config, t('listeners that rejected it: {0}', count(failing)), 'listeners');
+
+/** @type {Record<string, string>} */
+const memberProblems = {
+  KIND_RAFT_SNAPSHOT: t('The Raft snapshot fails'),
+  KIND_REGISTRY_SNAPSHOT: t('The registry snapshot fails'),
+  KIND_LOG_NOT_APPLIED: t('The Raft log is not applied'),
+  KIND_AUDIT_LOG: t('The audit log fails'),
+  KIND_SECRETS: t('A secret cannot be decrypted'),
+  KIND_FILE_RELOAD: t('A changed file was rejected'),
+  KIND_IDENTITY_PROVIDER: t('An identity provider fails'),
+};
+
+/** @type {(report?: Report, cluster?: Members) => Row[]} */
+function memberRows({ problems = [] } = {}, { members = [], durableLog } = {}) {
+  /** @type {(name: string, detail: string) => Row} */
+  const row = (name, detail) => ({ name, detail, link: href('cluster') });
+  return [
+    ...(durableLog?.problem ? [row(t('Raft log'), durableLog.problem)] : []),
+    ...members.filter((each) => each.state === 'STATE_LOST')
+      .map((each) => row(each.name, t('unreachable for {0}', duration(each.stateMs)))),
+    ...problems.map((each) => row(each.member ?? t('this server'), joined(memberProblems[each.kind], each.reason))),
+  ];
+}
+
+/** @type {(drain: Drain) => Row} */
+function drainRow({ selector, instances, details }) {
+  const why = joined(details?.author, details?.reason);
+  if (selector.instance) return serviceRow(selector.instance.service, joined(address(selector.instance.key), why));
+  const { ip, zone, app, scope } = selector.scoped ?? selector;
+  const within = scope?.namespace === '*' ? undefined : scope;
+  return {
+    name: (zone && t('Zone {0}', zone)) || (app && t('Application {0}', app)) || t('Host {0}', ip),
+    link: href('deployments', within && { namespace: within.namespace }),
+    place: within && placeOf(within),
+    detail: joined(t('drained instances: {0}', count(instances)), why),
+  };
+}
+
+/** @type {(list?: Rollouts) => Row[]} */
+const rolloutRows = ({ rollouts = [] } = {}) => rollouts
+  .filter(({ key }) => !namespace() || key.namespace === namespace())
+  .map(({ key, percent, reached, programs, paused }) => configRow(key, joined(paused && t('paused'),
+    t('at {0} %, {1} of {2} listeners', number(percent), count(reached), count(programs)))));
+
+/**
+ * The groups that have rows, the worst first. Those without a kind are no problems.
+ * @param {{found?: Found, report?: Report, members?: Members, rollouts?: Rollouts, drains?: Drain[]}} responses
+ * @returns {Group[]}
+ */
+export function problemGroups({ found, report, members, rollouts, drains = [] }) {
+  /** @type {(name: string, title: string, kind: string, row: (entry: Entry) => Row) => Group} */
+  const group = (name, title, kind, row) => {
+    const sent = found?.groups?.find((each) => each.kind === name);
+    return { title, kind, rows: sent?.entries.map(row) ?? [], total: sent?.total, isCut: found?.truncated };
+  };
+  return [
+    group('KIND_NO_HEALTHY_INSTANCE', t('No healthy instance'), 'bad', unhealthy),
+    group('KIND_NO_INSTANCE_FOR_SUBSCRIBER', t('No instance to call'), 'bad', unavailable),
+    { title: t('Server problems'), kind: 'bad', rows: memberRows(report, members) },
+    group('KIND_SUSPENDED_EVICTIONS', t('Suspended evictions'), 'warn', suspended),
+    group('KIND_REJECTED_CONFIG', t('Rejected configurations'), 'warn', rejected),
+    group('KIND_UNHEALTHY_INSTANCES', t('Partly unhealthy'), 'warn', unhealthy),
+    { title: t('Running rollouts'), kind: '', rows: rolloutRows(rollouts), isCut: rollouts?.more },
+    { title: t('Active drains'), kind: '', rows: drains.map(drainRow) },
+  ].filter((each) => each.rows.length);
+}
