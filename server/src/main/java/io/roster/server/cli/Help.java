@@ -36,8 +36,7 @@ final class Help {
           login, logout, call             save the server and login; forget them; call the API
           migrate check|start|enable-writes|status|held|clients|back|finish|writes|undo    from Nacos
         On this machine
-          server, backup, restore, recover     start a server; back up, restore or repair its data
-          demo                            start a throw-away server with a sample shop
+          server, demo, backup, restore, recover    start a server or a demo; back up, restore, repair data
           hash-password, new-token        create entries for the users file
           completion, version, help       completion for bash, zsh or fish; the version; this help
         Aliases: services (service list), move (migrate), rehearse stop (drain --dry-run).
