@@ -9,14 +9,15 @@ await register('orders', '10.0.0.1', { zone: 'a' });
 await publish('orders.yaml', 'limit: 5');
 const pages = ['', 'services', 'service/public/DEFAULT_GROUP/orders', 'clients', 'client/10.0.0.1%3A8080%23true', 'held',
   'configs', 'config/public/DEFAULT_GROUP/orders.yaml',
-  'deployments', 'diagnosis', 'namespaces', 'cluster', 'move', 'settings', 'access', 'audit'];
+  'deployments', 'diagnosis', 'namespaces', 'cluster', 'move', 'settings', 'access', 'audit',
+  'graph?namespace=public&service=orders'];
 // axe takes most of the time, so it checks each theme at one width.
 for (const [theme, widths] of [['light', [390, 1366]], ['dark', [1366, 390]]]) {
   for (const path of pages) {
     await open(path);
     await page.waitForTimeout(200);
     for (const width of widths) {
-      const name = `${theme}-${width}-${path.split('/')[0] || 'overview'}`;
+      const name = `${theme}-${width}-${path.split(/[/?]/)[0] || 'overview'}`;
       await page.setViewportSize({ width, height: 900 });
       await page.waitForFunction(() => document.documentElement.scrollWidth <= innerWidth)
         .catch(() => assert.fail(`${name} is wider than the screen`));

@@ -3,7 +3,7 @@
 
 // Only what a role permits is offered; the server refuses the rest.
 import assert from 'node:assert/strict';
-import { base, checkAccessibility, click, confirm, open, page, see, shot } from './browser.mjs';
+import { base, checkAccessibility, click, confirm, open, page, see, selectNamespace, shot } from './browser.mjs';
 import { setContent } from './editing.mjs';
 
 await page.clock.install();
@@ -43,6 +43,9 @@ for (const [user, namespaces] of [['tester', ['staging', 'test']], ['configurer'
   await logIn(user, 'secret');
   await selector.waitFor();
   assert.deepEqual(await selector.locator('option').allTextContents(), ['All namespaces', ...namespaces]);
+  await selectNamespace(namespaces.at(-1));
+  assert.equal(await page.getByRole('link', { name: 'Deployments' }).count(), user === 'tester' ? 1 : 0);
+  await selectNamespace('');
   await click('Log out');
 }
 await logIn('operator', 'secret');

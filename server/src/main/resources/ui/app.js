@@ -4,7 +4,7 @@
 // The frame of the console: login, navigation and the page that the address names.
 import { html, render, useEffect, useState } from './preact.js';
 import { forgetCalls, listen, logIn, logOut, onEvent, session, stopListening } from './api.js';
-import { access, Action, Badge, Commands, Failure, Form, mayEverywhere, Progress } from './parts.js';
+import { access, Action, Badge, Commands, Failure, Form, may, mayEverywhere, Progress } from './parts.js';
 import { NamespaceSelector } from './namespace-selector.js';
 import { href, namespace, parameters, segments } from './route.js';
 import { language, languages, setLanguage, t } from './text.js';
@@ -28,6 +28,7 @@ const themeNow = () => localStorage.getItem('theme') ?? (dark.matches ? 'dark' :
 document.documentElement.dataset.theme = themeNow();
 
 const isOperator = () => mayEverywhere('operate');
+const operatesNamespace = () => may('operate', { namespace: namespace(), name: '' });
 
 /** The menu. A page is its path, title and component, and who sees it if not everyone does. */
 const sections = [
@@ -40,7 +41,7 @@ const sections = [
   ]],
   [t('Configurations'), [['configs', t('Configurations'), Configs]]],
   [t('Deployments'), [
-    ['deployments', t('Drains'), Deployments, isOperator],
+    ['deployments', t('Drains'), Deployments, operatesNamespace],
     ['held', t('Suspended evictions'), HeldRemovals, isOperator],
   ]],
   [t('Cluster'), [

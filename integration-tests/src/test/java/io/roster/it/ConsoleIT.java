@@ -131,7 +131,7 @@ class ConsoleIT {
                 {"users": [
                   {"name": "reader", "password": "HASH", "grants": [{"role": "read", "namespace": "*"}]},
                   {"name": "tester", "password": "HASH", "grants": [
-                    {"role": "read", "namespace": "test"},
+                    {"role": "operate", "namespace": "test"},
                     {"role": "read", "namespace": "staging", "config": "DEFAULT_GROUP/shop"}]},
                   {"name": "configurer", "password": "HASH", "grants": [
                     {"role": "read", "namespace": "staging", "config": "DEFAULT_GROUP/shop"}]},

@@ -8,7 +8,6 @@ import static io.roster.server.protocol.roster.ClientMessages.instance;
 import static io.roster.server.protocol.roster.ClientMessages.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.util.concurrent.Futures;
 import io.grpc.Status;
 import io.roster.proto.v1.Claim;
 import io.roster.proto.v1.ClientDetail;
@@ -37,6 +36,7 @@ import io.roster.proto.v1.SetLogLevelRequest;
 import io.roster.proto.v1.SetOverrideRequest;
 import io.roster.proto.v1.SetServiceRequest;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -85,21 +85,17 @@ class OperatorTest {
     }
 
     @Test
-    void aNamespaceListsOnlyItsProvidersAndSubscribers() {
+    void aNamespaceListsOnlyItsProvidersAndSubscribers() throws Exception {
         provider.requestOk(ClientMessages.register("orders", instance("10.0.0.1", 80)));
         wire.greets(CLIENT_KIND_CONNECTION).requestOk(ClientMessages.subscribe("orders"));
         wire.greets(CLIENT_KIND_CONNECTION);
-        ListClientsResponse page = clients(ListClientsRequest.newBuilder()
-                .setAllServers(true)
-                .setNamespace("public")
-                .setPageSize(2));
+        ListClientsResponse page = clientsIn("public");
         assertThat(page.getClientsList())
                 .hasSize(2)
                 .allMatch(client -> client.getRegistrations() + client.getSubscriptions() == 1);
         assertThat(page.getNextPageToken()).isEmpty();
         assertThat(page.getFiltered()).isTrue();
-        assertThat(clients(ListClientsRequest.newBuilder().setNamespace("test")).getClientsList())
-                .isEmpty();
+        assertThat(clientsIn("test").getClientsList()).isEmpty();
         assertThat(clients(ListClientsRequest.newBuilder().setAllServers(true)).getFiltered())
                 .isFalse();
     }
@@ -340,8 +336,16 @@ class OperatorTest {
     }
 
     private ListClientsResponse clients(ListClientsRequest.Builder request) {
-        // Another thread filters by namespace.
-        return Futures.getUnchecked(wire.start(OperatorGrpc.getListClientsMethod(), request.build()));
+        return wire.call(OperatorGrpc.getListClientsMethod(), request.build());
+    }
+
+    /** Waits, because another thread filters by namespace. */
+    private ListClientsResponse clientsIn(String namespace) throws Exception {
+        var request = ListClientsRequest.newBuilder()
+                .setAllServers(true)
+                .setNamespace(namespace)
+                .setPageSize(2);
+        return wire.start(OperatorGrpc.getListClientsMethod(), request.build()).get(1, TimeUnit.MINUTES);
     }
 
     private int overrides(String service) {
