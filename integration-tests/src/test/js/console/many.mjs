@@ -22,6 +22,7 @@ async function measure(path, selector) {
 await measure('', 'main a[href*="problems"]');
 await measure('services', 'tbody a');
 await measure('service/public/DEFAULT_GROUP/service-01000', 'tbody button');
+await measure('service/public/DEFAULT_GROUP/service-01000?tab=dependencies', '.graph small');
 await measure('clients', 'tbody a');
 await measure('diagnosis', '[aria-label="Unused services"] a');
 await measure('configs', '.table');

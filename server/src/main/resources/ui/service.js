@@ -5,6 +5,7 @@
 import { html } from './preact.js';
 import { useCall } from './api.js';
 import { Consumers } from './consumers.js';
+import { ServiceGraph } from './graph.js';
 import { Instances, ReadOnlyInstances } from './instances.js';
 import { Failure, may } from './parts.js';
 import { href } from './route.js';
@@ -35,6 +36,7 @@ export function Service({ service }) {
   const tabs = [
     ['instances', t('Instances'), of(isOperator ? Instances : ReadOnlyInstances)],
     isOperator && ['consumers', t('Consumers'), of(Consumers)],
+    ['dependencies', t('Dependencies'), of(ServiceGraph)],
     isOperator && ['changes', t('Recent changes'), of(Changes)],
     isOperator && ['settings', t('Settings'), settings],
   ];
