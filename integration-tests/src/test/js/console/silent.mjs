@@ -4,7 +4,7 @@
 // One member of the cluster has crashed.
 import { open, page, see } from './browser.mjs';
 
-for (const path of ['', 'clients', 'held', 'deployments', 'audit']) {
+for (const path of ['', 'clients', 'held', 'deployments', 'audit', 'cluster']) {
   await open(path);
   await page.reload();
   await see('no answer from 127.0.0.');

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // What several pages use.
-import { html, useEffect, useLayoutEffect, useRef, useState } from './preact.js';
+import { html, useEffect, useRef, useState } from './preact.js';
 import { calls, onEvent, root, useCall } from './api.js';
 import { namespace as selectedNamespace, parameters, replaceParameters, serviceHref } from './route.js';
 import { fromServer, t } from './text.js';
@@ -237,39 +237,4 @@ export function Commands() {
     ${[...calls].slice(0, 1).map(([method, request]) => html`<pre>${line(['curl', ...(user ? ['-u', user] : []),
       '-H', 'Content-Type: application/json', '-d', JSON.stringify(request), `${location.origin}${root}/roster.v1.${method}`])}${bearer}</pre>`)}
   </details>`;
-}
-
-const color = (name) => getComputedStyle(document.documentElement).getPropertyValue(name).trim();
-
-/** At least a minute, in seconds. A plot with one point has a range of years around it. */
-const timeRange = (first, last) => (last - first > 3600 ? [Date.now() / 1000 - 60, Date.now() / 1000] : [Math.min(first, last - 60), last]);
-
-/** A plot of one value over time; points are [seconds, value]. */
-export function Plot({ title, points }) {
-  const element = useRef();
-  const plot = useRef();
-  const theme = document.documentElement.dataset.theme;
-  const data = [points.map((point) => point[0]), points.map((point) => point[1])];
-  useLayoutEffect(() => {
-    const axis = { stroke: color('--soft'), grid: { stroke: color('--grid') }, ticks: { stroke: color('--grid') } };
-    const size = () => ({ width: element.current.clientWidth, height: 170 });
-    plot.current = new window.uPlot({
-      ...size(),
-      cursor: { show: false },
-      legend: { show: false },
-      scales: { x: { range: (chart, first, last) => timeRange(first ?? Date.now() / 1000, last ?? Date.now() / 1000) }, y: { range: (chart, low, high) => [0, Math.max(1, high * 1.1)] } },
-      axes: [axis, { ...axis, size: 60 }],
-      series: [{}, { stroke: color('--accent'), width: 2, points: { show: false } }],
-    }, data, element.current);
-    const onResize = () => plot.current.setSize(size());
-    addEventListener('resize', onResize);
-    return () => {
-      removeEventListener('resize', onResize);
-      plot.current.destroy();
-    };
-  }, [theme]);
-  useEffect(() => plot.current.setData(data), [points]);
-  const last = points.length ? Math.round(points[points.length - 1][1] * 10) / 10 : 0;
-  return html`<section class="card"><h2>${title}</h2>
-    <div ref=${element} role="img" aria-label=${t('{0}: now {1}', title, last)}></div></section>`;
 }

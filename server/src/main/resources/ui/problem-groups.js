@@ -61,7 +61,7 @@ const rejected = ({ config, failing }) =>
   configRow(config, t('listeners that rejected it: {0}', count(failing)), 'listeners');
 
 /** @type {Record<string, string>} */
-const memberProblems = {
+export const memberProblems = {
   KIND_RAFT_SNAPSHOT: t('The Raft snapshot fails'),
   KIND_REGISTRY_SNAPSHOT: t('The registry snapshot fails'),
   KIND_LOG_NOT_APPLIED: t('The Raft log is not applied'),

@@ -5,6 +5,7 @@
 import { html, useState } from './preact.js';
 import { call, incomplete, useCall } from './api.js';
 import { Action, Badge, Dialog, Failure, Form, Scope, ServiceLink, Table } from './parts.js';
+import { memberProblems } from './problem-groups.js';
 import { href, isSelected } from './route.js';
 import { bytes, count, duration, t } from './text.js';
 
@@ -85,12 +86,16 @@ const memberStates = {
   STATE_SELF: t('this server'), STATE_CONNECTED: t('connected'), STATE_COPYING: t('is being copied'), STATE_LOST: t('lost'),
 };
 
-/** The servers of the cluster in short. */
-export function Members() {
-  const { data } = useCall('Operator/ListMembers', {}, 'tick');
-  return html`<section class="card"><h2><a href="#/cluster">${t('Cluster')}</a></h2><ul class="plain">
-    ${(data?.members ?? []).map((each) => html`<li><span class="mono">${each.name}</span> <span class=${each.state === 'STATE_LOST' ? 'bad' : 'good'}>${memberStates[each.state]}</span></li>`)}
-  </ul></section>`;
+/** What the members report about themselves. The overview links here. */
+function MemberProblems() {
+  const { data, error } = useCall('Operator/GetServer', { allServers: true, problemReport: true }, 'tick');
+  const rows = data?.problemReport?.problems ?? [];
+  return html`<${Failure} error=${error ?? incomplete(data)} />
+    ${rows.length > 0 && html`<section class="card"><${Table} caption=${t('Problem')} rows=${rows} columns=${[
+      [t('Server'), (row) => row.member ?? t('this server')],
+      [t('Problem'), (row) => html`<${Badge} kind="bad">${memberProblems[row.kind]}<//>`],
+      [t('Reason'), (row) => row.reason],
+    ]} /></section>`}`;
 }
 
 export function Cluster() {
@@ -101,7 +106,9 @@ export function Cluster() {
   };
   const rows = (data?.members ?? []).map((each) => ({ ...each, key: each.name }));
   const log = data?.durableLog ?? {};
-  return html`<div class="head"><h1>${t('Cluster')}</h1><${Scope} namespace=${null} /></div><section class="card"><${Failure} error=${error} />
+  return html`<div class="head"><h1>${t('Cluster')}</h1><${Scope} namespace=${null} /></div>
+    ${data && !error && html`<${MemberProblems} />`}
+    <section class="card"><${Failure} error=${error} />
     ${data && html`<${Table} caption=${t('Cluster')} rows=${rows} empty=${t('This server is standalone.')} columns=${[
       [t('Server'), (row) => html`<span class="mono">${row.name}</span>`],
       [t('State'), (row) => html`<${Badge} kind=${{ STATE_LOST: 'bad', STATE_COPYING: 'warn' }[row.state] ?? 'good'}>${memberStates[row.state]}<//> ${t('for {0}', duration(row.stateMs))}`],
