@@ -11,6 +11,7 @@ import { bytes, count, duration, number, t } from './text.js';
 import { Timeline } from './timeline.js';
 
 const SAMPLES_PAUSE_MS = 10000;
+const MIN_STEPS = 30;
 
 function Notices({ server }) {
   const grace = number(server.startupGraceMs);
@@ -22,7 +23,9 @@ function Notices({ server }) {
 
 function Plots({ samples = [], sinceMs, untilMs, stepMs }) {
   const byTime = new Map(samples.map((sample) => [number(sample.atMs), sample]));
-  const times = Array.from({ length: (untilMs - sinceMs) / stepMs + 1 }, (each, step) => number(sinceMs) + step * stepMs);
+  // On an axis of an hour, the first minutes of a new server would be a few pixels.
+  const firstMs = Math.min(number(samples[0]?.atMs ?? sinceMs), untilMs - MIN_STEPS * stepMs);
+  const times = Array.from({ length: (untilMs - firstMs) / stepMs + 1 }, (each, step) => firstMs + step * stepMs);
   const plot = (title, value) => html`<${Plot} title=${title} times=${times}
     values=${times.map((time) => (byTime.has(time) ? value(byTime.get(time)) : null))} />`;
   return html`<div class="plots">

@@ -6,6 +6,7 @@ import { html, useEffect, useLayoutEffect, useRef } from './preact.js';
 import { count, t } from './text.js';
 
 const HEIGHT = 130;
+const TICKS_MS = [1, 2, 5, 10, 15, 30].map((minutes) => minutes * 60000);
 const { lang } = document.documentElement;
 
 /** @param {string} name */
@@ -40,7 +41,7 @@ export function Plot({ title, times, values }) {
       cursor: { show: false },
       legend: { show: false },
       scales: { y: { range: fromZero } },
-      axes: [{ ...axis, size: 24, values: timeLabels }, { ...axis, size: 40, values: valueLabels }],
+      axes: [{ ...axis, size: 24, incrs: TICKS_MS, values: timeLabels }, { ...axis, size: 40, values: valueLabels }],
       // Points as wide as the line show a sample that has a gap on both sides.
       series: [{}, { stroke, width: 2, points: { show: true, size: 2, width: 0, fill: stroke } }],
     }, [times, values], element.current);

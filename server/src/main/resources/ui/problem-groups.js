@@ -21,11 +21,14 @@ import { count, duration, number, t } from './text.js';
  *   more?: boolean}} Rollouts
  * @typedef {{ip?: string, zone?: string, app?: string, scope?: Place}} Selector
  * @typedef {{selector: Selector & {scoped?: Selector, instance?: {service: Service, key: {ip: string, port: number}}},
- *   instances?: number, details?: {author?: string, reason?: string}}} Drain
+ *   instances?: number, parts?: {scope: Place}[], details?: {author?: string, reason?: string}}} Drain
  */
 
 /** @param {unknown[]} parts */
 export const joined = (...parts) => parts.filter(Boolean).join(' · ');
+
+/** @param {string} [author] */
+export const by = (author) => author && t('by {0}', author);
 
 /**
  * The namespace and the group, unless they go without saying.
@@ -84,15 +87,15 @@ function memberRows({ problems = [] } = {}, { members = [], durableLog } = {}) {
 }
 
 /** @type {(drain: Drain) => Row} */
-function drainRow({ selector, instances, details }) {
-  const why = joined(details?.author, details?.reason);
+function drainRow({ selector, instances, parts = [], details }) {
+  const why = joined(by(details?.author), details?.reason);
   if (selector.instance) return serviceRow(selector.instance.service, joined(address(selector.instance.key), why));
   const { ip, zone, app, scope } = selector.scoped ?? selector;
   const within = scope?.namespace === '*' ? undefined : scope;
   return {
     name: (zone && t('Zone {0}', zone)) || (app && t('Application {0}', app)) || t('Host {0}', ip),
     link: href('deployments', within && { namespace: within.namespace }),
-    place: within && placeOf(within),
+    place: within ? placeOf(within) : [...new Set(parts.map((part) => part.scope.namespace))].join(', '),
     detail: joined(t('drained instances: {0}', count(instances)), why),
   };
 }

@@ -5,7 +5,7 @@
 import { html, useState } from './preact.js';
 import { Badge, Failure, mayEverywhere } from './parts.js';
 import { callNew, silence, usePoll } from './poll.js';
-import { configRow, joined, serviceRow } from './problem-groups.js';
+import { by, configRow, joined, serviceRow } from './problem-groups.js';
 import { Subject } from './problems.js';
 import { href, namespace, serviceHref } from './route.js';
 import { auditName, clock, count, duration, fromServer, number, t } from './text.js';
@@ -45,13 +45,13 @@ function effectOf({ revision, gray, removed }) {
 
 /** @type {(version: Version) => Row} */
 const versionRow = (version) =>
-  configRow(version.key, joined(effectOf(version), version.author, version.message), 'history');
+  configRow(version.key, joined(effectOf(version), by(version.author), version.message), 'history');
 
 /** @type {(operation: Operation) => Row} */
 const actionRow = ({ caller, action, target = '', detail, outcome, codedOutcome }) => ({
   name: auditName(action),
   link: href('audit', { search: `${action} ${target}` }),
-  detail: joined(target, detail, caller !== 'anybody' && caller,
+  detail: joined(target, detail, caller !== 'anybody' && by(caller),
     outcome !== 'OK' && t('outcome: {0}', fromServer(outcome, codedOutcome))),
 });
 

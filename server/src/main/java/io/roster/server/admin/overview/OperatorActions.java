@@ -74,7 +74,7 @@ final class OperatorActions {
     private static boolean isInConfigHistory(AuditEvent event) {
         return event.outcome().equals("OK")
                 && (event.detail().startsWith("revision ") || event.on().contains(" configurations in "))
-                && !event.action().endsWith("Rollout")
+                && (event.action().endsWith("StartRollout") || !event.action().endsWith("Rollout"))
                 && !event.action().endsWith("Quota");
     }
 
