@@ -77,7 +77,18 @@ class ConsoleIT {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"pages", "chinese", "navigation", "commands", "configs", "live", "hostile", "held", "traffic"})
+            strings = {
+                "pages",
+                "chinese",
+                "navigation",
+                "commands",
+                "configs",
+                "live",
+                "hostile",
+                "held",
+                "overview",
+                "traffic"
+            })
     void aPersonUsesTheConsole(String scenario) throws Exception {
         try (RosterProcess server = RosterProcess.start("--startup-grace", "0")) {
             run(scenario, server.port());
