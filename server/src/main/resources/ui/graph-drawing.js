@@ -66,6 +66,7 @@ export function Drawing({ centre, subscribers, dependencies }) {
   const element = useRef();
   const [width, setWidth] = useState(300);
   const [turned, turn] = useState({});
+  const centreLink = () => element.current.querySelector('.graph-centre a');
   useLayoutEffect(() => {
     const frame = element.current;
     const measure = () => frame.clientWidth && setWidth(frame.clientWidth);
@@ -73,10 +74,15 @@ export function Drawing({ centre, subscribers, dependencies }) {
     const observer = new ResizeObserver(() => requestAnimationFrame(measure));
     observer.observe(frame);
     measure();
-    if (followed === centre.key) frame.querySelector('.graph-centre a').focus({ preventScroll: true });
+    if (followed === centre.key) centreLink().focus({ preventScroll: true });
     followed = '';
     return () => observer.disconnect();
   }, []);
+  // A node loses the focus when a change of health moves it.
+  const focused = element.current?.contains(document.activeElement) && document.activeElement;
+  useLayoutEffect(() => {
+    if (focused) (focused.isConnected ? focused : centreLink()).focus({ preventScroll: true });
+  });
   const size = nodesPerSide(width);
   const sides = [subscribers, dependencies].map((nodes, side) => {
     const pages = Math.max(1, Math.ceil(nodes.length / size));
