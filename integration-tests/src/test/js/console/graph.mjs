@@ -28,7 +28,7 @@ await page.locator('.graph-centre a').press('ArrowRight');
 await register('payments', '127.1.0.8');
 await shows(focused, /payments.*1 of 1 healthy/);
 
-await page.getByLabel('Dry run of a drain').selectOption({ label: 'a' });
+await page.getByLabel('Dry run of a drain').selectOption({ label: 'Zone: a' });
 await shows(page.locator('.graph-centre'), 'dry run: 2 → 1 healthy');
 await shows(dependencies, /stock.*dry run: 1 → 0 healthy/);
 assert.equal(await page.locator('.graph-edge.hit').count(), 3);

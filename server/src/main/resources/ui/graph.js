@@ -17,17 +17,18 @@ import { count, t } from './text.js';
 /** @typedef {Event & {target: HTMLInputElement}} FieldEvent */
 
 /** Subscriptions change without an event, and each call is work for all members. A tick is a second. */
-const REFRESH_TICKS = 3;
+const GRAPH_TICKS = 3;
+const DRY_RUN_TICKS = 10;
 
 const CHOICES = 50;
 
-/** @type {(method: string, request: object | null) => ReturnType<typeof useCall>} */
-function useRefreshed(method, request) {
+/** @type {(method: string, request: object | null, everyTicks: number) => ReturnType<typeof useCall>} */
+function useRefreshed(method, request, everyTicks) {
   const state = useCall(method, request, 'never');
   useEffect(() => {
     let ticks = 0;
     return onEvent((/** @type {string} */ event) => {
-      if (event === 'connected' || (event === 'tick' && ++ticks % REFRESH_TICKS === 0)) state.reload();
+      if (event === 'connected' || (event === 'tick' && ++ticks % everyTicks === 0)) state.reload();
     });
   }, [state.reload]);
   return state;
@@ -57,8 +58,8 @@ function DrainChoice({ targets, value, onChange }) {
   const options = (by, label, present = []) => {
     // The chosen one stays when its instances are gone.
     const all = [...new Set([...present, chosen[by]])].filter(Boolean).sort((a, b) => compare(sortKey(a), sortKey(b)));
-    return all.length > 0 && html`<optgroup label=${label}>
-      ${all.map((each) => html`<option key=${each} value=${JSON.stringify({ [by]: each })}>${each}</option>`)}<//>`;
+    return all.map((each) => html`<option key=${each} value=${JSON.stringify({ [by]: each })}>
+      ${t('{0}: {1}', label, each)}</option>`);
   };
   return html`<label>${t('Dry run of a drain')}
     <select value=${value} onChange=${(/** @type {FieldEvent} */ event) => onChange(event.target.value)}>
@@ -76,7 +77,7 @@ function Neighbourhood({ graph }) {
   const targets = graph.drainTargets;
   const scope = targets && may('operate', { ...targets, name: '' }) && { namespace: targets.namespace };
   const selector = scope && drained && { scoped: { ...JSON.parse(drained), scope } };
-  const dryRun = useRefreshed('Drains/Rehearse', selector ? { selector } : null);
+  const dryRun = useRefreshed('Drains/Rehearse', selector ? { selector } : null, DRY_RUN_TICKS);
   const effect = !dryRun.error && dryRun.data;
   const { centre, subscribers, dependencies } = useMemo(() => nodesOf(graph, effect?.services ?? []), [graph, effect]);
   /** @param {import('./graph-nodes.js').GraphNode} node */
@@ -94,7 +95,7 @@ function Neighbourhood({ graph }) {
     </div>
     <${Gaps} graph=${graph} /><${Failure} error=${dryRun.error} />
     ${scope && effect && html`<p role="status"><${Scope} ...${scope} /> ${[
-      t('Nothing is drained. Thick lines lead to services that would lose healthy instances.'),
+      t('This changes nothing. Thick lines lead to services that would lose healthy instances.'),
       effect.total > effect.services.length && t('Only the {0} greatest losses are shown.', effect.services.length),
     ].filter(Boolean).join(' ')}</p>`}
     <${Drawing} key=${filter + drained} centre=${{ ...centre, link: serviceHref(graph.node.service) }}
@@ -109,7 +110,7 @@ export function ServiceGraph({ service }) {
   useEffect(() => {
     load('d3-hierarchy.js').then(() => setLibrary({ isLoaded: true }), (error) => setLibrary({ error }));
   }, []);
-  const { data, error } = useRefreshed('Dependencies/GetDependencies', { service });
+  const { data, error } = useRefreshed('Dependencies/GetDependencies', { service }, GRAPH_TICKS);
   const isOlder = ['unimplemented', '404'].includes(String(error?.code));
   const failure = isOlder ? { message: t('A member runs an older release without the dependency graph.') } : error;
   return html`<section class="card graph"><${Failure} error=${library.error ?? failure} />
