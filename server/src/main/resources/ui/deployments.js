@@ -34,7 +34,7 @@ export function Effect({ effect }) {
     [t('Healthy'), (row) => count(row.healthyBefore), 'number'],
     [t('Afterwards'), (row) => count(row.healthyAfter), 'number'],
     [t('Affected consumers'), (row) => callers(row).filter(Boolean).join(', ')],
-    [t('Problem'), (row) => html`<span class="bad">${note(row)}</span>`],
+    [t('Problem'), (row) => note(row) && html`<span class="bad">${note(row)}</span>`],
   ]} />${effect.total > rows.length && html`<p class="soft">${t('and {0} more', count(effect.total - rows.length))}</p>`}
   ${effect.similar?.map((name) => html`<p class="bad">${t('Not selected: {0}, which differs only in case or blanks.', JSON.stringify(name))}</p>`)}
   ${effect.migrating && html`<p class="bad">${t('A migration is running. Before you stop an instance, make sure that it is disabled in the source too.')}</p>`}`;
