@@ -29,7 +29,7 @@ try {
   const url = await consoleUrl(demo);
   await setTimeout(WARM_UP_MS);
   browser = await chromium.launch({ executablePath });
-  const page = await browser.newPage({ viewport: { width: 1366, height: 900 }, locale: 'en-US', colorScheme: 'light' });
+  const page = await browser.newPage({ viewport: { width: 1366, height: 940 }, locale: 'en-US', colorScheme: 'light' });
   await page.goto(`${url}/ui/${route}`);
   await page.getByText('Demo: sample data').waitFor();
   await page.locator('h1').waitFor();

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class Console implements Feature {
 
     /** The name of the server of {@code roster demo}, whose pages are labelled as sample data. */
-    public static final String DEMO_NODE_NAME = "roster-demo-sample-data";
+    public static final String DEMO_NODE_NAME = "demo-with-sample-data";
 
     private static final String HOME = "/ui/";
     private static final String FILE = "file";
