@@ -14,6 +14,7 @@ const focused = page.locator('.graph-node:focus');
 await register('stock', '127.1.0.9', {}, { healthy: false });
 await open('graph');
 await page.getByLabel('Start from a service').fill('orders');
+await shows(page.getByRole('row'), /orders.*2 of 2 healthy/);
 await page.getByText('Search to find').waitFor({ state: 'detached' });
 await shot('graph-choice');
 await checkAccessibility('the choice of a service');
