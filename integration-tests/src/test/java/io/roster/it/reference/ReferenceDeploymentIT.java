@@ -19,6 +19,9 @@ class ReferenceDeploymentIT {
     class Applications extends ApplicationScenarios {}
 
     @Nested
+    class Console extends ConsoleScenarios {}
+
+    @Nested
     class Drains extends DrainScenarios {}
 
     @Nested

@@ -11,6 +11,9 @@ import java.time.Duration;
 /** An application with Roster's SDK. */
 final class SdkApplicationProgram extends ApplicationProgram {
 
+    /** The content that this application rejects. */
+    static final String REJECTED = "pool=0";
+
     private final RosterClient client;
     private final Instance own;
 
@@ -47,8 +50,7 @@ final class SdkApplicationProgram extends ApplicationProgram {
         }
         client.configs()
                 .subscribe(
-                        CONFIG,
-                        config -> printConfig(config.map(Config::content).orElse("")));
+                        CONFIG, config -> onConfig(config.map(Config::content).orElse("")));
     }
 
     @Override
@@ -68,5 +70,12 @@ final class SdkApplicationProgram extends ApplicationProgram {
 
     private static String address(Instance instance) {
         return instance.ip() + ':' + instance.port();
+    }
+
+    private void onConfig(String content) {
+        printConfig(content);
+        if (content.equals(REJECTED)) {
+            throw new IllegalArgumentException("pool must be positive");
+        }
     }
 }
