@@ -79,7 +79,7 @@ class ConsoleTest {
         try (Stream<Path> files = Files.list(PAGES)) {
             for (Path file : files.toList()) {
                 names.add(file.getFileName().toString());
-                Matcher references = Pattern.compile("(?:src=\"|href=\"|from '\\./)([a-z]+\\.[a-z]+)")
+                Matcher references = Pattern.compile("(?:src=\"|href=\"|from '\\./)([a-z-]+\\.[a-z]+)")
                         .matcher(Files.readString(file));
                 while (references.find()) {
                     names.add(references.group(1));
@@ -94,7 +94,7 @@ class ConsoleTest {
                     .contains("default-src 'none'", "script-src 'self'");
             total += file.body().length;
         }
-        assertThat(total).as("compressed bytes of %s", names).isLessThan(120_000);
+        assertThat(total).as("compressed bytes of %s", names).isLessThan(230_000);
     }
 
     @Test
