@@ -13,15 +13,16 @@ await fetch(`${base}/roster.v1.Config/StartRollout`, {
   headers: { 'Content-Type': 'application/json' },
   body: JSON.stringify({ publish: { key: { dataId: 'orders.yaml' }, content: 'limit: 6' } }),
 });
+const commands = page.locator('details', { hasText: 'The same on the command line' }).locator('pre');
 const printed = new Set();
 for (const path of ['', 'services?search=rde', "service/public/DEFAULT_GROUP/o'rders", 'clients', 'held', 'configs',
   'config/public/DEFAULT_GROUP/orders.yaml', 'settings', 'audit', 'deployments', 'clients?namespace=public',
   ...['consumers', 'changes'].map((tab) => `service/public/DEFAULT_GROUP/o'rders?tab=${tab}`),
   'config/public/DEFAULT_GROUP/orders.yaml?tab=listeners']) {
   await open(path);
-  await page.locator('details pre', { hasText: 'curl' }).waitFor({ state: 'attached' });
+  await commands.filter({ hasText: 'curl' }).waitFor({ state: 'attached' });
   await page.waitForTimeout(300);
-  (await page.locator('details pre').allTextContents()).forEach((line) => printed.add(line));
+  (await commands.allTextContents()).forEach((line) => printed.add(line));
 }
 assert.ok(printed.size > 15, [...printed].join('\n'));
 for (const line of printed) {
