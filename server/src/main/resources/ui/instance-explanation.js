@@ -19,7 +19,10 @@ export function Explanation({ service, row, onClose }) {
   const { data, error } = useCall('Operator/Explain', request);
   /** @type {{ topic: string, text: string, codedText?: object, reason?: boolean }[]} */
   const facts = data?.facts ?? [];
-  const reasonsFirst = [...facts.filter((fact) => fact.reason), ...facts.filter((fact) => !fact.reason)];
+  // Health is no reason while the protection threshold lists the instance, but it is what people look for.
+  /** @param {typeof facts[number]} fact */
+  const rank = (fact) => (fact.reason ? 2 : Number(fact.topic === 'HEALTH'));
+  const reasonsFirst = [...facts].sort((one, other) => rank(other) - rank(one));
   const hasZones = caller !== undefined || facts.some((fact) => fact.topic === 'ZONE');
   /** @param {import('./claims.js').Fields} fields */
   const submit = (fields) => setCaller(fields.caller.trim());

@@ -23,6 +23,18 @@ class ConsoleScenarios {
         test.publish("db=old\npool=1");
         try (ExternalProgram browser = startBrowser(site)) {
             browser.ask("explain", "done");
+            for (int server : site.servers().running()) {
+                assertThat(site.tryRoster(
+                                        "explain",
+                                        "stock",
+                                        CLOSED_PORT,
+                                        "-n",
+                                        "test",
+                                        "--server",
+                                        site.servers().api(server).url())
+                                .output())
+                        .containsIgnoringCase("refused");
+            }
             browser.ask("graph", "done");
 
             browser.ask("edit", "done");
@@ -37,7 +49,7 @@ class ConsoleScenarios {
                 test.awaitList(each.service(), List.of(each));
             }
             browser.writeLine("end");
-Wait.until("an end without errors in the browser", () -> browser.hasPrinted("passed"));
+            Wait.until("an end without errors in the browser", () -> browser.hasPrinted("passed"));
         }
         site.roster("undrain", "--zone", "b", "-n", "test");
         site.roster("deregister", "stock", CLOSED_PORT, "-n", "test");

@@ -5,6 +5,8 @@ package io.roster.server.admin.diagnosis;
 import com.google.common.collect.Iterables;
 import io.roster.proto.v1.ExplainResponse;
 import io.roster.proto.v1.ExplainResponse.Fact;
+import io.roster.proto.v1.InstanceCheck;
+import io.roster.server.admin.api.NativeEncoder;
 import io.roster.server.admin.api.Sentences;
 import io.roster.server.client.Client;
 import io.roster.server.client.ConnectionBasedClient;
@@ -24,7 +26,6 @@ import io.roster.server.core.model.View;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
-import io.roster.server.health.probe.CheckView;
 import io.roster.server.text.CommonText;
 import io.roster.server.text.ListingText;
 import io.roster.server.text.Sentence;
@@ -97,7 +98,7 @@ final class Explainer {
      * @param checks the health checks of its instances
      * @param others facts that are not part of the list, such as whether the user in question may read the service
      */
-    ExplainResponse explain(List<ClaimView> claims, List<CheckView> checks, List<Fact> others) {
+    ExplainResponse explain(List<ClaimView> claims, List<InstanceCheck> checks, List<Fact> others) {
         List<ClaimView> own = claims.stream()
                 .filter(claim -> claim.registration().instance().key().equals(key))
                 .toList();
@@ -107,7 +108,7 @@ final class Explainer {
             ClaimView newest = own.get(0);
             registration(newest, entry.facts(), own.size() - 1);
             client(newest);
-            health(newest, Iterables.find(checks, check -> check.instance().equals(key), null));
+            health(newest, Iterables.find(checks, check -> check.getInstance().equals(NativeEncoder.key(key)), null));
             traffic(entry);
             if (newest.isHeld()) {
                 add(Topic.SELF_PRESERVATION, ListingText.EVICTION_SUSPENDED.of(), false);
@@ -200,7 +201,7 @@ final class Explainer {
         }
     }
 
-    private void health(ClaimView newest, @Nullable CheckView check) {
+    private void health(ClaimView newest, @Nullable InstanceCheck check) {
         // The last resort of a service without a threshold does not reach all clients.
         boolean isObstacle = !is(Reason.PROTECTED)
                 || (listing.source().settings().protectionThreshold() == 0
@@ -209,14 +210,16 @@ final class Explainer {
             add(Topic.HEALTH, ListingText.UNHEALTHY_BY_HEARTBEATS.of(), isObstacle);
         }
         if (check != null) {
-            Sentence result = check.last() == null
+            Sentence result = !check.hasLastResult()
                     ? ListingText.NO_CHECK_RESULT.of()
-                    : ListingText.CHECK_RESULT.of(check.last().detail(), check.lastAgoMs());
-            Template state = check.isHealthy() ? ListingText.CHECK_PASSING : ListingText.CHECK_FAILING;
+                    : ListingText.CHECK_RESULT.of(
+                            check.getLastResult().getDetail(),
+                            check.getLastResult().getAgoMs());
+            Template state = check.getHealthy() ? ListingText.CHECK_PASSING : ListingText.CHECK_FAILING;
             add(
                     Topic.HEALTH,
-                    state.of(check.check(), check.skipped().isEmpty() ? result : check.skipped()),
-                    isObstacle && !check.isHealthy());
+                    state.of(check.getCheck(), check.getSkipped().isEmpty() ? result : check.getSkipped()),
+                    isObstacle && !check.getHealthy());
         } else if (newest.isFailing()) {
             add(Topic.HEALTH, ListingText.UNHEALTHY_BY_CHECK.of(), isObstacle);
         }

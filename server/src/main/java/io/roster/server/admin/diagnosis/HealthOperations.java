@@ -23,7 +23,6 @@ import io.roster.server.core.state.Registry;
 import io.roster.server.health.probe.ActiveChecks;
 import io.roster.server.health.probe.AddressDoctor;
 import io.roster.server.health.probe.AddressProblem;
-import io.roster.server.health.probe.CheckView;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
@@ -58,6 +57,7 @@ public final class HealthOperations {
     private final Registry registry;
     private final AccessControl access;
     private final ActiveChecks checks;
+    private final CheckResults results;
     private final Function<ServiceName, Sentence> dns;
     private final OtherServers others;
 
@@ -66,6 +66,7 @@ public final class HealthOperations {
         this.registry = context.registry();
         this.access = context.access();
         this.checks = checks;
+        this.results = new CheckResults(context, checks);
         this.dns = context.server().dns();
         this.others = context.members().others();
         others.answer(
@@ -139,9 +140,8 @@ public final class HealthOperations {
         }
     }
 
-    /** The health checks of a service for which this server connects to the instances, sorted by instance. */
-    CompletableFuture<List<CheckView>> checks(ServiceName service) {
-        return checks.views(service);
+    CheckResults results() {
+        return results;
     }
 
     /**
@@ -166,14 +166,13 @@ public final class HealthOperations {
                     if (!source.equals(service)) {
                         access.authorize(caller, Role.OPERATE, source, "Explain");
                     }
+                    var checked = results.of(source);
                     return addressProblemAnywhere(source, explainer.key).thenCompose(problem -> {
                         if (!problem.isEmpty()) {
                             facts.add(0, Explainer.fact(Topic.ADDRESS, problem, false));
                         }
                         return registry.claims(source)
-                                .thenCombine(
-                                        checks.views(source),
-                                        (claims, health) -> explainer.explain(claims, health, facts));
+                                .thenCombine(checked, (claims, health) -> explainer.explain(claims, health, facts));
                     });
                 });
     }
