@@ -11,10 +11,12 @@ const pages = ['', 'services', 'service/public/DEFAULT_GROUP/orders', 'clients',
   'configs', 'config/public/DEFAULT_GROUP/orders.yaml',
   'deployments', 'diagnosis', 'namespaces', 'cluster', 'move', 'settings', 'access', 'audit',
   'graph?namespace=public&service=orders'];
+const lastToLoad = { '': '.uplot', move: 'main form', 'config/public/DEFAULT_GROUP/orders.yaml': '.CodeMirror' };
 // axe takes most of the time, so it checks each theme at one width.
 for (const [theme, widths] of [['light', [390, 1366]], ['dark', [1366, 390]]]) {
   for (const path of pages) {
     await open(path);
+    if (path in lastToLoad) await page.waitForSelector(lastToLoad[path]);
     await page.waitForTimeout(200);
     for (const width of widths) {
       const name = `${theme}-${width}-${path.split(/[/?]/)[0] || 'overview'}`;
