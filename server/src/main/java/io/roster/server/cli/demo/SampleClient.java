@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.demo;
 
+import com.google.common.net.InetAddresses;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.sun.net.httpserver.HttpServer;
 import io.grpc.ManagedChannel;
@@ -61,7 +62,7 @@ final class SampleClient implements AutoCloseable {
         this.app = app;
         zone = ZONES.get(index % ZONES.size());
         process = app.namespace() + '-' + app.name() + '-' + (index + 1);
-        health = HttpServer.create(new InetSocketAddress(Demo.HOST, 0), 0);
+        health = HttpServer.create(new InetSocketAddress(InetAddresses.forString(Demo.HOST), 0), 0);
         health.createContext("/health", exchange -> {
             exchange.sendResponseHeaders(index < app.failing() ? 503 : 200, -1);
             exchange.close();
@@ -72,7 +73,7 @@ final class SampleClient implements AutoCloseable {
 
     /** A socket address bypasses name resolution, and with it any proxy that the user has set. */
     static ManagedChannel channelTo(int port) {
-        return NettyChannelBuilder.forAddress(new InetSocketAddress(Demo.HOST, port))
+        return NettyChannelBuilder.forAddress(new InetSocketAddress(InetAddresses.forString(Demo.HOST), port))
                 .usePlaintext()
                 .build();
     }
