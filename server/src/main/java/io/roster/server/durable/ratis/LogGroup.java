@@ -181,7 +181,9 @@ final class LogGroup {
         if (isNew() ? present.size() >= members && isSettled() : present.hasMajority(members)) {
             return null;
         }
-        return "only " + present.size() + " of " + members + " servers have joined the durable log";
+        return present.size() >= members
+                ? "the servers are still joining the durable log"
+                : "only " + present.size() + " of " + members + " servers have joined the durable log";
     }
 
     private boolean isNew() {

@@ -19,6 +19,9 @@ final class LogHealth {
     private final LongSupplier nowNs;
     private volatile long heardNs;
 
+    /** When this server was last seen to lead. A leader receives nothing, and that time is no silence. */
+    private volatile long ledNs;
+
     /** The first committed entry that was not applied at the last look, or -1. Guarded by this, like the next field. */
     private long awaited = -1;
 
@@ -31,6 +34,7 @@ final class LogHealth {
         this.info = info;
         this.nowNs = nowNs;
         this.heardNs = nowNs.getAsLong();
+        this.ledNs = heardNs;
     }
 
     /** A leader has sent something to this server. */
@@ -41,14 +45,18 @@ final class LogHealth {
     /** Why this server receives no changes of the others; empty if it does. */
     String problem() {
         long silentMs = info.isLeader() ? 0 : TimeUnit.NANOSECONDS.toMillis(nowNs.getAsLong() - heardNs);
+        long notLeadingMs = TimeUnit.NANOSECONDS.toMillis(nowNs.getAsLong() - ledNs);
         return silentMs < SILENCE_MS
                 ? ""
                 : "no leader of the durable log has reached this server for "
-                        + TimeUnit.MILLISECONDS.toSeconds(silentMs) + " s";
+                        + TimeUnit.MILLISECONDS.toSeconds(Math.min(silentMs, notLeadingMs)) + " s";
     }
 
-    /** Notes how far the log is applied. Called regularly. */
+    /** Notes how far the log is applied, and whether this server leads. Called regularly. */
     synchronized void onCommitted(long committed) {
+        if (info.isLeader()) {
+            ledNs = nowNs.getAsLong();
+        }
         long applied = info.getLastAppliedIndex();
         long next = applied < committed ? applied + 1 : -1;
         if (next != awaited) {

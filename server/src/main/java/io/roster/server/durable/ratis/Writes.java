@@ -75,7 +75,9 @@ final class Writes {
     /** Whether {@link #retry} will run soon; nothing is sent until then. */
     private boolean isRetrying;
 
+    /** Why the present writes wait. It is reset when they end, so that it never explains a later failure. */
     private String reason = ErrorText.NO_QUORUM.english();
+
     private @Nullable IOException failure;
 
     /** One command. */
@@ -266,6 +268,9 @@ final class Writes {
             while (!waiting.isEmpty() && isOver(waiting.element().deadline)) {
                 late.add(waiting.remove());
             }
+            if (refused == null && waiting.isEmpty()) {
+                reason = ErrorText.NO_QUORUM.english();
+            }
         }
         refuse(late, new IOException(cause));
         refuse(uncertain, new CommandLog.UnknownOutcomeException(cause));
@@ -295,6 +300,7 @@ final class Writes {
                 retryLater();
                 return;
             }
+            reason = ErrorText.NO_QUORUM.english();
         }
         send();
         if (isWritten) {

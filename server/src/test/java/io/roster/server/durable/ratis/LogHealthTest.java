@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,35 @@ class LogHealthTest {
             logs.reconnect();
             eventually(() -> logs.members().stream()
                     .allMatch(member -> member.log().view().trouble().isEmpty()));
+        }
+    }
+
+    @Test
+    void aLeaderThatLosesItsQuorumReportsOnlyThisOutage(@TempDir Path folder) throws Exception {
+        try (ConnectedLogs logs = new ConnectedLogs(folder, 3)) {
+            logs.openAll();
+            Member leader = logs.members().get(0);
+            append(leader, "a");
+            // An earlier outage leaves a reason of its own.
+            leader.log().transferLead(logs.members().get(1).self()).get(60, TimeUnit.SECONDS);
+            eventually(() ->
+                    leader.log().view().leader().equals(logs.members().get(1).self()));
+            logs.disconnect(leader);
+            CompletableFuture<Void> delayed = leader.append("b");
+            logs.reconnect();
+            eventually(delayed::isDone);
+            append(leader, "c");
+            leader.log().transferLead(leader.self()).get(60, TimeUnit.SECONDS);
+            long electedNs = System.nanoTime();
+            eventually(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - electedNs) > LogHealth.SILENCE_MS);
+
+            long lostNs = System.nanoTime();
+            logs.disconnect(leader);
+            eventually(() -> leader.log().view().leader().isEmpty());
+
+            assertThatThrownBy(() -> leader.append("d").join()).hasMessageContaining("no majority");
+            long reportedSeconds = Long.parseLong(leader.log().view().problem().replaceAll("\\D", ""));
+            assertThat(reportedSeconds).isLessThan(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - lostNs) + 4);
         }
     }
 
