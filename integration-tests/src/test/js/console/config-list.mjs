@@ -112,8 +112,16 @@ await press('Publish anyway');
 await dialog.waitFor({ state: 'detached' });
 assert.equal((await get('prod', 'dumped.yaml')).content, 'a: [1');
 
-// A copy publishes what its preview has shown, and each row has its own result.
 await selectNamespace('test');
+await click('Import');
+const plain = "insert into config_info(data_id, group_id, content) values ('db.properties', '', 'password=plain');";
+await dialog.getByLabel('File').setInputFiles({ name: 'db.sql', mimeType: 'text/plain', buffer: Buffer.from(plain) });
+await dialog.getByLabel('Existing configurations').selectOption({ label: 'replace them' });
+await press('Preview');
+await see('the current content has sealed values');
+await press('Close');
+
+// A copy publishes what its preview has shown, and each row has its own result.
 await see('cipher-pay');
 const { md5 } = await get('prod', 'shop.yaml');
 const poll = fetch(`${base}/nacos/v1/cs/configs/listener`, {
@@ -204,3 +212,28 @@ await inspect('compare');
 await click('Copy to test');
 await see('Done: 1. Failed: 0.');
 assert.equal((await get('test', 'raced')).content, 'still needed');
+
+// Changes are offered only where the user may write.
+const changes = page.getByRole('button', { name: /^(New configuration|Import|Delete|Restore|Publish)/ });
+for (const [path, loaded, offered] of [
+  ['configs?namespace=test', 'cipher-pay', 3],
+  ['configs?namespace=prod&deleted=yes', 'dumped.yaml', 0],
+  ['configs?namespace=prod', 'Copy selected', 0],
+  ['config/prod/DEFAULT_GROUP/raced?tab=history', /^current$/, 0],
+  ['config/prod/DEFAULT_GROUP/raced', 'still needed', 0],
+]) {
+  await open(path);
+  await see(loaded);
+  assert.equal(await changes.count(), offered, path);
+}
+assert.ok(!await page.getByRole('textbox', { name: 'Content' }).isEditable());
+
+// An override does not reveal the content of a parent that the user may not read.
+await api('Operator/SetNamespace', { namespace: { id: 'test', parent: 'public' } });
+await open('config/test/DEFAULT_GROUP/inherited');
+await click('Delete inherited');
+await see('You may not read it there.');
+assert.equal(await dialog.locator('.difference').count(), 0);
+await press('Delete');
+await dialog.waitFor({ state: 'detached' });
+assert.equal((await get('test', 'inherited')).inheritedFrom, 'public');

@@ -126,6 +126,37 @@ await closed();
 await see('There is no gray release.');
 assert.equal(await read('shop.yaml'), 'limit: 9');
 
+// A gray release that is replaced or ended while its dialog is open is not published for all.
+const trial = { key: { dataId: 'shop.yaml' }, gray: 'trial' };
+const publishTrial = (content) => call('Config/Publish', { ...trial, content, rule: { tag: 'trial' } });
+await publishTrial('bad: 1');
+await click('Publish trial for all');
+await see('+ bad: 1');
+await publishTrial('bad: 2');
+await see('ended or replaced meanwhile');
+assert.ok(await dialog.locator('button.main').isDisabled());
+await page.keyboard.press('Escape');
+await click('Publish trial for all');
+await see('+ bad: 2');
+// This time the page learns of it only after the confirmation.
+let resume;
+const confirmed = new Promise((resolve) => {
+  resume = resolve;
+});
+await new Promise((onHeld) => {
+  page.route('**/*.Config/History', (route) => {
+    onHeld();
+    return confirmed.then(() => route.continue());
+  });
+});
+await call('Config/Delete', trial);
+await click('Publish for all');
+resume();
+await see('ended or replaced meanwhile');
+await page.unrouteAll({ behavior: 'wait' });
+assert.equal(await read('shop.yaml'), 'limit: 9');
+await page.keyboard.press('Escape');
+
 // An override starts from the inherited content, and keeps its line endings.
 await publish('shop.yaml', '\uFEFFa: 1\r\nb: 2\nc: 3');
 await call('Operator/SetNamespace', { namespace: { id: 'test', parent: 'public' } });
@@ -142,6 +173,25 @@ await click('Merge both changes');
 await publishDraft(page);
 const { content } = await call('Config/Get', { key: { namespace: 'test', dataId: 'shop.yaml' } });
 assert.equal(content, '\uFEFFa: 5\r\nb: 2\nc: 3\r\nd: 4');
+
+// Deleting an override leads to the inherited content.
+await see('This overrides the configuration of public.');
+await publish('shop.yaml', 'parent: 1');
+await click('Delete shop.yaml');
+await see('Listeners switch to the content of public.');
+await dialog.getByText('+ parent: 1').waitFor();
+await dialog.getByRole('button', { name: 'Delete', exact: true }).click();
+await page.waitForURL(/#\/configs/);
+
+// The parent links to the listeners of its child. A change in the parent is shown at the child's rollout.
+await open('config/public/DEFAULT_GROUP/shop.yaml?tab=listeners');
+await page.getByRole('link', { name: 'test', exact: true }).click();
+await see('Inherited from public.');
+await call('Config/StartRollout', { publish: { key: { namespace: 'test', dataId: 'shop.yaml' }, content: 'own: 1' } });
+await see('What it changes');
+assert.equal(await page.getByText('since this rollout began').count(), 0);
+await publish('shop.yaml', 'parent: 2');
+await see('since this rollout began');
 
 // A draft of an earlier release has no base.
 await page.evaluate(() => localStorage.setItem('draft #/config/public/DEFAULT_GROUP/old.yaml', 'old: draft'));

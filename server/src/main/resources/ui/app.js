@@ -127,7 +127,7 @@ function App() {
   const [error, setError] = useState(null);
   const start = async () => {
     try {
-      Object.assign(access, { namespaces: [] }, await session());
+      Object.assign(access, { namespaces: [], configGrants: undefined }, await session());
       keepDraftsOf(access.user);
       setState('ready');
       setError(null);

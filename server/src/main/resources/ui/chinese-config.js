@@ -13,5 +13,6 @@ export default {
   CUSTOM_TAG: 'Spring Boot 无法读取自定义标签 {0}',
   BYTE_ORDER_MARK: '内容以字节顺序标记（BOM）开头，部分应用无法读取',
   DATA_KEY_DROPPED: '明文将替换加密配置，其数据密钥会被丢弃',
+  SEALED_VALUES_DROPPED: '当前内容包含密封值，而新内容没有',
   OLD_DATA_KEY: '该配置已加密，客户端会用旧的数据密钥解密此文本',
 };

@@ -36,9 +36,10 @@ async function createEditor(parent) {
 
 /**
  * Edits a text and keeps its line endings.
- * @param {{ value: string, syntax: string, problem?: Problem, onChange: (value: string) => void }} props
+ * @param {{ value: string, syntax: string, problem?: Problem, readOnly?: boolean,
+ *   onChange: (value: string) => void }} props
  */
-export function CodeEditor({ value, syntax, problem, onChange }) {
+export function CodeEditor({ value, syntax, problem, readOnly, onChange }) {
   const element = useRef();
   const [editor, setEditor] = useState(null);
   const [error, setError] = useState(null);
@@ -66,6 +67,7 @@ export function CodeEditor({ value, syntax, problem, onChange }) {
     editor.scrollTo(left, top);
   }, [editor, value]);
   useLayoutEffect(() => editor?.setOption('mode', MODES.get(syntax.toLowerCase()) ?? null), [editor, syntax]);
+  useLayoutEffect(() => editor?.setOption('readOnly', readOnly), [editor, readOnly]);
   useLayoutEffect(() => {
     if (!editor || !problem?.line) return undefined;
     const line = editor.addLineClass(Math.min(problem.line, editor.lineCount()) - 1, 'wrap', 'problem-line');

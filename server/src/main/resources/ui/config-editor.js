@@ -7,6 +7,7 @@ import { call } from './api.js';
 import { CodeEditor } from './code-editor.js';
 import { problemOf, Verdict } from './config-check.js';
 import { Conflict } from './config-conflict.js';
+import { mayWrite } from './config-parts.js';
 import { contentRequest, PublishDialog } from './config-publish.js';
 import { chosenType } from './config-versions.js';
 import { Difference } from './difference.js';
@@ -91,6 +92,7 @@ export function Editor({ config, onPublished }) {
     edit(resolved);
     card.current.querySelector('textarea')?.focus();
   };
+  const isReadOnly = !mayWrite(key);
   const hasConflict = shown.base.revision !== stable.revision;
   const onType = (/** @type {{ target: HTMLSelectElement }} */ { target }) => edit({ type: target.value });
   return html`<section class="card config-stack" ref=${card}>
@@ -98,21 +100,23 @@ export function Editor({ config, onPublished }) {
     ${!isStored && html`<div class="notice" role="alert">
       ${t('The browser cannot store this draft. It is lost if you reload or close the page.')}</div>`}
     <div class="head">
-      <div class="row config-tools"><label class="inline">${t('Type')}<select value=${shown.type} onChange=${onType}>
+      <div class="row config-tools"><label class="inline">${t('Type')}<select value=${shown.type}
+          disabled=${isReadOnly} onChange=${onType}>
           ${[...new Set(['', ...TYPES, shown.type])].map((each) => (
             html`<option value=${each}>${each || t('automatic')}</option>`))}</select></label>
         <span class=${note ? 'good' : 'soft'} role="status">
+          ${isReadOnly && `${t('You may only read this configuration.')} `}
           ${note || (draft && t('This is your draft. It is not published for all.'))}</span></div>
-      <div class="row">
+      ${(draft || !isReadOnly) && html`<div class="row">
         <${Action} disabled=${!draft} question=${t('Your unpublished changes are lost.')} run=${() => save(null)}>
           ${t('Discard')}<//>
         <${Action} run=${run}>${t('Check')}<//>
         <button type="button" aria-expanded=${isComparing} onClick=${() => setComparing(!isComparing)}>
           ${t('Changes')}</button>
-        <button type="button" class="main" disabled=${hasConflict || Boolean(marker)}
-          onClick=${() => setReviewed(shown)}>${t('Publish')}</button></div></div>
+        <button type="button" class="main" disabled=${isReadOnly || hasConflict || Boolean(marker)}
+          onClick=${() => setReviewed(shown)}>${t('Publish')}</button></div>`}</div>
     <div class="side-by-side">
-      <${CodeEditor} value=${shown.content} syntax=${shown.type || key.dataId.split('.').pop()}
+      <${CodeEditor} value=${shown.content} syntax=${shown.type || key.dataId.split('.').pop()} readOnly=${isReadOnly}
         problem=${marker ?? problem} onChange=${(/** @type {string} */ content) => edit({ content })} />
       ${isComparing && html`<${Difference} before=${shown.base.content} after=${shown.content} />`}</div>
     ${check && !marker && html`<${Verdict} check=${check} />`}

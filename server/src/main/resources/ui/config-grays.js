@@ -4,6 +4,7 @@
 // The gray releases of a configuration.
 import { html, useLayoutEffect, useState } from './preact.js';
 import { call } from './api.js';
+import { mayWrite } from './config-parts.js';
 import { ReplaceDialog } from './config-review.js';
 import { useContent, useOperatorCall } from './config-versions.js';
 import { Difference } from './difference.js';
@@ -19,6 +20,11 @@ const kinds = {
   tag: { label: t('a tag'), complete: /./ },
   label: { label: t('a label=value'), complete: /.=./, limits: { pattern: '.+=.+' } },
 };
+
+const OUTDATED = t('This gray release was ended or replaced meanwhile.');
+
+/** @param {Version} version @param {{ grays?: Version[] }} history */
+const isInForce = ({ revision }, { grays = [] }) => grays.some((each) => each.revision === revision);
 
 /** @param {GrayRule} rule */
 function ruleText({ addresses, tag, label, percent = 0 } = {}) {
@@ -75,6 +81,8 @@ export function Grays({ config }) {
   /** @param {{ message: string }} request @param {Version} version */
   const promote = async (request, version) => {
     const { content, type, encryptedDataKey, gray } = version;
+    // The expected revision covers only the stable version.
+    if (!isInForce(version, await call('Config/History', { key: config.key }))) throw new Error(OUTDATED);
     await call('Config/Publish', { ...request, content, type, encryptedDataKey, message: request.message || gray });
     await end(version).catch(setEndError);
   };
@@ -83,7 +91,7 @@ export function Grays({ config }) {
     [t('Name'), (row) => row.gray],
     [t('Clients'), (row) => ruleText(row.rule)],
     [t('Revision'), (row) => count(row.revision), 'number'],
-    ['', (row) => html`<button type="button" aria-label=${t('Publish {0} for all', row.gray)}
+    ['', (row) => mayWrite(config.key) && html`<button type="button" aria-label=${t('Publish {0} for all', row.gray)}
         onClick=${() => setPromoted(row)}>${t('Publish for all')}</button>
       ${' '}<${Action} label=${t('End {0}', row.gray)} question=${t('These applications return to the main version.')}
         run=${() => end(row)}>${t('End')}<//>`, 'actions'],
@@ -95,7 +103,7 @@ export function Grays({ config }) {
       columns=${columns} empty=${t('There is no gray release. Publish offers one.')} />
     ${promoted && html`<${ReplaceDialog} config=${config} version=${promoted} run=${promote}
         title=${t('Publish {0} for all', promoted.gray)} button=${t('Publish for all')}
-        onClose=${() => setPromoted(null)}>
+        outdated=${!isInForce(promoted, config) && OUTDATED} onClose=${() => setPromoted(null)}>
       ${number(config.stable.revision) > number(promoted.revision) && html`<label class="inline bad">
         <input type="checkbox" required />
         ${t('Overwrite revision {0}, which is newer than this gray release', count(config.stable.revision))}</label>`}

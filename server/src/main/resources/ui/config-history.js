@@ -4,6 +4,7 @@
 // The earlier versions of a configuration.
 import { html, useState } from './preact.js';
 import { call } from './api.js';
+import { mayWrite } from './config-parts.js';
 import { ReplaceDialog } from './config-review.js';
 import { isRollout, useContent } from './config-versions.js';
 import { Difference } from './difference.js';
@@ -52,7 +53,8 @@ export function History({ config }) {
     [t('Reason'), (row) => row.message],
     [t('State'), stateOf],
     ['', (row) => !row.removed && html`
-      ${row.revision !== config.stable.revision && html`<button type="button" onClick=${() => setRestored(row)}
+      ${row.revision !== config.stable.revision && mayWrite(config.key) && html`<button type="button"
+        onClick=${() => setRestored(row)}
         aria-label=${t('Restore revision {0}', count(row.revision))}>${t('Restore')}</button>`}
       ${' '}<button type="button" aria-label=${t('Compare revision {0}', count(row.revision))}
         onClick=${() => setCompared(row)}>${t('Compare')}</button>`, 'actions'],

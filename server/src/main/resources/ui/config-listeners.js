@@ -7,7 +7,8 @@ import { incomplete } from './api.js';
 import { useOperatorCall } from './config-versions.js';
 import { compare, sortKey } from './order.js';
 import { address, Badge, Failure, Table } from './parts.js';
-import { count, number, t } from './text.js';
+import { configHref } from './route.js';
+import { count, t } from './text.js';
 
 /** @import { ConfigState, GrayRule } from './config-versions.js' */
 /**
@@ -39,7 +40,7 @@ const columns = [
   [t('User'), (row) => row.user],
   [t('Has revision'), (row) => (row.revision ? count(row.revision) : ''), 'number'],
   [t('State'), (row) => html`${stateOf(row)} ${row.gray}`],
-  [t('Server'), (row) => row.server],
+  [t('Server'), (row) => row.server ?? t('this server')],
 ];
 
 /** @param {{ config: ConfigState }} props */
@@ -48,11 +49,16 @@ export function Listeners({ config }) {
   /** @type {Listener[]} */
   const listeners = data?.listeners ?? [];
   const rows = listeners.map((each, index) => ({ ...each, key: `${each.address} ${index}` }));
-  const current = rows.length - number(data?.behind);
+  const current = rows.filter((row) => row.current && row.state !== 'STATE_REJECTED').length;
+  /** @type {string[]} */
+  const heirs = data?.inheritingNamespaces ?? [];
   return html`<section class="card config-stack"><${Failure} error=${error ?? incomplete(data)} />
     ${isDenied && html`<${Denied} />`}
-    ${rows.length > 0 && html`<p class=${data.behind || rows.some((row) => row.error) ? 'bad' : 'soft'}>
+    ${rows.length > 0 && html`<p class=${current < rows.length ? 'bad' : 'soft'}>
       ${t('{0} of {1} have the content that they should have.', count(current), count(rows.length))}</p>`}
+    ${heirs.length > 0 && html`<p>${t('Inheriting namespaces have their own lists of listeners:')}
+      ${heirs.map((namespace, index) => html`${index ? ', ' : ' '}
+        <a href=${configHref({ ...config.key, namespace }, { tab: 'listeners' })}>${namespace}</a>`)}</p>`}
     ${data && html`<${Table} caption=${t('Listeners')} rows=${rows} columns=${columns}
       empty=${t('No application listens now.')} />`}</section>`;
 }
@@ -73,7 +79,8 @@ export function Recipients({ config, mode, gray, rule }) {
   return html`<${Failure} error=${error ?? incomplete(data)} />
     ${isDenied && html`<${Denied} />`}
     ${data?.inheritingNamespaces && html`<div class="notice">
-      ${t('It also reaches the inheriting namespaces {0}.', data.inheritingNamespaces.join(', '))}</div>`}
+      ${t('It also reaches the inheriting namespaces {0}. Their listeners are not counted here.',
+        data.inheritingNamespaces.join(', '))}</div>`}
     ${config.canary && ['all', 'delete'].includes(mode)
       && html`<div class="notice">${t('This ends the running canary rollout.')}</div>`}
     ${data && !error && html`<p role="status" class=${rule && !reached.length ? 'bad' : ''}>${mode === 'canary'

@@ -3,7 +3,7 @@
 
 // What the actions on the list of configurations share.
 import { html, useEffect, useRef } from './preact.js';
-import { Failure, NamespaceField } from './parts.js';
+import { access, Failure, NamespaceField } from './parts.js';
 import { namespace } from './route.js';
 import { t } from './text.js';
 
@@ -16,6 +16,18 @@ import { t } from './text.js';
 
 /** @param {ConfigKey} key */
 export const nameOf = ({ group, dataId }) => `${group}/${dataId}`;
+
+/**
+ * Whether to offer a change of a configuration, of some in a namespace, or of any. Older members do not list the
+ * grants; then the server's check decides.
+ * @param {Partial<ConfigKey>} key
+ */
+export function mayWrite({ namespace: id, group, dataId } = {}) {
+  const { configGrants } = /** @type {{configGrants?: {role: string, namespace: string, prefix: string}[]}} */ (access);
+  return configGrants?.some((grant) => grant.role !== 'read'
+    && (!id || ['*', id].includes(grant.namespace))
+    && (!dataId || `${group}/${dataId}`.startsWith(grant.prefix))) ?? true;
+}
 
 /** @param {Configuration[]} configs */
 export const namespacesOf = (configs) => [...new Set(configs.map(({ key }) => key.namespace))];

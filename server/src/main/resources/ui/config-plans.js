@@ -3,6 +3,7 @@
 
 // Finds out what a copy or a deletion of a configuration would do, and returns the call that does exactly that.
 import { call } from './api.js';
+import { mayWrite } from './config-parts.js';
 import { t } from './text.js';
 
 /**
@@ -44,11 +45,11 @@ const onRejected = (error) => Promise.reject(error.code === 'aborted' ? changedM
  * @param {ConfigKey} key
  */
 async function releasesOf(key) {
-  /** @type {{grays?: {gray: string, revision: string, rule: {priority?: number}}[]}} */
-  const { grays = [] } = await call('Config/History', { key });
+  /** @type {{grays?: {gray: string, revision: string, rule: {priority?: number}}[], overriddenNamespace?: string}} */
+  const { grays = [], overriddenNamespace } = await call('Config/History', { key });
   const rollouts = grays.filter(({ gray, rule }) => gray.startsWith('rollout_') && rule.priority === -1).length;
   const revisions = grays.map((each) => each.revision).join();
-  return { hasRollout: rollouts > 0, hasGray: grays.length > rollouts, revisions };
+  return { hasRollout: rollouts > 0, hasGray: grays.length > rollouts, revisions, overriddenNamespace };
 }
 
 /**
@@ -56,11 +57,13 @@ async function releasesOf(key) {
  * @returns {Promise<Plan>}
  */
 export async function planDeletion({ key, revision }) {
+  if (!mayWrite(key)) throw new Error(t('You may only read this configuration.'));
   const [releases, audience] = await Promise.all([releasesOf(key), audienceOf(key)]);
   return {
     key,
     audience,
-    warnings: [releases.hasRollout && t('The running rollout ends.'), releases.hasGray && t('Its gray releases end.')],
+    warnings: [releases.hasRollout && t('The running rollout ends.'), releases.hasGray && t('Its gray releases end.'),
+      releases.overriddenNamespace && t('Listeners switch to the content of {0}.', releases.overriddenNamespace)],
     async run(message) {
       if ((await releasesOf(key)).revisions !== releases.revisions) throw changedMeanwhile();
       await call('Config/Delete', { key, message, expectedRevision: revision }).catch(onRejected);

@@ -12,11 +12,13 @@ import { t } from './text.js';
 /** @import { ConfigState, Version } from './config-versions.js' */
 
 /**
- * `after` is undefined while it loads. `submit` gets the fields of the form.
- * @param {{ config: ConfigState, title: string, base: Version, after?: string, button: string, disabled?: boolean,
- *   submit: (fields: Record<string, string>) => Promise<void>, onClose: () => void, children: unknown }} props
+ * `after` is undefined while it loads, and null if it cannot be shown. `submit` gets the fields of the form.
+ * `outdated` says why the change no longer applies, although the base is the same.
+ * @param {{ config: ConfigState, title: string, base: Version, after?: string | null, button: string,
+ *   disabled?: boolean, submit: (fields: Record<string, string>) => Promise<void>, onClose: () => void,
+ *   outdated?: string | false, children: unknown }} props
  */
-export function Review({ config, title, base, after, button, disabled, submit, onClose, children }) {
+export function Review({ config, title, base, after, button, disabled, outdated, submit, onClose, children }) {
   const [{ isRunning, error }, setState] = useState({});
   /** @param {SubmitEvent & { target: HTMLFormElement }} event */
   const onSubmit = async (event) => {
@@ -31,15 +33,15 @@ export function Review({ config, title, base, after, button, disabled, submit, o
     }
     config.reload();
   };
-  const isStale = !isRunning && base.revision !== config.stable.revision;
+  const isStale = !isRunning && (Boolean(outdated) || base.revision !== config.stable.revision);
   return html`<${Dialog} wide title=${title} namespace=${config.key.namespace} onClose=${onClose}>
     <form class="config-stack" onSubmit=${onSubmit}>
-      ${after !== undefined && html`<${Difference} before=${base.content} after=${after} />`}
+      ${typeof after === 'string' && html`<${Difference} before=${base.content} after=${after} />`}
       <label>${t('Reason')}<input name="message" maxlength="1024" /></label>
       ${children}
-      <${Failure} error=${error} />
+      <${Failure} error=${error?.message !== outdated && error} />
       ${isStale && html`<div class="notice" role="alert">
-        ${t('The configuration has changed meanwhile. Close this dialog to see the change.')}</div>`}
+        ${outdated || t('The configuration has changed meanwhile. Close this dialog to see the change.')}</div>`}
       <div><button class="main" disabled=${disabled || isStale || after === undefined}>${button}</button></div>
     </form><//>`;
 }

@@ -17,7 +17,7 @@ import { number } from './text.js';
 /**
  * What the parts of the page know. `stable` is own or inherited, and has its content.
  * @typedef {{ key: ConfigKey, stable: Version, versions: Version[], grays: Version[], canary?: Version,
- *   reload: () => void }} ConfigState
+ *   overriddenNamespace?: string, reload: () => void }} ConfigState
  */
 
 /** An older response counts only after this time. Then the data has really gone back, as after a restore. */
@@ -39,7 +39,7 @@ export const isRollout = ({ gray = '' }) => /^rollout(_\d+:[^_]+)+$/.test(gray);
 export const chosenType = ({ type = '' }) => (type === 'text' ? '' : type);
 
 /**
- * Polls a call that needs the role operate. It stops at a denial, since each one is written to the audit log.
+ * Polls a call that the user's role may not permit. It stops at a denial, since each one is written to the audit log.
  * @param {string} method
  * @param {object} request
  */
@@ -76,10 +76,10 @@ export function useContent(key, version) {
 export function useVersions(key) {
   const { data, error, reload } = useCall('Config/History', { key }, 'tick');
   const [history, setHistory] = useState(null);
-  /** @param {{ versions?: Version[], grays?: Version[], inherited?: Version }} response */
-  const accept = ({ versions = [], grays = [], inherited }) => {
+  /** @param {{ versions?: Version[], grays?: Version[], inherited?: Version, overriddenNamespace?: string }} response */
+  const accept = ({ versions = [], grays = [], inherited, overriddenNamespace }) => {
     const newest = Math.max(number(versions[0]?.revision), number(inherited?.revision));
-    const next = { versions, grays, inherited, newest, atMs: performance.now() };
+    const next = { versions, grays, inherited, overriddenNamespace, newest, atMs: performance.now() };
     setHistory((/** @type {typeof next | null} */ last) => (
       last && newest < last.newest && next.atMs - last.atMs < MAX_LAG_MS ? last : next));
   };
@@ -93,8 +93,9 @@ export function useVersions(key) {
   const stable = useRef();
   stable.current = content.loaded ?? stable.current;
   const isLagging = content.error?.code === 'not_found';
+  const { grays, overriddenNamespace } = history ?? {};
   return {
-    state: stable.current && { key, stable: stable.current, versions, grays: history.grays, reload },
+    state: stable.current && { key, stable: stable.current, versions, grays, overriddenNamespace, reload },
     error: error ?? (isLagging ? undefined : content.error),
     onPublished: (version) => accept({
       ...history, versions: [version, ...versions.filter((each) => each.revision !== version.revision)],

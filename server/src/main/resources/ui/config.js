@@ -2,19 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // The page of one configuration.
-import { html, useState } from './preact.js';
-import { call } from './api.js';
+import { html } from './preact.js';
 import { CompareNamespaces } from './config-compare.js';
 import { origin } from './config-conflict.js';
+import { Delete } from './config-delete.js';
 import { Editor } from './config-editor.js';
 import { Grays } from './config-grays.js';
 import { History } from './config-history.js';
 import { Listeners } from './config-listeners.js';
-import { ReplaceDialog } from './config-review.js';
-import { isInherited, isRollout, ownRevision, useOperatorCall, useVersions } from './config-versions.js';
+import { isInherited, isRollout, useOperatorCall, useVersions } from './config-versions.js';
 import { Failure } from './parts.js';
 import { Rollout } from './rollout.js';
-import { configHref, href } from './route.js';
+import { configHref } from './route.js';
 import { Tabs } from './tabs.js';
 import { count, t } from './text.js';
 
@@ -22,29 +21,15 @@ export { keepDraftsOf } from './drafts.js';
 
 /** @import { ConfigState } from './config-versions.js' */
 
-const DELETION = { revision: '0', content: '', removed: true };
-
-/** @param {{ config: ConfigState }} props */
-function Delete({ config }) {
-  const [isOpen, setOpen] = useState(false);
-  const title = t('Delete {0}', config.key.dataId);
-  /** @param {object} request */
-  const remove = async (request) => {
-    await call('Config/Delete', request);
-    location.hash = href('configs');
-  };
-  return html`${ownRevision(config.key, config.stable) !== '0'
-      && html`<button type="button" aria-label=${title} onClick=${() => setOpen(true)}>${t('Delete')}</button>`}
-    ${isOpen && html`<${ReplaceDialog} config=${config} version=${DELETION} run=${remove} title=${title}
-        button=${t('Delete')} onClose=${() => setOpen(false)}>
-      <p>${t('Listeners are notified of the deletion. The history is kept for a while.')}</p>
-      ${config.grays.length > 0 && html`<div class="notice">${t('This also ends its gray releases.')}</div>`}<//>`}`;
-}
-
 /** @param {{ config: ConfigState }} props */
 const Inherited = ({ config: { key, stable } }) => stable.key && isInherited(key, stable) && html`<div class="notice">
   <span>${t('Inherited from {0}. Publishing creates an override in {1}.', stable.key.namespace, key.namespace)}</span>
   <a href=${configHref(stable.key)}>${t('Open it in {0}', stable.key.namespace)}</a></div>`;
+
+/** @param {{ config: ConfigState }} props */
+const Overriding = ({ config: { key, overriddenNamespace: namespace } }) => namespace && html`<p class="soft">
+  ${t('This overrides the configuration of {0}. Changes there do not apply here.', namespace)}
+  ${' '}<a href=${configHref({ ...key, namespace })}>${t('Open it in {0}', namespace)}</a></p>`;
 
 /** @param {{ path: string[] }} props */
 export function Config({ path: [namespace, group, dataId] }) {
@@ -65,7 +50,7 @@ export function Config({ path: [namespace, group, dataId] }) {
           ${config && config.stable.revision !== '0' && ` · ${origin(config.stable)}`}</span></div>
       ${config && html`<${Delete} config=${config} />`}</div>
     <${Failure} error=${error ?? (rollout.error?.code !== 'not_found' && rollout.error)} />
-    ${config && html`<${Inherited} config=${config} />
+    ${config && html`<${Inherited} config=${config} /><${Overriding} config=${config} />
       ${!isPast && progress}
       <${Tabs} key="tabs" label=${t('Configuration')} tabs=${[
         ['content', t('Content'), () => html`<${Editor} config=${config} onPublished=${onPublished} />`],

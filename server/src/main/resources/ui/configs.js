@@ -8,7 +8,7 @@ import { Batch } from './config-batch.js';
 import { CopySelected } from './config-compare.js';
 import { Export, ExportSelected } from './config-export.js';
 import { Import } from './config-import.js';
-import { explained, namespacesOf, Outcome, SelectedNamespace } from './config-parts.js';
+import { explained, mayWrite, namespacesOf, Outcome, SelectedNamespace } from './config-parts.js';
 import { planDeletion } from './config-plans.js';
 import { Action, Dialog, Failure, Form, Pages, Table, useFilter } from './parts.js';
 import { RunningRollouts } from './rollout.js';
@@ -47,6 +47,7 @@ function Restore({ config: { key }, lastRevision, onDone }) {
     onDone(t('Restored {0} in {1}.', key.dataId, key.namespace));
   };
   if (!lastRevision) return t('content expired');
+  if (!mayWrite(key)) return null;
   return html`<${Action} label=${t('Restore {0}', key.dataId)} namespace=${key.namespace} run=${restore}
     question=${t('Listeners get its last content again.')}>${t('Restore')}<//>`;
 }
@@ -88,9 +89,10 @@ function List({ query, pages, refresh, openDialog, onDone }) {
   // A disabled button would lose the keyboard focus when the deleted rows disappear.
   const toolbar = (selected) => [
     [t('Export selected'), ExportSelected],
-    [t('Copy selected'), CopySelected],
-    [t('Delete selected'), DeleteSelected],
-  ].map(([label, Content]) => html`<button type="button" class="config-tool" aria-disabled=${!selected.length}
+    mayWrite() && [t('Copy selected'), CopySelected],
+    mayWrite(scope) && [t('Delete selected'), DeleteSelected],
+  ].filter(Boolean).map(([label, Content]) => html`<button type="button" class="config-tool"
+    aria-disabled=${!selected.length}
     onClick=${() => selected.length && openDialog({ Content, configs: selected.map((row) => row.config) })}>
     ${label}</button>`);
   const next = data?.nextPageToken;
@@ -150,8 +152,9 @@ export function Configs() {
   return html`<div class="head"><h1>${t('Configurations')}</h1>
       ${lastAction.note && html`<${Outcome} key=${lastAction.note}><span class="good">${lastAction.note}</span><//>`}
       <div class="row">
-        <button type="button" class="main" onClick=${opening(NewConfig)}>${t('New configuration')}</button>
-        <button type="button" onClick=${opening(Import)}>${t('Import')}</button>
+        ${mayWrite(query.scope) && html`
+          <button type="button" class="main" onClick=${opening(NewConfig)}>${t('New configuration')}</button>
+          <button type="button" onClick=${opening(Import)}>${t('Import')}</button>`}
         <button type="button" onClick=${opening(Export)}>${t('Export')}</button></div></div>
     <${RunningRollouts} namespace=${namespace()} />
     <section class="card">

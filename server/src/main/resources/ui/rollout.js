@@ -4,7 +4,7 @@
 // The rollout of a configuration: its form and its progress.
 import { html } from './preact.js';
 import { call, useCall } from './api.js';
-import { useContent } from './config-versions.js';
+import { isInherited, useContent } from './config-versions.js';
 import { Difference } from './difference.js';
 import { Action, Failure, Table } from './parts.js';
 import { configHref } from './route.js';
@@ -54,6 +54,12 @@ function Changes({ config: { key, stable, canary } }) {
     ${loaded && html`<${Difference} before=${stable.content} after=${loaded.content} />`}`;
 }
 
+/** A publication in an ancestor namespace does not end the rollout. */
+const NewerAncestor = ({ config: { key, stable, canary } }) => canary && isInherited(key, stable)
+  && number(stable.revision) > number(canary.revision) && html`<div class="notice" role="alert">
+    ${t('{0} has published revision {1} since this rollout began. Finishing it overrides that change.',
+      stable.key.namespace, count(stable.revision))}</div>`;
+
 /** The chosen, failed and excluded clients. */
 function Clients({ rollout, change }) {
   const rows = [
@@ -80,14 +86,15 @@ export function Rollout({ config, data, reload }) {
   const isRunning = data.state === 'STATE_RUNNING';
   const isFinished = data.state === 'STATE_FINISHED';
   const outcome = isFinished ? t('Published for all; {0}.', reason) : t('Rolled back: {0}.', reason);
-  const promotion = html`${t('All applications get this content at once.')}<${Changes} config=${config} />`;
+  const promotion = html`${t('All applications get this content at once.')}
+    <${NewerAncestor} config=${config} /><${Changes} config=${config} />`;
   return html`<section class="card config-stack rollout">
     <div class="head"><h2>${t('Canary rollout')} ${!isRunning && html`<small class="soft mono">${data.steps}</small>`}</h2>
       ${isRunning && html`<div class="row">
         <${Action} run=${change(data.paused ? 'ResumeRollout' : 'PauseRollout')}>${data.paused ? t('Resume') : t('Pause')}<//>
         <${Action} question=${t('These applications return to the main version.')} run=${change('EndRollout')}>${t('Roll back')}<//>
         <${Action} question=${promotion} run=${change('EndRollout', { finish: true })}>${t('Publish for all')}<//></div>`}</div>
-    ${isRunning && html`<${Steps} rollout=${data} />
+    ${isRunning && html`<${NewerAncestor} config=${config} /><${Steps} rollout=${data} />
       <p>${progress(data)} ${t('{0} applied, {1} delivered.', count(data.applied), count(number(data.reached) - number(data.applied)))} ${reason}</p>
       ${config.canary && html`<details><summary>${t('What it changes')}</summary><${Changes} config=${config} /></details>`}`}
     <p role="status" class=${isFinished ? 'good' : 'bad'}>${!isRunning && outcome}</p>

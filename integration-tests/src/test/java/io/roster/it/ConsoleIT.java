@@ -105,6 +105,20 @@ class ConsoleIT {
     }
 
     @Test
+    void aListenerThatRejectsAContentDoesNotHaveIt() throws Exception {
+        try (RosterProcess server = RosterProcess.start("--startup-grace", "0");
+                RosterClient applying = server.client().build();
+                RosterClient rejecting = server.client().build()) {
+            applying.configs().publish("shop.yaml", "limit: 0");
+            applying.configs().subscribe("shop.yaml", config -> {});
+            rejecting.configs().subscribe("shop.yaml", config -> {
+                throw new IllegalArgumentException("limit: 0");
+            });
+            run("listeners", server.port());
+        }
+    }
+
+    @Test
     void instancesBehindAProxyAreOneLineWithoutACorrection() throws Exception {
         try (RosterProcess server = RosterProcess.start("--startup-grace", "0")) {
             run("proxy", server.port());

@@ -51,6 +51,19 @@ class BaseRevisionTest extends Sites {
         assertThatThrownBy(() -> site.configs().get(get.setRevision(2).build())).hasMessageStartingWith("NOT_FOUND");
     }
 
+    @Test
+    void anOverrideNamesTheNearestAncestorWithAVersion() throws IOException {
+        Site site = inheritingSite();
+        site.inherit("preview", "test");
+        site.publish("preview/app", "own");
+        assertThat(site.history("app").getOverriddenNamespace()).isEmpty();
+        assertThat(site.history("test/app").getOverriddenNamespace()).isEmpty();
+        assertThat(site.history("preview/app").getOverriddenNamespace()).isEqualTo("public");
+
+        site.publish("test/app", "nearer");
+        assertThat(site.history("preview/app").getOverriddenNamespace()).isEqualTo("test");
+    }
+
     private Site inheritingSite() throws IOException {
         Site site = site("site");
         site.publish("app", "first");

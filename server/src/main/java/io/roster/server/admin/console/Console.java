@@ -97,9 +97,10 @@ public final class Console implements Feature {
     }
 
     /**
-     * Who uses the console, and what it may do with services.
+     * Who uses the console, and what it may do.
      *
      * @param user empty if the server requires no authentication
+     * @param grants those for services
      * @param ldap whether the user is from the LDAP directory
      * @param namespaces those of all grants, also of grants for configurations only
      * @param tokenLifetimeMs the page must ask again within this time; 0 without authentication
@@ -107,6 +108,7 @@ public final class Console implements Feature {
     private record Session(
             String user,
             List<GrantView> grants,
+            List<GrantView> configGrants,
             String version,
             String grpc,
             boolean cluster,
@@ -118,8 +120,7 @@ public final class Console implements Feature {
     private record GrantView(String role, String namespace, String prefix) {
 
         static GrantView of(Grant grant) {
-            return new GrantView(
-                    grant.role().name().toLowerCase(Locale.ROOT), grant.namespace(), grant.servicePrefix());
+            return new GrantView(grant.role().name().toLowerCase(Locale.ROOT), grant.namespace(), grant.prefix());
         }
     }
 
@@ -141,6 +142,10 @@ public final class Console implements Feature {
                         exchange.caller().authenticatedName(),
                         context.access().grants(exchange.caller()).stream()
                                 .filter(grant -> grant.scope() != Grant.Scope.CONFIGS)
+                                .map(GrantView::of)
+                                .toList(),
+                        context.access().grants(exchange.caller()).stream()
+                                .filter(grant -> grant.scope() != Grant.Scope.SERVICES)
                                 .map(GrantView::of)
                                 .toList(),
                         server.identity().version(),

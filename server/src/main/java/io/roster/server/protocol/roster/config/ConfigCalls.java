@@ -43,6 +43,7 @@ import io.roster.server.text.CommonText;
 import io.roster.server.text.ErrorText;
 import io.roster.server.text.Text;
 import io.roster.server.transport.grpc.OutboundMarshaller;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -265,7 +266,15 @@ public final class ConfigCalls {
         ConfigEntry ancestor = inherited(key);
         if (ancestor != null && ancestor.current() != null) {
             response.setInherited(ConfigEncoder.version(ancestor.key(), ancestor.current()));
+        } else {
+            response.setOverriddenNamespace(overriddenNamespace(key));
         }
         return response.build();
+    }
+
+    private String overriddenNamespace(ConfigKey key) {
+        List<String> sources = configs.all().lineage().withAncestors(key.namespace());
+        ConfigEntry entry = sources.size() > 1 ? configs.all().findOrInherit(key.in(sources.get(1))) : null;
+        return entry == null || entry.current() == null ? "" : entry.key().namespace();
     }
 }

@@ -13,6 +13,7 @@ import io.roster.server.admin.api.Sentences;
 import io.roster.server.admin.configs.ConfigChecks;
 import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.admin.configs.ConfigTransfers;
+import io.roster.server.admin.configs.SecretChecks;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigCheck;
 import io.roster.server.config.ConfigCommand;
@@ -22,6 +23,7 @@ import io.roster.server.config.archive.ConfigArchive;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import io.roster.server.text.ConfigText;
 import io.roster.server.text.Sentence;
 import java.util.List;
 import java.util.Objects;
@@ -120,6 +122,26 @@ record ImportCall(ConfigOperations configs, ConfigChecks checks, NativeDecoder d
         if (!result.problem().isEmpty()) {
             imported.setProblem(result.problem().text()).setCodedProblem(Sentences.encode(result.problem()));
         }
+        if (request.getCheckOnly() && dropsSealedValues(item, planned)) {
+            Sentence warning = ConfigText.SEALED_VALUES_DROPPED.of();
+            imported.getCheckBuilder().addWarnings(warning.text()).addCodedWarnings(Sentences.encode(warning));
+        }
         return imported.build();
+    }
+
+    private boolean dropsSealedValues(ConfigArchive.Item item, ConfigTransfers.Imported planned) {
+        ConfigEntry entry = switch (planned.effect()) {
+            case ADDED, REPLACED -> configs.all().findOrInherit(planned.key());
+            case SKIPPED, UNCHANGED -> null;
+        };
+        if (entry == null || entry.current() == null || SecretChecks.hasSealedValue(item.content())) {
+            return false;
+        }
+        try {
+            return SecretChecks.hasSealedValue(configs.read(entry.current()));
+        } catch (RegistryException damaged) {
+            // An import must be able to replace a damaged content.
+            return false;
+        }
     }
 }

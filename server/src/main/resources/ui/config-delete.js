@@ -1,0 +1,53 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Deletes one configuration.
+import { html, useState } from './preact.js';
+import { call } from './api.js';
+import { mayWrite } from './config-parts.js';
+import { ReplaceDialog } from './config-review.js';
+import { ownRevision, useOperatorCall } from './config-versions.js';
+import { Failure } from './parts.js';
+import { href } from './route.js';
+import { t } from './text.js';
+
+/** @import { ConfigState } from './config-versions.js' */
+
+/** @param {object} request */
+async function remove(request) {
+  await call('Config/Delete', request);
+  location.hash = href('configs');
+}
+
+/** @param {{ config: ConfigState, content: string | null, children: unknown }} props */
+const Confirmation = ({ content, children, ...dialog }) => html`<${ReplaceDialog} ...${dialog} run=${remove}
+    version=${{ revision: '0', content, removed: true }} button=${t('Delete')}>
+  ${children}
+  ${dialog.config.grays.length > 0 && html`<div class="notice">${t('This also ends its gray releases.')}</div>`}<//>`;
+
+/** Older members do not report an override, so this mentions the possibility. @param {object} props */
+const DeleteOwn = (props) => html`<${Confirmation} ...${props} content="">
+  <p>${t('Listeners are notified of the deletion. The history is kept for a while.')}
+    ${' '}${t('If a parent namespace has the same configuration, they get that one.')}</p><//>`;
+
+/** @param {{ config: ConfigState, namespace: string }} props */
+function DeleteOverride({ namespace, ...dialog }) {
+  const key = { ...dialog.config.key, namespace };
+  const { data, error, isDenied } = useOperatorCall('Config/Get', { key, stable: true });
+  return html`<${Confirmation} ...${dialog} content=${data ? data.content ?? '' : null} disabled=${!data && !isDenied}>
+    <${Failure} error=${error} />
+    <div class="notice">${t('Listeners switch to the content of {0}.', namespace)}
+      ${isDenied && ` ${t('You may not read it there.')}`}</div><//>`;
+}
+
+/** @param {{ config: ConfigState }} props */
+export function Delete({ config }) {
+  const { key, stable, overriddenNamespace } = config;
+  // The dialog keeps its kind while members of different releases respond in turn.
+  const [opened, setOpened] = useState(null);
+  const title = t('Delete {0}', key.dataId);
+  return html`${mayWrite(key) && ownRevision(key, stable) !== '0' && html`<button type="button" aria-label=${title}
+      onClick=${() => setOpened({ namespace: overriddenNamespace })}>${t('Delete')}</button>`}
+    ${opened && html`<${opened.namespace ? DeleteOverride : DeleteOwn} ...${opened} config=${config} title=${title}
+      onClose=${() => setOpened(null)} />`}`;
+}
