@@ -214,7 +214,7 @@ await see('Done: 1. Failed: 0.');
 assert.equal((await get('test', 'raced')).content, 'still needed');
 
 // Changes are offered only where the user may write.
-const changes = page.getByRole('button', { name: /^(New configuration|Import|Delete|Restore|Publish)/ });
+const changes = page.getByRole('button', { name: /^(New configuration|Import|Delete|Restore|Publish)\b/ });
 for (const [path, loaded, offered] of [
   ['configs?namespace=test', 'cipher-pay', 3],
   ['configs?namespace=prod&deleted=yes', 'dumped.yaml', 0],

@@ -230,6 +230,7 @@ export const chinese = {
   'Incomplete: no answer from {0} (down, busy or an older version).':
     '结果不完整：{0} 没有响应（已停止、繁忙或版本较旧）。',
   'Inherited from {0}. Publishing creates an override in {1}.': '继承自 {0}。发布将在 {1} 中创建覆盖配置。',
+  'Inheriting namespaces have their own lists of listeners:': '继承的命名空间有各自的监听者列表：',
   'Inherits from': '继承自',
   'Instance': '实例',
   'Instances': '实例',
@@ -238,7 +239,8 @@ export const chinese = {
   'Instances recently': '此前的实例数',
   'Instances to drain: {0}. Affected services: {1}.': '将摘除流量的实例：{0}。受影响的服务：{1}。',
   'Instances whose applications have not returned yet are removed.': '应用尚未重新连接的实例将被移除。',
-  'It also reaches the inheriting namespaces {0}.': '继承它的命名空间 {0} 也会收到。',
+  'It also reaches the inheriting namespaces {0}. Their listeners are not counted here.':
+    '它也会影响继承的命名空间 {0}。此处不计入它们的监听者。',
   'It has changed since the preview, and was left as it is.': '它在预览后已变更，因此未作改动。',
   'It reaches {0} of {1} applications that listen now.': '当前监听的 {1} 个应用中有 {0} 个会收到它。',
   'Its gray releases end.': '它的灰度版本将结束。',
@@ -267,6 +269,7 @@ export const chinese = {
   'Listeners are notified of the deletion. The history is kept for a while.':
     '监听它的应用会得知它已不存在。历史会保留一段时间。',
   'Listeners get its last content again.': '监听它的应用将重新收到它最后的内容。',
+  'Listeners switch to the content of {0}.': '监听者将改用 {0} 的内容。',
   'Listeners that keep their gray release: {0}.': '保留其灰度版本的监听者：{0}。',
   'Listeners: {0}': '监听者：{0}',
   'Log in': '登录',
@@ -523,9 +526,12 @@ export const chinese = {
     '不会做任何更改。粗线指向将失去健康实例的服务。',
   'This client returns to the main version and is no longer judged.': '该客户端将恢复为正式版本，且不再参与评估。',
   'This ends the running canary rollout.': '这将结束正在进行的灰度发布。',
+  'This gray release was ended or replaced meanwhile.': '此灰度发布在此期间已被结束或替换。',
   'This is a dry run. Nothing has changed yet.': '这是试运行，尚未做任何更改。',
   'This is your draft. It is not published for all.': '这是你的草稿，尚未全量发布。',
   'This leaves no healthy instance.': '此操作后将没有健康实例。',
+  'This overrides the configuration of {0}. Changes there do not apply here.':
+    '此配置覆盖了 {0} 的配置，那里的变更不会在此生效。',
   'This page has no match.': '本页没有匹配项。',
   'This replaces the gray release {0} for {1}.': '这将替换灰度版本 {0}（{1}）。',
   'This server is standalone.': '本服务器以单机模式运行。',
@@ -565,7 +571,9 @@ export const chinese = {
   'Why do consumers get {0}, or not?': '消费者为什么能（或不能）看到 {0}？',
   'With curl:': '使用 curl：',
   'With revision': '对比版本',
+  'You may not read it there.': '你无权读取该命名空间中的内容。',
   'You may not see who listens.': '你无权查看监听者。',
+  'You may only read this configuration.': '你对此配置只有读取权限。',
   'You see only what your permissions allow.': '仅显示您有权查看的内容。',
   'Your change': '你的修改',
   'Your identity provider manages your password.': '您的密码由身份提供方管理。',
@@ -745,6 +753,8 @@ export const chinese = {
   '{0} could not be loaded. Reload the page.': '无法加载 {0}，请刷新页面。',
   '{0} days': '{0} 天',
   '{0} h': '{0} 小时',
+  '{0} has published revision {1} since this rollout began. Finishing it overrides that change.':
+    '本次金丝雀发布开始后，{0} 发布了版本 {1}。完成发布将覆盖该变更。',
   '{0} have stayed.': '{0} 个未切换。',
   '{0} in {1}': '{1}：{0}',
   '{0} instances at {1}:': '{1} 时有 {0} 个实例：',

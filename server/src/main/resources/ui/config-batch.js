@@ -27,7 +27,8 @@ function Listeners({ audience }) {
   const named = names.length > MAX_NAMED_LISTENERS ? [...names.slice(0, MAX_NAMED_LISTENERS), '…'] : names;
   return html`<p>${t('Listeners: {0}', count(listeners.length))} <span class="soft">${named.join(', ')}</span></p>
     ${heirs && html`<p>
-      ${t('It also reaches the inheriting namespaces {0}. Their listeners are not counted here.', heirs.join(', '))}</p>`}
+      ${t('It also reaches the inheriting namespaces {0}. Their listeners are not counted here.', heirs.join(', '))}
+    </p>`}
     <${Failure} error=${incomplete(audience)} />`;
 }
 

@@ -76,7 +76,9 @@ export function useContent(key, version) {
 export function useVersions(key) {
   const { data, error, reload } = useCall('Config/History', { key }, 'tick');
   const [history, setHistory] = useState(null);
-  /** @param {{ versions?: Version[], grays?: Version[], inherited?: Version, overriddenNamespace?: string }} response */
+  /**
+   * @param {{ versions?: Version[], grays?: Version[], inherited?: Version, overriddenNamespace?: string }} response
+   */
   const accept = ({ versions = [], grays = [], inherited, overriddenNamespace }) => {
     const newest = Math.max(number(versions[0]?.revision), number(inherited?.revision));
     const next = { versions, grays, inherited, overriddenNamespace, newest, atMs: performance.now() };
