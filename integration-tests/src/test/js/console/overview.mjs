@@ -50,6 +50,10 @@ assert.deepEqual(await page.locator('.timeline a').allTextContents(), ['Drain', 
 await page.locator('.timeline a').first().click();
 await page.getByRole('cell', { name: 'zone b' }).waitFor();
 
+await open('?namespace=tset');
+await see('There is no namespace tset.');
+assert.equal(await page.getByText('No problems.').count(), 0);
+
 // An older member does not know the calls.
 await page.route('**/roster.v1.Overview/*', (route) => route.continue({ url: `${base}/roster.v1.Unknown/Call` }));
 await open('?namespace=test');

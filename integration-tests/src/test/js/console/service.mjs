@@ -101,6 +101,24 @@ await page.keyboard.press('Enter');
 await closed();
 assert.deepEqual((await overrideOf('10.0.0.1')).metadata, { team: 'shop', tier: 'silver' });
 
+// A colleague takes other instances out: behind the dialog, and then after the page's own check.
+await press(page, 'Drain');
+await see('Healthy instances afterwards: 9');
+await override('10.0.0.3', { weight: 0 });
+await press(dialog, 'Drain');
+await see('Healthy instances afterwards: 8');
+await see('The effect has changed.');
+assert.equal(await listed(), 12);
+await page.route('**/Drain', async (route) => {
+  for (const ip of ['10.0.0.4', '10.0.0.5']) await override(ip, { weight: 0 });
+  await route.continue();
+});
+await press(dialog, 'Drain');
+await see('Healthy instances afterwards: 6');
+assert.equal(await listed(), 12);
+await page.unroute('**/Drain');
+await click('Close');
+
 // An instance that registers behind the dialog is not drained.
 await page.getByLabel('Select all rows').press('Space');
 await see('12 selected');
@@ -138,3 +156,9 @@ await http('GET', '/nacos/v1/ns/instance/list?serviceName=orders');
 await see('Last polled');
 await see('1 of 1 subscribers have the current list.');
 assert.equal(await page.getByRole('region', { name: 'Consumers' }).locator('tbody tr').count(), 1);
+
+await override('10.0.0.13', { weight: 0 });
+await page.getByRole('tab', { name: 'Dependencies' }).press('Enter');
+for (const part of ['.service-title', '.graph-centre']) {
+  await page.locator(part, { hasText: 'no calls: weight 0' }).waitFor();
+}

@@ -55,11 +55,24 @@ await page.getByText('roster drain --zone=b -n test --force').waitFor({ state: '
 await selectNamespace('');
 await previewZone();
 assert.deepEqual(await list('serviceName=billing'), ['127.0.0.9']);
+// Consent to empty one service does not cover another. The second round imitates a member of an earlier release.
+for (const late of ['late1', 'late2']) {
+  await register(late, '127.0.0.12', { zone: 'b' });
+  await click('Drain');
+  await see('No healthy instance will be left in: billing (public/DEFAULT_GROUP)');
+  await page.getByRole('dialog').getByRole('button', { name: 'Drain' }).press('Enter');
+  await page.getByRole('link', { name: late }).waitFor();
+  await see('Not applied: the effect has changed.');
+  assert.deepEqual(await list('serviceName=billing'), ['127.0.0.9']);
+  await page.route('**/*.Drains/Drain', (route) =>
+    route.continue({ postData: route.request().postData().replace('confirmed', 'laterField') }));
+}
 await confirm('Drain', 'Drain');
 await see('Let running requests finish');
 assert.deepEqual(await list('serviceName=billing'), []);
 await page.getByRole('button', { name: 'Undrain b', exact: true }).waitFor();
 await shot('deployments');
+await page.unrouteAll();
 
 await open('diagnosis');
 await page.getByLabel('Consumer: IP address').fill('10.9.9.9');
@@ -117,6 +130,10 @@ assert.deepEqual(await list('serviceName=billing'), []);
 execFileSync('roster', ['drain', 'billing', '127.0.0.11:8080', '--server', base]);
 await page.reload();
 await see('rewiring');
+await selectNamespace('test');
+await see('1 in test');
+assert.equal(await page.getByRole('button', { name: 'Undrain' }).count(), 0);
+await page.getByRole('link', { name: 'Show in all namespaces' }).click();
 for (const name of ['Undrain billing 127.0.0.11:8080', 'Undrain b']) {
   await confirm(name, 'Undrain');
   await page.getByRole('button', { name, exact: true }).waitFor({ state: 'detached' });

@@ -48,11 +48,16 @@ export const overrideText = ({ enabled, weight, metadata = {} }) =>
 /** Whether a member of an older release has rejected a field of the request. @param {unknown} error */
 export const isUnknownField = (error) => error instanceof CallError && error.message.includes('Cannot find field');
 
-/** @param {Service} service @param {Row} shown @returns {Promise<Row>} */
-async function readAgain(service, shown) {
+/** @param {Service} service @returns {Promise<Row[]>} */
+export async function readRows(service) {
   /** @type {{ claims?: Claim[] }} */
   const { claims = [] } = await call('Operator/ListClaims', { service });
-  const current = claims.map(rowOf).find((each) => each.key === shown.key);
+  return claims.map(rowOf);
+}
+
+/** @param {Service} service @param {Row} shown @returns {Promise<Row>} */
+async function readAgain(service, shown) {
+  const current = (await readRows(service)).find((each) => each.key === shown.key);
   if (!current) throw new Error(t('The instance is no longer registered.'));
   return current;
 }

@@ -4,6 +4,7 @@
 // The page about deployments: deregistrations, and drains of machines, zones and applications.
 import { html, useRef, useState } from './preact.js';
 import { call, incomplete, useCall } from './api.js';
+import { isUnknownField } from './claims.js';
 import { Action, address, Failure, Form, mayEverywhere, Scope, ServiceLink, Table } from './parts.js';
 import { namespace } from './route.js';
 import { Success } from './success.js';
@@ -40,24 +41,49 @@ export function Effect({ effect }) {
   ${effect.migrating && html`<p class="bad">${t('A migration is running. Before you stop an instance, make sure that it is disabled in the source too.')}</p>`}`;
 }
 
+/** Drains unless the effect is worse than the confirmed one; then it returns null. */
+async function drainAsConfirmed(request, effect) {
+  const services = effect.services?.map((each) => ({ ...each, callers: undefined, callersProblem: undefined }));
+  try {
+    return await call('Drains/Drain', { ...request, confirmed: { instances: effect.instances, services } });
+  } catch (error) {
+    if (error.code === 'aborted') return null;
+    if (!isUnknownField(error)) throw error;
+  }
+  // A member of an earlier release cannot compare.
+  const outcome = (of) => JSON.stringify(of, ['services', 'service', 'namespace', 'group', 'name', 'instances', 'healthyAfter', 'loss']);
+  const current = await call('Drains/Rehearse', { selector: request.selector });
+  return outcome(current) === outcome(effect) ? call('Drains/Drain', request) : null;
+}
+
+const namesOf = (effects) => effects.map(({ service }) => `${service.name} (${service.namespace}/${service.group})`).join(', ');
+
 /** The effect of a drain, and the button that starts exactly this drain. */
-function Preview({ request, name, effect, onDrained }) {
-  const [result, setResult] = useState(null);
+function Preview({ request, name, effect: first, onDrained }) {
+  const [{ effect, result }, setState] = useState({ effect: first });
   const services = effect.services ?? [];
-  const isEmptied = services.some((each) => each.loss === 'LOSS_ALL');
-  const force = isEmptied || services.some((each) => each.needsForce);
-  const harm = isEmptied ? t('Some services will have no healthy instance.') : t('Some consumers will get unhealthy instances, or none.');
+  const emptied = services.filter((each) => each.loss === 'LOSS_ALL');
+  const harmed = services.filter((each) => each.needsForce && each.loss !== 'LOSS_ALL');
+  const warnings = [
+    emptied.length && t('No healthy instance will be left in: {0}', namesOf(emptied)),
+    harmed.length && t('Some consumers will get unhealthy instances, or none, of: {0}', namesOf(harmed)),
+  ].filter(Boolean);
   const question = html`<strong>${name}</strong><br />${t('Instances to drain: {0}. Affected services: {1}.', count(effect.instances), count(effect.total))}
     ${request.hold && html`<br />${t('Hold: also drain instances that register later')}`}
-    ${force && html`<br /><span class="bad">${harm}</span>`}`;
+    ${warnings.map((warning) => html`<br /><span class="bad">${warning}</span>`)}`;
   const drain = async () => {
-    setResult(await call('Drains/Drain', { ...request, force }));
+    const drained = await drainAsConfirmed({ ...request, force: warnings.length > 0 }, effect);
+    if (!drained) {
+      setState({ effect: await call('Drains/Rehearse', { selector: request.selector }) });
+      throw new Error(t('Not applied: the effect has changed. Check it and confirm again.'));
+    }
+    setState({ effect, result: drained });
     onDrained();
   };
   return html`<${Effect} effect=${result ?? effect} />${result?.complete
     ? html`<${Success}>${t('All subscribers have the new list. Let running requests finish, then stop the application.')}<//>`
     : html`<p><${Action} main run=${drain} question=${!result && question}>${result ? t('Wait again') : t('Drain')}<//>
-      ${' '}<span role="status">${result ? t('Drained, but not all subscribers have the new list yet.') : t('This is a dry run. Nothing has changed yet.')}</span></p>`}`;
+      ${' '}<span role="status">${result ? t('Drained, but not all subscribers have the new list yet.') : effect === first && t('This is a dry run. Nothing has changed yet.')}</span></p>`}`;
 }
 
 /** A drain is always rehearsed first. */
@@ -115,6 +141,13 @@ function rowsOf({ selector, instances, details = {}, parts = [] }) {
   });
 }
 
+/** Whether a held drain reaches beyond the selected namespace, in which its instances are counted. */
+const isWider = (row) => namespace() !== '' && (row.scope?.namespace ?? '*') === '*';
+
+const WiderDrain = () => (mayEverywhere('operate')
+  ? html`<a href="#/deployments">${t('Show in all namespaces')}</a>`
+  : html`<span class="soft">${t('Only an operator of all namespaces can end it.')}</span>`);
+
 export function Deployments() {
   const { data, error, reload } = useCall('Drains/ListDrains', { scope: { namespace: namespace() || '*' } }, 'tick');
   const [ended, setEnded] = useState(null);
@@ -139,12 +172,12 @@ export function Deployments() {
         [t('Value'), (row) => row.value],
         [t('Namespace'), (row) => (row.scope?.namespace ?? '*').replace('*', t('all'))],
         [t('Group'), (row) => row.scope?.group ?? t('all')],
-        [t('Instances'), (row) => count(row.instances), 'number'],
+        [t('Instances'), (row) => (isWider(row) ? t('{0} in {1}', count(row.instances), namespace()) : count(row.instances)), 'number'],
         [t('Ends'), (row) => (row.details.hold ? t('only by undrain') : t('when its instances are gone'))],
         [t('Author'), (row) => row.details.author],
         [t('Time'), (row) => row.details.sinceMs && clock(row.details.sinceMs), '', (row) => number(row.details.sinceMs)],
         [t('Reason'), (row) => row.details.reason],
-        ['', (row) => html`<${Action} label=${t('Undrain {0}', row.name)} run=${undrain(row)} namespace=${row.scope?.namespace ?? ''}
+        ['', (row) => isWider(row) ? html`<${WiderDrain} />` : html`<${Action} label=${t('Undrain {0}', row.name)} run=${undrain(row)} namespace=${row.scope?.namespace ?? ''}
           question=${t('Consumers get these instances again.')}>${t('Undrain')}<//>`, 'actions'],
       ]} />`}</section>
     ${mayEverywhere('operate') && html`<${Deregistrations} />`}`;

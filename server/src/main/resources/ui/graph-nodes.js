@@ -8,7 +8,7 @@ import { count, t } from './text.js';
 /**
  * @typedef {{namespace: string, group: string, name: string}} Service
  * @typedef {{service: Service, instances?: number, healthyInstances?: number, inheritedFrom?: string,
- *   missing?: boolean, byAddress?: boolean}} Neighbour
+ *   zeroWeightInstances?: number, missing?: boolean, byAddress?: boolean}} Neighbour
  * @typedef {{namespace: string, app?: string, host?: string}} Consumer
  * @typedef {{namespace: string, apps?: string[], zones?: string[], ips?: string[]}} DrainTargets
  * @typedef {{node: Neighbour, subscribers?: Neighbour[], consumers?: Consumer[], dependencies?: Neighbour[],
@@ -39,10 +39,15 @@ export const graphHref = ({ namespace, group, name }) => href('graph', { namespa
  * @param {Neighbour} neighbour
  * @returns {Pick<GraphNode, 'kind' | 'state'>}
  */
-export function health({ missing, instances = 0, healthyInstances = 0 }) {
+export function health({ missing, instances = 0, healthyInstances = 0, zeroWeightInstances = 0 }) {
   if (!instances) return { kind: 'bad', state: missing ? t('not registered') : t('no enabled instance') };
   const state = t('{0} of {1} healthy', count(healthyInstances), count(instances));
   if (!healthyInstances) return { kind: 'bad', state };
+  if (zeroWeightInstances === healthyInstances) return { kind: 'bad', state: t('no calls: weight 0') };
+  if (zeroWeightInstances) {
+    const serving = healthyInstances - zeroWeightInstances;
+    return { kind: 'warn', state: t('{0} of {1} get calls', count(serving), count(instances)) };
+  }
   return { kind: healthyInstances < instances ? 'warn' : 'good', state };
 }
 

@@ -4,28 +4,30 @@
 // What an operator can do with selected instances.
 import { html } from './preact.js';
 import { call } from './api.js';
-import { change, enable, overrideText, removeOverride } from './claims.js';
+import { change, enable, isUnknownField, overrideText, removeOverride } from './claims.js';
 import { t } from './text.js';
 
 /**
  * @typedef {import('./claims.js').Row} Row
  * @typedef {import('./claims.js').Service} Service
+ * @typedef {import('./claims.js').Fields} Fields
  * @typedef {{ isDone: boolean, notes: string[] }} Result
  * @typedef {object} InstanceAction
  * @property {string} title
  * @property {string} effect
  * @property {(row: Row) => boolean} appliesTo
- * @property {(service: Service, row: Row, fields: import('./claims.js').Fields) => Promise<Result | void>} run
+ * @property {(service: Service, row: Row, fields: Fields, minHealthy: number) => Promise<Result | void>} run
  * @property {boolean} [stopsTraffic]
  * @property {() => unknown} [fields]
  * @property {string} [again] the button after a partial failure
  * @property {string} [success] without it, the dialog closes
  */
 
-/** @param {Service} service @param {Row} row @returns {Promise<Result>} */
-async function drain(service, row) {
-  const { propagation, ignoringEmptyList, migrating } =
-    await call('Operator/Drain', { service, instance: row.instanceKey });
+/** @param {Service} service @param {Row} row @param {number} minHealthy @returns {Promise<Result>} */
+async function drain(service, row, minHealthy) {
+  const request = { service, instance: row.instanceKey };
+  const { propagation, ignoringEmptyList, migrating } = await call('Operator/Drain', { ...request, minHealthy })
+    .catch((error) => (isUnknownField(error) ? call('Operator/Drain', request) : Promise.reject(error)));
   const notes = [
     !propagation.complete && t('Not complete yet. Subscribers behind: {0}.', propagation.behind ?? 0),
     propagation.problem,
@@ -42,7 +44,7 @@ export const actions = [
     title: t('Drain'),
     effect: t('Disables the instances and waits until every subscriber has the new list. Enable brings them back.'),
     appliesTo: () => true,
-    run: drain,
+    run: (service, row, fields, minHealthy) => drain(service, row, minHealthy),
     stopsTraffic: true,
     again: t('Wait again'),
     success: t('All subscribers have the new list. Let running requests finish, then stop the application.'),

@@ -3,12 +3,12 @@
 
 // Confirms an action on selected instances, runs it, and shows the result for each.
 import { html, useRef, useState } from './preact.js';
-import { overrideText } from './claims.js';
+import { overrideText, readRows } from './claims.js';
 import { AffectedConsumers } from './consumers.js';
 import { targetsOf } from './instance-actions.js';
 import { address, Dialog, Failure, Form } from './parts.js';
 import { Success } from './success.js';
-import { t } from './text.js';
+import { count, t } from './text.js';
 
 /**
  * @typedef {import('./claims.js').Row} Row
@@ -39,31 +39,60 @@ const Target = ({ row, result = {} }) => html`<li>
  */
 export function InstanceDialog({ service, action, selected, rows, onClose }) {
   const [results, setResults] = useState({});
+  const [failure, setFailure] = useState(null);
   // A dialog that is closed during its calls is only hidden. It returns if it has results to show.
   const [phase, setPhase] = useState('asking');
   const sent = useRef('');
   const targets = targetsOf(action, selected);
   const skipped = selected.filter((row) => !targets.includes(row)).map((row) => address(row.instance));
   const keys = new Set(targets.map((row) => row.key));
-  const leavesNone = targets.some(isServing) && !rows.some((row) => isServing(row) && !keys.has(row.key));
+  /** @param {Row[]} all */
+  const effectOn = (all) => {
+    const left = all.filter((row) => isServing(row) && !keys.has(row.key)).length;
+    return { left, leavesNone: left === 0 && all.some(isServing) };
+  };
+  // What the user confirms must not change unnoticed just before the click.
+  const [shown, setShown] = useState(effectOn(rows));
+
+  const checkEffect = async () => {
+    const now = effectOn(await readRows(service));
+    if (now.left >= shown.left && (shown.leavesNone || !now.leavesNone)) return;
+    setShown(now);
+    throw new Error(t('The effect has changed. Check it and confirm again.'));
+  };
 
   /** @param {import('./claims.js').Fields} fields */
-  const submit = async (fields) => {
-    if (phase === 'running') return;
-    setPhase('running');
+  const runAll = async (fields) => {
     /** @type {Record<string, Result>} */
     const next = sent.current === JSON.stringify(fields) ? { ...results } : {};
     sent.current = JSON.stringify(fields);
     const queue = targets.filter((row) => !next[row.key]?.isDone);
     await Promise.all(Array.from({ length: CONCURRENT_CALLS }, async () => {
       for (let row = queue.shift(); row; row = queue.shift()) {
-        next[row.key] = await action.run(service, row, fields).catch((error) => ({ error })) ?? { isDone: true };
+        next[row.key] = await action.run(service, row, fields, shown.left)
+          .catch((error) => ({ error })) ?? { isDone: true };
         setResults({ ...next });
       }
     }));
-    if (targets.some((row) => !next[row.key].isDone)) setPhase('incomplete');
-    else if (action.success) setPhase('done');
-    else onClose();
+    return Object.values(next);
+  };
+
+  /** @param {import('./claims.js').Fields} fields */
+  const submit = async (fields) => {
+    if (phase === 'running') return;
+    setPhase('running');
+    setFailure(null);
+    try {
+      if (action.stopsTraffic) await checkEffect();
+      const all = await runAll(fields);
+      if (action.stopsTraffic && all.some((each) => each.error)) await checkEffect();
+      if (all.some((each) => !each.isDone)) setPhase('incomplete');
+      else if (action.success) setPhase('done');
+      else onClose();
+    } catch (error) {
+      setFailure(error);
+      setPhase('asking');
+    }
   };
 
   return phase !== 'hidden' && html`<${Dialog} title=${t('{0}: {1}', action.title, service.name)}
@@ -71,7 +100,10 @@ export function InstanceDialog({ service, action, selected, rows, onClose }) {
     <p>${action.effect}</p>
     <ul class="plain">${targets.map((row) => html`<${Target} row=${row} result=${results[row.key]} />`)}</ul>
     ${skipped.length > 0 && html`<p class="soft">${t('Does not apply to: {0}', skipped.join(', '))}</p>`}
-    ${action.stopsTraffic && leavesNone && html`<p class="bad">${t('This leaves no healthy instance.')}</p>`}
+    <${Failure} error=${failure} />
+    ${action.stopsTraffic && (shown.leavesNone
+      ? html`<p class="bad">${t('This leaves no healthy instance.')}</p>`
+      : html`<p>${t('Healthy instances afterwards: {0}', count(shown.left))}</p>`)}
     ${action.stopsTraffic && html`<${AffectedConsumers} service=${service} />`}
     ${phase === 'done'
       ? html`<${Success}>${action.success}<//>`

@@ -29,6 +29,16 @@ async function loadDrains() {
   return lists.flatMap((list) => [...list.drains ?? [], ...list.singleDrains ?? []]);
 }
 
+/** Throws if the selected namespace is unknown: a mistyped one has no problems either. */
+async function checkNamespace() {
+  const selected = namespace();
+  if (!selected || !mayEverywhere('operate')) return {};
+  /** @type {{namespaces?: {id: string}[]}} */
+  const { namespaces = [] } = await call('Operator/ListNamespaces');
+  if (namespaces.some((each) => each.id === selected)) return {};
+  throw new Error(t('There is no namespace {0}.', selected));
+}
+
 /** @param {import('./problem-groups.js').Row} row */
 export const Subject = ({ name, link, place, detail }) =>
   html`<a href=${link}>${name}</a> ${place && html`<span class="soft">${place}</span>`} <span>${detail}</span>`;
@@ -62,7 +72,8 @@ export function Problems({ server }) {
   const scope = { namespace: isOperator ? namespace() : '' };
   const rollouts = usePoll(() => callNew('Config/ListRollouts', scope), PAUSE_MS);
   const drains = usePoll(loadDrains, PAUSE_MS);
-  const all = [found, server, members, rollouts, drains];
+  const known = usePoll(checkNamespace, PAUSE_MS);
+  const all = [found, server, members, rollouts, drains, known];
   const error = all.find((each) => each.error)?.error ?? silence(found.data) ?? incomplete(server.data)
     ?? (found.data?.truncated && { message: t('There are too many problems to check all. Select a namespace.') });
   const groups = problemGroups({

@@ -14,10 +14,12 @@ const Found = ({ instances = [], matching }) => html`${instances.map((each) => h
   ${number(matching) > instances.length && html`<span class="soft">${t('and {0} more', count(matching - instances.length))}</span>`}`;
 
 /** The health of a service as the kind and text of its badge. */
-function health({ instances = 0, healthyInstances = 0 }) {
+function health({ instances = 0, healthyInstances = 0, zeroWeightInstances = 0 }) {
   if (!instances) return ['warn', t('no enabled instance')];
   if (!healthyInstances) return ['bad', t('no healthy instance')];
-  return healthyInstances < instances ? ['warn', t('{0} unhealthy', count(instances - healthyInstances))] : ['good', t('healthy')];
+  if (zeroWeightInstances === healthyInstances) return ['bad', t('no calls: weight 0')];
+  if (healthyInstances < instances) return ['warn', t('{0} unhealthy', count(instances - healthyInstances))];
+  return zeroWeightInstances ? ['warn', t('{0} with weight 0', count(zeroWeightInstances))] : ['good', t('healthy')];
 }
 
 export function healthBadge(summary) {
@@ -25,7 +27,7 @@ export function healthBadge(summary) {
   return html`<span class=${kind === 'bad' ? 'health failing' : 'health'}><${Badge} kind=${kind}>${text}<//></span>`;
 }
 
-const healthyShare = (summary) => number(summary.healthyInstances) / (summary.instances ?? 1);
+const healthyShare = (summary) => (number(summary.healthyInstances) - number(summary.zeroWeightInstances)) / (summary.instances ?? 1);
 
 const healthBar = (summary) => html`${count(summary.healthyInstances)} / ${count(summary.instances)}
   <svg class="health-bar" aria-hidden="true">${summary.instances && html`

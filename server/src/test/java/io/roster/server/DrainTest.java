@@ -279,6 +279,66 @@ class DrainTest {
         assertThat(run(1, "drain --zone Hz")).contains("no instance has the zone Hz", "\"HZ\"");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        fewer   | drain fewer 127.0.0.9:2
+        emptied | drain --zone emptied-rest
+        more    | override more 127.0.0.9:4 --metadata zone=more
+        other   | register another 127.0.0.9:1 --metadata zone=other
+        """)
+    void aDrainThatIsWorseThanConfirmedChangesNothing(String name, String colleague) {
+        register(name, name, name + "-rest", name + "-rest");
+        site.register(name, Site.instance(4).setEnabled(false));
+        register(name + "-unused", name);
+        String stale = confirmedDrain(name);
+        run(0, colleague);
+
+        assertThat(run(1, stale)).contains(name + " is worse than confirmed");
+        assertThat(site.list(name + "-unused")).hasSize(1);
+
+        String current = confirmedDrain(name);
+        site.register(name, 5);
+        run(0, current);
+        assertThat(site.list(name + "-unused")).isEmpty();
+        // Repeating it waits again.
+        run(0, current);
+    }
+
+    @Test
+    void aServiceThatTheDryRunOnlyCountedIsNotForced() {
+        register("counted", "counted");
+        String drain = """
+            call Drains/Drain {"selector":{"zone":"counted"},"force":true,"confirmed":{"instances":1}}""";
+        assertThat(run(1, drain)).contains("no healthy instance would be left");
+        site.register("counted", 2);
+        run(0, drain);
+    }
+
+    @Test
+    void theLargestDryRunCanBeConfirmedOverHttp() throws Exception {
+        for (int i = 0; i < 1_000; i++) {
+            register("com.example.orders.Interface" + i, "large");
+        }
+        register("unlisted", "large", "small");
+        HttpResponse<String> response = http.send(
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + site.port() + "/roster.v1.Drains/Drain"))
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofString(
+                                confirmedDrain("large").replace("call Drains/Drain ", "")))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        assertThat(site.list("unlisted")).hasSize(1);
+        run(0, "undrain --zone large");
+    }
+
+    /** The command that confirms the present dry run of a zone. */
+    private String confirmedDrain(String zone) {
+        String selector = "\"selector\":{\"zone\":\"" + zone + "\"}";
+        String effect = run(0, "call Drains/Rehearse {" + selector + "}").replaceAll("\\s", "");
+        return "call Drains/Drain {" + selector + ",\"force\":true,\"confirmed\":" + effect + "}";
+    }
+
     /** Registers an instance in each zone, with ports from 1 on. */
     private void register(String service, String... zones) {
         for (int i = 0; i < zones.length; i++) {

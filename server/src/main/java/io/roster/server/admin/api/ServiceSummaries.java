@@ -40,6 +40,7 @@ public final class ServiceSummaries {
                 .setDigest(all.digest())
                 .setInstances(all.total())
                 .setHealthyInstances(all.healthy())
+                .setZeroWeightInstances(all.countZeroWeight())
                 .setProtectionThreshold(snapshot.protectionThreshold())
                 .setProtected(all.isProtected())
                 .setSelfPreservation(snapshot.isSelfPreserving());

@@ -41,6 +41,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -93,7 +94,7 @@ public final class DrainCalls {
         return methods.service().build();
     }
 
-    /** Drains one instance, even the last one. Does not block: a whole fleet may call it while it shuts down. */
+    /** Drains one instance, by default even the last. Does not block: a fleet may call it while it shuts down. */
     public CompletableFuture<DrainResponse> drainOne(DrainRequest request, Caller caller) {
         InstanceSelector selector = InstanceSelector.newBuilder()
                 .setInstance(SingleInstance.newBuilder()
@@ -104,8 +105,8 @@ public final class DrainCalls {
         Selection selection = Selection.of(context, caller, selector, "Drain")
                 .startedBy(caller, request.getReason(), nowMs(), request.getHold());
         long timeoutMs = PropagationCalls.timeoutMs(request.getTimeoutMs());
-        return findOne(selection)
-                .thenCompose(one -> start(caller, selection, List.of(one), null).thenCompose(done -> {
+        return startOne(caller, selection, Integer.toUnsignedLong(request.getMinHealthy()))
+                .thenCompose(one -> {
                     DurableDrains.Entry entry = context.drains()
                             .entry(one.service(), storedKey(one, one.selected().get(0)));
                     return propagation
@@ -120,7 +121,20 @@ public final class DrainCalls {
                                             .setMigrating(isMigrating(List.of(one)))
                                             .addAllIgnoringEmptyList(one.ignoringEmptyList(asked))
                                             .build());
-                }));
+                });
+    }
+
+    private CompletableFuture<Forecast> startOne(Caller caller, Selection selection, long minHealthy) {
+        if (minHealthy == 0) {
+            return findOne(selection)
+                    .thenCompose(
+                            one -> start(caller, selection, List.of(one), null).thenApply(done -> one));
+        }
+        return CompletableFuture.supplyAsync(
+                () -> startIfSafe(caller, selection, all -> all.get(0).checkLeaves(minHealthy))
+                        .services()
+                        .get(0),
+                context.waiting());
     }
 
     private CompletableFuture<Forecast> findOne(Selection selection) {
@@ -171,13 +185,13 @@ public final class DrainCalls {
                 .startedBy(caller, request.getReason(), nowMs(), request.getHold());
         long deadlineMs = registry.nowMs() + PropagationCalls.timeoutMs(request.getTimeoutMs());
         Found found;
-        if (request.getForce()) {
+        if (request.hasConfirmed()) {
+            found = startIfSafe(caller, selection, all -> impact.checkConfirmed(all, request.getConfirmed()));
+        } else if (request.getForce()) {
             found = find(selection);
             start(caller, selection, found.services(), null).join();
         } else {
-            synchronized (guard) {
-                found = startIfSafe(caller, selection);
-            }
+            found = startIfSafe(caller, selection, impact::check);
         }
         Map<ServiceName, Propagation> reports = DrainEffects.forEach(
                 Lists.transform(found.services(), Forecast::service),
@@ -203,19 +217,21 @@ public final class DrainCalls {
     }
 
     /** The log rejects a drain if another has started since its check. It is then checked again. */
-    private Found startIfSafe(Caller caller, Selection selection) {
-        for (int checks = 1; ; checks++) {
-            long revision = context.drains().revision().join();
-            Found found = find(selection);
-            impact.check(found.services());
-            try {
-                start(caller, selection, found.services(), revision).join();
-                return found;
-            } catch (CompletionException failure) {
-                boolean isStale = failure.getCause() instanceof RegistryException refusal
-                        && refusal.code() == RegistryException.Code.ABORTED;
-                if (!isStale || checks == MAX_CHECKS) {
-                    throw failure;
+    private Found startIfSafe(Caller caller, Selection selection, Consumer<List<Forecast>> check) {
+        synchronized (guard) {
+            for (int checks = 1; ; checks++) {
+                long revision = context.drains().revision().join();
+                Found found = find(selection);
+                check.accept(found.services());
+                try {
+                    start(caller, selection, found.services(), revision).join();
+                    return found;
+                } catch (CompletionException failure) {
+                    boolean isStale = failure.getCause() instanceof RegistryException refusal
+                            && refusal.code() == RegistryException.Code.ABORTED;
+                    if (!isStale || checks == MAX_CHECKS) {
+                        throw failure;
+                    }
                 }
             }
         }

@@ -9,6 +9,7 @@ import com.google.common.collect.TreeMultiset;
 import io.roster.proto.v1.DrainEffect;
 import io.roster.proto.v1.ListCallersResponse;
 import io.roster.proto.v1.ServiceEffect;
+import io.roster.proto.v1.ServiceRef;
 import io.roster.server.admin.diagnosis.Callers;
 import io.roster.server.core.model.InstanceFacts;
 import io.roster.server.core.model.InstanceKey;
@@ -17,6 +18,7 @@ import io.roster.server.core.model.ServiceFacts;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.RegistryException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -51,12 +53,7 @@ record DrainEffects(Registry registry, Callers callers) {
 
     /** Throws FAILED_PRECONDITION if a drain needs force. */
     void check(List<Forecast> all) {
-        Map<ServiceName, ListCallersResponse> asked = forEach(
-                all.stream()
-                        .filter(Forecast::hasClusters)
-                        .map(Forecast::service)
-                        .toList(),
-                callers::of);
+        Map<ServiceName, ListCallersResponse> asked = clusterSubscribers(all);
         Map<String, List<ServiceName>> harmed = all.stream()
                 .collect(Collectors.groupingBy(
                         each -> each.effect(asked.getOrDefault(each.service(), NOT_ASKED))
@@ -70,6 +67,55 @@ record DrainEffects(Registry registry, Callers callers) {
                             .collect(Collectors.joining("; "))
                     + "; nothing was drained (expected: force)");
         }
+    }
+
+    /** Throws ABORTED if a drain does more harm than the dry run that the user has confirmed. */
+    void checkConfirmed(List<Forecast> all, DrainEffect confirmed) {
+        Map<ServiceRef, ServiceEffect> shown = new HashMap<>();
+        confirmed.getServicesList().forEach(each -> shown.put(each.getService(), each));
+        Map<ServiceName, ListCallersResponse> asked = clusterSubscribers(all);
+        List<ServiceName> worse = new ArrayList<>();
+        List<Forecast> unlisted = new ArrayList<>();
+        for (Forecast each : all) {
+            ServiceEffect now =
+                    each.effect(asked.getOrDefault(each.service(), NOT_ASKED)).build();
+            ServiceEffect accepted = shown.get(now.getService());
+            if (accepted == null) {
+                unlisted.add(each);
+            } else if (isWorse(now, accepted)) {
+                worse.add(each.service());
+            }
+        }
+        // A dry run of very many services only counts the last ones.
+        int counted = confirmed.getInstances()
+                - shown.values().stream().mapToInt(ServiceEffect::getInstances).sum();
+        if (unlisted.stream().mapToInt(each -> each.selected().size()).sum() > counted) {
+            unlisted.forEach(each -> worse.add(each.service()));
+        }
+        if (!worse.isEmpty()) {
+            throw RegistryException.aborted("the effect on " + some(worse)
+                    + " is worse than confirmed; nothing was drained (expected: a new dry run)");
+        }
+        check(unlisted);
+    }
+
+    private static boolean isWorse(ServiceEffect now, ServiceEffect accepted) {
+        boolean losesFallback =
+                now.getFallsBackTo().isEmpty() && !accepted.getFallsBackTo().isEmpty();
+        return now.getInstances() > accepted.getInstances()
+                || now.getHealthyAfter() < Math.min(accepted.getHealthyAfter(), now.getHealthyBefore())
+                || now.getUnhealthyListed() > accepted.getUnhealthyListed()
+                || !accepted.getEmptiedClustersList().containsAll(now.getEmptiedClustersList())
+                || (!now.getNeedsForce().isEmpty() && (accepted.getNeedsForce().isEmpty() || losesFallback));
+    }
+
+    private Map<ServiceName, ListCallersResponse> clusterSubscribers(List<Forecast> all) {
+        return forEach(
+                all.stream()
+                        .filter(Forecast::hasClusters)
+                        .map(Forecast::service)
+                        .toList(),
+                callers::of);
     }
 
     /** The subscribers are asked for where the loss is greatest, and where their cluster filters matter. */

@@ -16,6 +16,7 @@ import io.roster.server.core.model.Listing;
 import io.roster.server.core.model.ServiceFacts;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
+import io.roster.server.outcome.RegistryException;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -67,6 +68,22 @@ record Forecast(ServiceFacts before, ServiceFacts after, List<InstanceFacts> sel
     boolean emptiesACluster() {
         return !clusters(healthy(after))
                 .containsAll(clusters(selected.stream().map(InstanceFacts::key).toList()));
+    }
+
+    /** Throws ABORTED if the drain reduces the instances that can take calls, reserves included, below a number. */
+    void checkLeaves(long minHealthy) {
+        long left = countUsable(after);
+        if (left < Math.min(minHealthy, countUsable(before))) {
+            throw RegistryException.aborted("healthy instances left in " + service() + ": " + left
+                    + " (expected: at least " + minHealthy + ")");
+        }
+    }
+
+    private static long countUsable(ServiceFacts facts) {
+        return facts.instances().stream()
+                .map(InstanceFacts::effective)
+                .filter(each -> each.isEnabled() && each.isHealthy() && each.weight() > 0)
+                .count();
     }
 
     /** The effect for consumers of the whole list, and for these subscribers. */

@@ -126,8 +126,8 @@ public final class DependencyCalls implements Feature {
         return byAddress.entrySet().stream()
                 .filter(each -> shown.test(each.getKey()))
                 .map(each -> node(each.getKey()).setByAddress(each.getValue()).build())
-                .sorted(Comparator.comparingDouble(
-                        each -> each.getHealthyInstances() / Math.max(1.0, each.getInstances())))
+                .sorted(Comparator.comparingDouble(each -> (each.getHealthyInstances() - each.getZeroWeightInstances())
+                        / Math.max(1.0, each.getInstances())))
                 .toList();
     }
 
@@ -138,6 +138,7 @@ public final class DependencyCalls implements Feature {
                 .setService(NativeEncoder.ref(service))
                 .setInstances(list.all().total())
                 .setHealthyInstances(list.all().healthy())
+                .setZeroWeightInstances(list.all().countZeroWeight())
                 .setInheritedFrom(origin == null ? "" : origin.service().namespace())
                 .setMissing(!context.registry().inheritance().exists(service));
     }

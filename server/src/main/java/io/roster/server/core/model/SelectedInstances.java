@@ -19,4 +19,11 @@ public record SelectedInstances(List<Instance> instances, int healthy, int total
     static boolean isProtected(int healthy, int total, double threshold) {
         return total > 0 && healthy <= threshold * total;
     }
+
+    /** How many healthy instances get no calls because their weight is 0. */
+    public int countZeroWeight() {
+        return (int) instances().stream()
+                .filter(each -> each.isHealthy() && each.weight() == 0)
+                .count();
+    }
 }
