@@ -13,6 +13,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import io.roster.proto.v1.DrainAllRequest;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.transport.grpc.CallerAttributes;
 import io.roster.server.transport.grpc.ElementLimit;
@@ -42,6 +43,9 @@ final class HttpMethod<Q, R> {
 
     /** Longer than any valid request without the content of a configuration; one instance with its metadata is the longest. */
     private static final int MAX_REQUEST_BYTES = 64 << 10;
+
+    /** The exception: a drain repeats its dry run, which lists up to 1,000 services. */
+    private static final int MAX_DRAIN_BYTES = 512 << 10;
 
     private static final int LONG_JSON_BYTES = 1 << 20;
 
@@ -127,8 +131,9 @@ final class HttpMethod<Q, R> {
 
     @SuppressWarnings("unchecked") // The prototype of the method's own marshaller has this type.
     private Q request(byte[] body, boolean isJson) {
-        if (body.length > MAX_REQUEST_BYTES && contents.isEmpty()) {
-            throw RegistryException.exhausted("bytes of a message", MAX_REQUEST_BYTES, "send less");
+        int maxBytes = requestType instanceof DrainAllRequest ? MAX_DRAIN_BYTES : MAX_REQUEST_BYTES;
+        if (body.length > maxBytes && contents.isEmpty()) {
+            throw RegistryException.exhausted("bytes of a message", maxBytes, "send less");
         }
         try {
             if (!isJson) {
