@@ -136,9 +136,7 @@ class OptionsTest {
             }
             if (name.equals("config get")) {
                 // With --follow, only the output can show the effect of --decrypt.
-                Files.writeString(
-                        folder.resolve("sealed.yaml"),
-                        "a: " + works("secret seal a.yaml").out());
+                Files.writeString(folder.resolve("sealed.yaml"), "a: " + sealedValue());
                 works("config put a.yaml sealed.yaml");
             }
             boolean isStream = name.equals("watch");
@@ -311,6 +309,13 @@ class OptionsTest {
 
     private static String nameIn(String form) {
         return Objects.requireNonNull(ClientCommands.nameIn(List.of(form.split(" ", -1))), form);
+    }
+
+    /** Not of the standard input, which later forms publish as plain text. */
+    private String sealedValue() {
+        return works("call Secrets/Seal {\"config\":\"DEFAULT_GROUP/a.yaml\",\"value\":\"password\"}")
+                .out()
+                .replaceFirst("(?s).*\"(roster-sealed[^\"]+).*", "$1");
     }
 
     private String latestWrite() {

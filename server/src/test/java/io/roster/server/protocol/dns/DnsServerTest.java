@@ -151,7 +151,7 @@ class DnsServerTest {
         dns.register(hidden, InstanceText.at("10.0.0.1:80"));
         assertThat(dns.answer("orders.default_group.secret.svc.roster", Type.A).getRcode())
                 .isEqualTo(Rcode.NXDOMAIN);
-        assertThat(dns.server().describe(hidden)).isEqualTo("its namespace is hidden from DNS");
+        assertThat(dns.server().describe(hidden).text()).isEqualTo("its namespace is hidden from DNS");
     }
 
     @Test
@@ -238,10 +238,12 @@ class DnsServerTest {
 
     @Test
     void servicesAreDescribedByTheirNames() {
-        assertThat(dns.server().describe(new ServiceName("public", "DEFAULT_GROUP", "providers:com.x.Orders:1.0:")))
+        assertThat(dns.server()
+                        .describe(new ServiceName("public", "DEFAULT_GROUP", "providers:com.x.Orders:1.0:"))
+                        .text())
                 .isEqualTo("the DNS name of its service is"
                         + " providers--3acom.x.orders--3a1.0--3a.default_group.public.svc.roster.");
-        assertThat(dns.server().describe(InstanceText.service("x".repeat(64))))
+        assertThat(dns.server().describe(InstanceText.service("x".repeat(64))).text())
                 .isEqualTo("the name of its service is too long for DNS");
     }
 
