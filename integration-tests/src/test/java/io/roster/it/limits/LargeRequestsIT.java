@@ -76,8 +76,7 @@ class LargeRequestsIT {
             if (method.isClientStreaming()) {
                 slots.add(MessageSlots.unknownFields(valid));
             }
-            Call call = new Call(
-                    GrpcPort.name(method), valid, slots, (token, request) -> grpc.send(token, method, request));
+            Call call = new Call(GrpcPort.name(method), valid, slots, (token, request) -> send(token, method, request));
             http.createData();
             if (method.isClientStreaming()) {
                 // Each message of a stream needs its own permission.
@@ -296,6 +295,16 @@ class LargeRequestsIT {
                         {"dataId": "a", "content": "c", "additionMap": {"config_tags": ",,,,,,"}}"""))))
                 .extracting(Response::kind)
                 .containsOnly(Response.Kind.DENIED);
+    }
+
+    /** A request that is denied by its headers stays in the client's buffers, until its own connection closes. */
+    private Response send(ApiToken token, Descriptors.MethodDescriptor method, ByteString request) {
+        if (request.size() < LargeRequests.FULL_BYTES / 2) {
+            return grpc.send(token, method, request);
+        }
+        try (GrpcPort own = server.connect()) {
+            return own.send(token, method, request);
+        }
     }
 
     private void expect(Response.Kind kind, String route, String type, Filler body, int bytes) throws IOException {
