@@ -19,6 +19,8 @@ async function measure(path, selector) {
   await cold.close();
 }
 
+// The first page also pays for the start of the browser and the first calls of the server.
+await measure('', 'main a[href*="problems"]');
 await measure('', 'main a[href*="problems"]');
 await measure('services', 'tbody a');
 await measure('service/public/DEFAULT_GROUP/service-01000', 'tbody button');
