@@ -102,7 +102,7 @@ final class RegistrationWindows {
         for (ServerRun run : timeline.runs()) {
             long start = run.span().fromNs();
             if (start > askedNs && run.isWarm() && end > start - rules.staleNs()) {
-                long probation = Span.later(start, rules.probationNs());
+                long probation = endOfStartupGrace(start);
                 end = diesWithTheServer
                         ? latestRemoval(client, probation)
                         : Math.max(end, latestRemoval(client, probation));
@@ -111,6 +111,17 @@ final class RegistrationWindows {
             }
         }
         return end;
+    }
+
+    /** Each client that joins during startup grace extends it. */
+    private long endOfStartupGrace(long startNs) {
+        long endNs = Span.later(startNs, rules.probationNs());
+        for (Event.ClientJoined joined : timeline.all(Event.ClientJoined.class).toList()) {
+            if (joined.atNs() > startNs && joined.atNs() < endNs) {
+                endNs = Span.later(joined.atNs(), rules.probationNs());
+            }
+        }
+        return endNs;
     }
 
     /** The time after which nothing is listed of a client that ended at this time. */
