@@ -94,6 +94,30 @@ class MoveHeldTest extends Sites {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"CONTENT", "GRAY_VERSION", "INSTANCE", "SETTINGS"})
+    void aRollbackRightAfterADecisionIsCopied(MirroredData kind) throws IOException {
+        Site there = site("there");
+        Site restored = site("restored");
+        for (Site source : List.of(restored, there)) {
+            kind.prepare(source, "shop");
+            kind.set(source, "shop", 1);
+        }
+        Site here = fast("here");
+        TcpProxy way = opened(new TcpProxy(there.port()));
+        here.mirror(Api.NACOS_2.at(way.port()));
+        kind.set(there, "shop", 2);
+        eventually(() -> assertThat(kind.show(here, "shop")).isEqualTo(kind.show(there, "shop")));
+        way.lead(restored.port());
+        awaitHeld(here, 1);
+
+        keepAll(here);
+        kind.set(restored, "shop", 1);
+
+        String rolledBack = kind.show(restored, "shop");
+        eventually(() -> assertThat(kind.show(here, "shop")).isEqualTo(rolledBack));
+    }
+
     @Test
     void anEarlierDeletionInARestoredHistoryIsNoEvidence() throws IOException {
         Site restored = site("restored");

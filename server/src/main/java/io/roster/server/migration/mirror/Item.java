@@ -124,6 +124,9 @@ abstract class Item {
                     : mirror.problem().text();
             ids.forEach(id -> results.putFailures(id, problem));
             results.getResolvedList().forEach(each -> results.removeFailures(each.getId()));
+        } else if (results.getResolvedCount() > 0) {
+            // Until a kept value is read back, a user's rollback of it would look like the same loss.
+            compare(null);
         }
         return results.build();
     }
