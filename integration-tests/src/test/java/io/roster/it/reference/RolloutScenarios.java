@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RolloutScenarios {
 
     private static final String STABLE = "environment=test";
-    private static final String BAD = "pool=0";
+    private static final String BAD = "pool=9999999";
     private static final String GOOD = "pool=20";
 
     @TempDir
