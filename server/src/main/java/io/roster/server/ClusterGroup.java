@@ -114,6 +114,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
                 calls::transport,
                 ServerVersion.text(),
                 tls == null ? AccessControl.off() : base.access(),
+                base.access()::usersDigest,
                 base.streams()::count,
                 base.access()::auditJoin);
         this.saved = new SavedCopies(

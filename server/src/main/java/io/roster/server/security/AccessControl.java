@@ -122,6 +122,11 @@ public final class AccessControl implements AutoCloseable {
         return tokens != null;
     }
 
+    /** The SHA-256 of the users file that is in force; empty if authentication is off. */
+    public String usersDigest() {
+        return directory.fileDigest();
+    }
+
     /** The key that signs the login tokens of this server; empty if authentication is off. Anyone who has it can create tokens. */
     public byte[] tokenKey() {
         return tokens == null ? new byte[0] : tokens.key();

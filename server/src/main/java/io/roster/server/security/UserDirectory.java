@@ -34,11 +34,13 @@ final class UserDirectory {
     private final Map<String, Account> accounts = new HashMap<>();
 
     private @Nullable LdapProvider ldap;
+    private String fileDigest = "";
 
     /** This directory and the durable accounts. If both have a name, the durable account has no effect. */
     UserDirectory with(Accounts durable) {
         UserDirectory all = new UserDirectory();
         all.ldap = ldap;
+        all.fileDigest = fileDigest;
         all.principals.putAll(principals);
         all.users.putAll(users);
         all.hashes.addAll(hashes);
@@ -61,6 +63,14 @@ final class UserDirectory {
             }
         }
         return all;
+    }
+
+    String fileDigest() {
+        return fileDigest;
+    }
+
+    void setFileDigest(String digest) {
+        fileDigest = digest;
     }
 
     /**

@@ -11,7 +11,9 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.hash.Hashing;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,8 +76,11 @@ record UsersFile(Path path) {
 
     /** Reads all entries of the file. */
     UserDirectory read() throws UnusableFileException {
-        Content content = content();
+        String json = json();
+        Content content = parse(json);
         UserDirectory directory = new UserDirectory();
+        directory.setFileDigest(
+                Hashing.sha256().hashString(json, StandardCharsets.UTF_8).toString());
         if (content.ldap() != null) {
             directory.useLdap(content.ldap().read(new ProviderReader(this, directory)));
         }
@@ -126,7 +131,7 @@ record UsersFile(Path path) {
     }
 
     private String lineOf(String pointer) {
-        try (JsonParser json = JSON.createParser(SettingFiles.text(SETTING, path, MAX_BYTES, EXPECTED))) {
+        try (JsonParser json = JSON.createParser(json())) {
             while (json.nextToken() != null) {
                 if (json.getParsingContext().pathAsPointer().toString().equals(pointer)) {
                     return ", in the entry at line "
@@ -141,7 +146,7 @@ record UsersFile(Path path) {
 
     /** The key for login tokens; null if the file has none. */
     byte @Nullable [] tokenKey() throws UnusableFileException {
-        String text = content().tokenKey();
+        String text = parse(json()).tokenKey();
         byte[] key = text == null ? null : TokenKey.parse(text);
         if (text != null && key == null) {
             throw unusable("has no valid tokenKey", TokenKey.FORMAT);
@@ -149,8 +154,11 @@ record UsersFile(Path path) {
         return key;
     }
 
-    private Content content() throws UnusableFileException {
-        String json = SettingFiles.text(SETTING, path, MAX_BYTES, EXPECTED);
+    private String json() throws UnusableFileException {
+        return SettingFiles.text(SETTING, path, MAX_BYTES, EXPECTED);
+    }
+
+    private Content parse(String json) throws UnusableFileException {
         Content content;
         try {
             content = JSON.readValue(json, Content.class);

@@ -62,6 +62,7 @@ final class Link {
     private final FeedReceiver receiver;
 
     private final MemberRuns runs;
+    private final SettingsComparison settings;
 
     private final ReportSender reports = new ReportSender();
     private final CompletableFuture<Boolean> firstCopy = new CompletableFuture<>();
@@ -89,6 +90,7 @@ final class Link {
         this.loop = context.loop();
         this.receiver = new FeedReceiver(this, context);
         this.calls = new LinkCalls(transport, context, this::handle, this::onEnd);
+        this.settings = new SettingsComparison(member, context);
         this.runs = new MemberRuns(member, context, this::onHeartbeat);
     }
 
@@ -283,6 +285,9 @@ final class Link {
      * @param isElsewhere whether another member is connected to it
      */
     void check(boolean seesMoves, boolean isElsewhere) {
+        if (isConnected && !beacon().equals(Beacon.getDefaultInstance())) {
+            settings.warnIfChanged(runs.known(), beacon());
+        }
         long nowMs = loop.nowMs();
         if (!calls.isEmpty() && nowMs - lastMessageMs > SILENCE_MS) {
             runs.lost().onDisconnect(false);
@@ -381,7 +386,7 @@ final class Link {
                 present == null ? 0 : present.clients().all().size(),
                 present == null ? 0 : present.clients().digests().count(),
                 receiver.digests().describe(progress, nowMs),
-                isConnected ? runs.differentSettings() : List.of());
+                isConnected ? settings.differences(runs.known(), beacon()) : List.of());
     }
 
     /** Whether its registrations were not complete yet since this server has started, although it may be reached. */

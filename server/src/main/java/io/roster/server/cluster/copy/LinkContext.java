@@ -31,5 +31,6 @@ record LinkContext(
         ClientManager clients,
         Function<String, @Nullable Route> routes,
         AccessControl access,
+        Supplier<String> usersDigest,
         SubscriberQuestions questions,
         Supplier<List<String>> connected) {}

@@ -10,17 +10,12 @@ import io.roster.server.client.RemoteClients;
 import io.roster.server.cluster.member.Member;
 import io.roster.server.loop.EventLoop;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** What this server has of the runs of another member: the registrations of the latest one, and what is left of earlier ones. Confined to the loop of the link. */
 final class MemberRuns {
-
-    private static final Logger log = LoggerFactory.getLogger(MemberRuns.class);
 
     private final Member member;
     private final LinkContext context;
@@ -78,11 +73,7 @@ final class MemberRuns {
         present.beginCopy(start.getParts());
         lost.onConnect();
         present.clients().connected(true);
-        boolean hasOtherSettings = !start.getSettingsMap().equals(known.getSettingsMap());
         known = start;
-        if (hasOtherSettings && !differentSettings().isEmpty()) {
-            log.warn("member {} has other values of {}", member, String.join(", ", differentSettings()));
-        }
     }
 
     /** The member has sent all registrations of a run. */
@@ -118,15 +109,6 @@ final class MemberRuns {
         secondHandMs = loop.nowMs();
         lost.keep();
         mirrorOf(secondHand.getEpoch()).replace(copy, loop);
-    }
-
-    /** The settings of the member that should have the same values as here. */
-    List<String> differentSettings() {
-        return context.config().settings().entrySet().stream()
-                .filter(setting -> !setting.getValue().equals(known.getSettingsOrDefault(setting.getKey(), "")))
-                .map(Map.Entry::getKey)
-                .sorted()
-                .toList();
     }
 
     /** Ends the clients whose time is over; see {@link Link#check}. */

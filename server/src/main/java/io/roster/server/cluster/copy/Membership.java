@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /**
  * Decides from all {@link Links} together which members are lost, and publishes the {@link ClusterView}. Independent of
@@ -63,6 +64,7 @@ public final class Membership {
      * @param transports opens calls to a member
      * @param version the version of this server's software
      * @param access gives the members each other's keys for login tokens; off if the connections are not encrypted
+     * @param usersDigest see {@link AccessControl#usersDigest}
      * @param streams the number of this server's gRPC streams
      * @param joins learns which servers connect to this one
      */
@@ -74,6 +76,7 @@ public final class Membership {
             Function<Member, MemberTransport> transports,
             String version,
             AccessControl access,
+            Supplier<String> usersDigest,
             IntSupplier streams,
             FeedServer.JoinListener joins) {
         this.members = members;
@@ -124,6 +127,7 @@ public final class Membership {
                 clients,
                 member -> Route.to(member, links().present()),
                 access,
+                usersDigest,
                 new SubscriberQuestions(feeds),
                 () -> view.beacon().getConnectedList());
         this.links = new Links(members.others(), transports, context);
@@ -191,6 +195,7 @@ public final class Membership {
                 .addAllForgotten(links.names(Link::isForgotten))
                 .setStreams(streams.getAsInt())
                 .setHasLog(hasLog.getAsBoolean())
+                .setUsersDigest(context.usersDigest().get())
                 .setPhase(Beacon.Phase.valueOf("PHASE_" + phase))
                 .build();
 

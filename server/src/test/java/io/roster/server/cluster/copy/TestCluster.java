@@ -157,6 +157,7 @@ final class TestCluster {
                 other -> network.from(self, other),
                 "1",
                 AccessControl.off(),
+                () -> "",
                 () -> 0,
                 (member, from, refusal) -> {});
     }
