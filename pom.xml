@@ -73,6 +73,7 @@ SPDX-License-Identifier: Apache-2.0
     <archunit.version>1.5.0</archunit.version>
     <bouncycastle.version>1.84</bouncycastle.version>
     <japicmp.version>0.27.0</japicmp.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <jmh.version>1.37</jmh.version>
     <xchart.version>4.0.3</xchart.version>
 
@@ -89,24 +90,20 @@ SPDX-License-Identifier: Apache-2.0
     <test.heap>512m</test.heap>
     <!-- Tests are short programs: the second compiler of the JVM would cost more than it saves. -->
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC</test.jvm>
-    <!-- How many processes run unit tests at the same time. -->
-    <test.forks>1</test.forks>
     <!-- Flags that only newer JDKs know; see the profiles. -->
     <test.jvm.flags></test.jvm.flags>
-    <!-- If set, only tests with this tag run. Unlike -Dgroups, it spares the tests of the sample programs. -->
-    <test.included></test.included>
-    <!-- The tags of the tests that are left out; "none" runs all. -->
-    <test.excluded>long,static</test.excluded>
+    <!-- The agent that measures coverage; see the profile coverage. -->
+    <test.agent></test.agent>
+    <!-- A JUnit tag expression that selects the tests. Quick tests have no tag. -->
+    <test.tags>none()</test.tags>
     <!-- The first seed of tests with random values, and how many times as many values they try. -->
     <roster.seed>1</roster.seed>
     <roster.tries>1</roster.tries>
-    <!-- Whether to leave out what only -Pfull needs: other clients than those in Java, the list of the jar's contents. -->
-    <full.skip>true</full.skip>
     <cyclonedx.skip>true</cyclonedx.skip>
     <spotless.check.skip>true</spotless.check.skip>
     <!-- Whether to leave out the benchmark harness, target/roster-bench.jar; see the profile bench. -->
     <bench.skip>true</bench.skip>
-    <!-- Given, the long forms of the fault suites run, too; see the profile soak. -->
+    <!-- If given, the soak tests run for this long. -->
     <roster.soak.minutes></roster.soak.minutes>
     <!-- Whether each test of Nacos clients uses all their versions, or only some. -->
     <roster.all.clients>false</roster.all.clients>
@@ -445,16 +442,16 @@ SPDX-License-Identifier: Apache-2.0
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <forkCount>${test.forks}</forkCount>
+            <!-- JUnit runs the classes in parallel. With more forks, Surefire would give each only one class at a time. -->
+            <forkCount>1</forkCount>
             <reuseForks>true</reuseForks>
             <trimStackTrace>true</trimStackTrace>
-            <groups>${test.included}</groups>
-            <excludedGroups>${test.excluded}</excludedGroups>
+            <groups>${test.tags}</groups>
             <systemPropertyVariables>
               <roster.seed>${roster.seed}</roster.seed>
               <roster.tries>${roster.tries}</roster.tries>
             </systemPropertyVariables>
-            <argLine>${test.jvm} -Xmx${test.heap} -ea ${test.jvm.flags}</argLine>
+            <argLine>${test.jvm} -Xmx${test.heap} -ea ${test.jvm.flags} @{test.agent}</argLine>
           </configuration>
         </plugin>
         <!-- One fork at a time: two cores, and tests that measure must not disturb each other. -->
@@ -465,9 +462,8 @@ SPDX-License-Identifier: Apache-2.0
             <forkCount>1</forkCount>
             <reuseForks>true</reuseForks>
             <trimStackTrace>true</trimStackTrace>
-            <groups>${test.included}</groups>
-            <excludedGroups>${test.excluded}</excludedGroups>
-            <argLine>${test.jvm} -Xmx${test.heap} -ea ${test.jvm.flags}</argLine>
+            <groups>${test.tags}</groups>
+            <argLine>${test.jvm} -Xmx${test.heap} -ea ${test.jvm.flags} @{test.agent}</argLine>
           </configuration>
         </plugin>
       </plugins>
@@ -619,7 +615,7 @@ SPDX-License-Identifier: Apache-2.0
 
   <profiles>
     <profile>
-      <!-- The long tests and what they need: other clients, the packages, the benchmark harness. -->
+      <!-- Builds everything that the suites test: all libraries, sample programs, the packages, the benchmark harness. -->
       <id>full</id>
       <modules>
         <module>client-sdk/shaded</module>
@@ -633,19 +629,46 @@ SPDX-License-Identifier: Apache-2.0
       </modules>
       <properties>
         <docs.phase>package</docs.phase>
-        <test.excluded>pre-release</test.excluded>
-        <full.skip>${skipITs}</full.skip>
         <cyclonedx.skip>false</cyclonedx.skip>
         <bench.skip>false</bench.skip>
       </properties>
     </profile>
     <profile>
-      <!-- Adds the test of the image and the soak tests to the profile full. -->
-      <id>pre-release</id>
+      <!-- Appends what the tests cover to target/coverage/all.exec. The goal jacoco:report reads coverage.name.exec. -->
+      <id>coverage</id>
       <properties>
-        <test.excluded>none</test.excluded>
-        <roster.soak.minutes>5</roster.soak.minutes>
+        <coverage.directory>${maven.multiModuleProjectDirectory}/target/coverage</coverage.directory>
+        <coverage.name>all</coverage.name>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco.version}</version>
+            <configuration>
+              <propertyName>test.agent</propertyName>
+              <destFile>${coverage.directory}/all.exec</destFile>
+              <dataFile>${coverage.directory}/${coverage.name}.exec</dataFile>
+              <outputDirectory>${coverage.directory}/${coverage.name}</outputDirectory>
+              <!-- Only these packages, because instrumented classes slow the start of each server. -->
+              <includes>
+                <include>io/roster/server/core/**</include>
+                <include>io/roster/server/cluster/**</include>
+                <include>io/roster/server/durable/**</include>
+                <include>io/roster/server/security/**</include>
+              </includes>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- The format, Error Prone and NullAway. -->
@@ -703,18 +726,6 @@ SPDX-License-Identifier: Apache-2.0
       <id>bench</id>
       <properties>
         <bench.skip>false</bench.skip>
-      </properties>
-    </profile>
-    <profile>
-      <!-- The long forms of the fault suites and nothing else: mvn verify -Psoak -Droster.soak.minutes=5 -->
-      <id>soak</id>
-      <properties>
-        <test.excluded>none</test.excluded>
-        <full.skip>${skipITs}</full.skip>
-        <roster.soak.minutes>5</roster.soak.minutes>
-        <test>NoUnitTest</test>
-        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-        <it.test>FaultSoakIT,StrangersIT,ClusterFaultSoakIT,OtherClientsIT#noList*</it.test>
       </properties>
     </profile>
     <profile>

@@ -19,6 +19,8 @@ SPDX-License-Identifier: Apache-2.0
 
   <properties>
     <roster.packages>false</roster.packages>
+    <!-- How many classes of integration tests run at the same time. With more, servers miss each other's time limits. -->
+    <test.threads>2</test.threads>
     <!-- This module is not published. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -88,6 +90,13 @@ SPDX-License-Identifier: Apache-2.0
       <groupId>com.github.siom79.japicmp</groupId>
       <artifactId>japicmp</artifactId>
       <version>${japicmp.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- Collects the coverage of server processes before they are killed. -->
+    <dependency>
+      <groupId>org.jacoco</groupId>
+      <artifactId>org.jacoco.core</artifactId>
+      <version>${jacoco.version}</version>
       <scope>test</scope>
     </dependency>
     <!-- Only to compile NacosScenario, which runs in a process of its own with the jars of several versions. -->
@@ -196,61 +205,6 @@ SPDX-License-Identifier: Apache-2.0
         </executions>
       </plugin>
 
-      <!-- Installs buf, whose `buf curl` works like grpcurl, and the Nacos clients for Node.js (in JavaScript and in Rust).
-           package-lock.json pins the versions; the installation runs again only when that file changes. -->
-      <plugin>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>install-node-packages</id>
-            <phase>pre-integration-test</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <skip>${full.skip}</skip>
-              <target xmlns:unless="ant:unless">
-                <uptodate property="buf.installed"
-                          srcfile="${project.basedir}/package-lock.json"
-                          targetfile="${project.basedir}/node_modules/.package-lock.json"/>
-                <condition property="npm" value="npm.cmd" else="npm">
-                  <os family="windows"/>
-                </condition>
-                <exec unless:set="buf.installed" executable="${npm}" dir="${project.basedir}" failonerror="true">
-                  <arg line="ci --no-audit --no-fund --ignore-scripts"/>
-                </exec>
-              </target>
-            </configuration>
-          </execution>
-          <!-- The programs of the long tests. They are cached outside the working tree, and linked into target. -->
-          <execution>
-            <id>make-programs</id>
-            <phase>pre-integration-test</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <skip>${full.skip}</skip>
-              <target xmlns:if="ant:if">
-                <condition property="offline">
-                  <istrue value="${settings.offline}"/>
-                </condition>
-                <exec executable="bash" failonerror="true">
-                  <arg value="${project.basedir}/src/test/build-client-programs"/>
-                  <arg value="${project.build.directory}/client-programs"/>
-                </exec>
-                <exec executable="bash" failonerror="true">
-                  <arg value="${project.basedir}/src/test/build-java-programs"/>
-                  <arg value="${project.build.directory}"/>
-                  <arg value="${maven.home}/bin/mvn"/>
-                  <arg if:set="offline" value="-o"/>
-                </exec>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-
       <!-- The benchmark harness with everything in it. -->
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>
@@ -306,6 +260,8 @@ SPDX-License-Identifier: Apache-2.0
           <!-- The fault tests run last, after the tests that may run in parallel. -->
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
+            <junit.jupiter.execution.parallel.config.fixed.parallelism>${test.threads}</junit.jupiter.execution.parallel.config.fixed.parallelism>
+            <junit.jupiter.execution.parallel.config.fixed.max-pool-size>${test.threads}</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
             <roster.programs>${project.build.directory}</roster.programs>
             <roster.server.jar>${project.basedir}/../server/target/roster-server.jar</roster.server.jar>
             <roster.bench.jar>${project.build.directory}/roster-bench.jar</roster.bench.jar>

@@ -17,10 +17,6 @@ SPDX-License-Identifier: Apache-2.0
   <artifactId>roster-server</artifactId>
   <name>Roster Server</name>
 
-  <properties>
-    <test.forks>2</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.roster</groupId>

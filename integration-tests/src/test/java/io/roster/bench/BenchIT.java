@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Runs every workload of the packaged harness once with small numbers. The figures themselves are not checked. */
-@Tag("long")
+@Tag("bench")
 @Isolated
 class BenchIT {
 

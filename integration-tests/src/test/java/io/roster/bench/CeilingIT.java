@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The ceiling sends as many bytes as the server that it is compared with. */
-@Tag("long")
+@Tag("bench")
 @Isolated
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 class CeilingIT {

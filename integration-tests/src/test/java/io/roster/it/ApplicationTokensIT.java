@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Client libraries that send the JWTs of a real provider instead of a password. */
-@Tag("long")
+@Tag("security")
 class ApplicationTokensIT {
 
     private static final String USERS = """

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The archives of a release, unpacked in an empty folder. */
-@Tag("long")
+@Tag("packages")
 @EnabledIfSystemProperty(named = Packages.BUILT, matches = "true")
 class ArchiveIT {
 

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Durable data on three servers as separate processes, of which some are killed. */
-@Tag("long")
+@Tag("cluster")
+@Tag("gate")
 @Execution(ExecutionMode.CONCURRENT)
 class ClusterDurableIT {
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * The long form of {@link ClusterFaultSuiteIT}: all kinds of faults again and again for a number of minutes. It prints
  * one line of figures for each kind.
  */
-@Tag("long")
+@Tag("cluster")
 @Tag("pre-release")
 @EnabledIfSystemProperty(named = "roster.soak.minutes", matches = "\\d+")
 class ClusterFaultSoakIT {

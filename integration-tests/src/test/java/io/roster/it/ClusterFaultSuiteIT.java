@@ -30,7 +30,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  *
  * This is the short form with some of the faults; {@link ClusterFaultSoakIT} is the long form.
  */
-@Tag("long")
+@Tag("cluster")
 @Execution(ExecutionMode.CONCURRENT)
 class ClusterFaultSuiteIT {
 
@@ -41,6 +41,7 @@ class ClusterFaultSuiteIT {
     /** In a test of the test, the servers are not disturbed. */
     private static final Random NOT_USED = new Random(0);
 
+    @Tag("gate")
     @Test
     void allPromisesHold() throws Exception {
         System.out.println("-Droster.seed=" + SEED);

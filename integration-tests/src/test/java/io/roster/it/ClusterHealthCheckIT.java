@@ -31,7 +31,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** One server of a cluster checks each persistent instance; if it ends, another one does. */
-@Tag("long")
+@Tag("cluster")
 @Execution(ExecutionMode.CONCURRENT)
 class ClusterHealthCheckIT {
 

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three servers as separate processes, with real clients. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("cluster")
 class ClusterIT {
 
     private static final int SIZE = 3;
@@ -106,7 +107,6 @@ class ClusterIT {
     }
 
     /** The clients of the killed server connect to another one: no list becomes shorter, and no change of a configuration is lost. */
-    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"restart", "configs-restart"})
     void nacosClientsSurviveTheLossOfAMember(String scenario) throws Exception {
@@ -138,7 +138,6 @@ class ClusterIT {
      * All clients are given the address of the first server only. This server sends them the addresses of the others, and
      * asks some clients to connect there.
      */
-    @Tag("long")
     @Test
     void clientsSpreadOverTheMembersAndStayListed() throws Exception {
         List<RosterClient> providers = new ArrayList<>();
@@ -162,7 +161,6 @@ class ClusterIT {
     }
 
     /** As in Kubernetes: the servers have one name, and each has an address of its own. */
-    @Tag("long")
     @Test
     void serversFindEachOtherByDns() throws Exception {
         int port = RosterProcess.freePorts();
@@ -235,7 +233,6 @@ class ClusterIT {
     }
 
     /** Otherwise, the other members would list instances that this one would refuse. */
-    @Tag("long")
     @Test
     void aMemberWithOtherLimitsIsReported() throws Exception {
         try (MemberCalls calls = new MemberCalls(cluster.server(0).grpcPort())) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The overrides of ephemeral instances on three servers. */
-@Tag("long")
+@Tag("cluster")
 class ClusterOverridesIT {
 
     private static final ServiceRef ORDERS =

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Connections to the cluster port that do not come from another server of the cluster. */
-@Tag("long")
+@Tag("cluster")
 @Execution(ExecutionMode.CONCURRENT)
 class ClusterPortIT {
 

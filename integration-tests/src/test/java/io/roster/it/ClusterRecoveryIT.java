@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Servers that start without the others, return from a pause, or cannot reach each other have the right data. */
-@Tag("long")
+@Tag("cluster")
 class ClusterRecoveryIT {
 
     private static final Set<String> ALL = Set.of("127.0.1.0", "127.0.1.1", "127.0.1.2");

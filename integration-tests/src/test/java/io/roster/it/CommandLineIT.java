@@ -7,10 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The server program as a person or a supervisor starts it. Its exit codes are promised. */
+@Tag("commands")
+@Tag("gate")
 class CommandLineIT {
 
     @TempDir

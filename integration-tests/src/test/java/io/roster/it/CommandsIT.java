@@ -25,7 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands of {@code roster} against a real server. */
-@Tag("long")
+@Tag("commands")
+@Tag("gate")
 class CommandsIT {
 
     private static final Path ROSTER = ServerProgram.JAR.resolveSibling("roster");

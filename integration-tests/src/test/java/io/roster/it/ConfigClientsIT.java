@@ -19,7 +19,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What only some clients can do with configurations; {@link ConfigClusterClientsIT} checks what all of them do. */
-@Tag("long")
+@Tag("clients")
 @Execution(ExecutionMode.CONCURRENT)
 class ConfigClientsIT {
 

@@ -35,7 +35,8 @@ import org.junit.jupiter.api.Test;
  * Reads configurations while others publish and servers are killed. No read may return a content that is older than the last one
  * that was acknowledged before the read began.
  */
-@Tag("long")
+@Tag("cluster")
+@Tag("gate")
 class ConfigHistoryIT {
 
     private static final long SEED = Seed.VALUE;

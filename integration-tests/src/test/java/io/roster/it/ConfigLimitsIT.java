@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * The longest contents, the longest lists of listeners, and malformed requests, on each protocol for configurations.
  */
-@Tag("long")
+@Tag("limits")
 @Execution(ExecutionMode.CONCURRENT)
 class ConfigLimitsIT {
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Clients of all kinds work with the configurations of a server that requires a password, also after it was killed. */
-@Tag("long")
+@Tag("clients")
 @Execution(ExecutionMode.CONCURRENT)
 class ConfigSecuredClientsIT {
 

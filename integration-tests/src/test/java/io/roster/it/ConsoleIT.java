@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The web console in a real browser. The scenarios are in {@code src/test/js/console/}. */
-@Tag("long")
+@Tag("console")
 class ConsoleIT {
 
     /** Screenshots are kept here, for people. */

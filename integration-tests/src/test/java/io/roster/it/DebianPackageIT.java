@@ -16,7 +16,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Debian package, installed by dpkg into a root folder of the test. No systemd runs there. */
-@Tag("long")
+@Tag("packages")
 @EnabledIfSystemProperty(named = Packages.BUILT, matches = "true")
 class DebianPackageIT {
 

@@ -19,7 +19,7 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** The Helm chart and the example for Compose, as far as they run without Kubernetes and a container engine. */
-@Tag("long")
+@Tag("packages")
 @EnabledIfSystemProperty(named = Packages.BUILT, matches = "true")
 class DeploymentsIT {
 

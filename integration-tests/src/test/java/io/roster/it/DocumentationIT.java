@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every block that a document prints works as printed, if the reader follows the document from top to bottom. */
-@Tag("long")
+@Tag("commands")
 @Execution(ExecutionMode.CONCURRENT)
 class DocumentationIT {
 

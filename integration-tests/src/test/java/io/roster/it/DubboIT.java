@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An unmodified Dubbo provider and consumer that find each other through the real server. */
-@Tag("long")
+@Tag("spring")
 class DubboIT {
 
     /**

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Stock gRPC channels and servers find each other through the registry. */
-@Tag("long")
+@Tag("server")
 class GrpcTargetIT {
 
     private static final String TARGET = "roster:///orders";

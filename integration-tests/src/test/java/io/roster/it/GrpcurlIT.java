@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A command-line gRPC client with server reflection, against the real jar with default settings. */
-@Tag("long")
+@Tag("server")
 class GrpcurlIT {
 
     private static final String REGISTRY = "roster.v1.Registry/";

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Health checks of servers by other projects, each in a process of its own. */
-@Tag("long")
+@Tag("server")
 @Execution(ExecutionMode.CONCURRENT)
 class HealthCheckIT {
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The default heartbeat timeouts in real time, over gRPC and over HTTP. The only test that waits for them. */
-@Tag("long")
+@Tag("server")
 @Execution(ExecutionMode.CONCURRENT)
 class HeartbeatTimeoutIT {
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * has made. The test starts its entry point as its user, with its variables, on a read-only root. The server listens
  * on all addresses, so the test needs a network that has only loopback.
  */
-@Tag("long")
+@Tag("packages")
 @Tag("pre-release")
 @EnabledIfSystemProperty(named = Packages.BUILT, matches = "true")
 class ImageIT {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each kind of password login, with the users of a real directory. */
-@Tag("long")
+@Tag("security")
 class LdapClientsIT {
 
     private static final HttpClient HTTP =

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Password checks against a real directory. The clock of the login limits is manual. */
-@Tag("long")
+@Tag("security")
 class LdapIT {
 
     private static final String HOST = "127.0.0.1";

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that start while their server is down. */
-@Tag("long")
+@Tag("server")
 class LocalCacheIT {
     private static final ConfigName NAME = ConfigName.of("app.txt");
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
  * Crashed programs are removed at once, although their clients could still return; broken connections of living programs cause
  * no push. 1,000 of each with {@code -Droster.lost.rounds=10}.
  */
-@Tag("long")
+@Tag("server")
 class LostClientsIT {
 
     private static final int ROUNDS = Integer.getInteger("roster.lost.rounds", 1);

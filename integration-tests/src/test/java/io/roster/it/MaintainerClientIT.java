@@ -10,7 +10,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The unmodified client with which operators manage namespaces, services and instances of Nacos 3. */
-@Tag("long")
+@Tag("clients")
 @Execution(ExecutionMode.CONCURRENT)
 class MaintainerClientIT {
 

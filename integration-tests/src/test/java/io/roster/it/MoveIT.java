@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The evening of the page "Move from Nacos", with real Nacos clients. Another Roster stands in for Nacos. */
-@Tag("long")
+@Tag("migration")
 class MoveIT {
     private static final String THERE = "127.0.0.2";
     private static final String HERE = "127.0.0.3";

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers whose names get other addresses, as in Kubernetes. */
-@Tag("long")
+@Tag("cluster")
 class MovingServersIT {
 
     @TempDir

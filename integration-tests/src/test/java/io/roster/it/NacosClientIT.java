@@ -14,11 +14,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Unmodified Nacos clients, each version with its own jars, against the real server. */
+@Tag("clients")
 class NacosClientIT {
 
     /** Startup grace of the second server: on a busy machine clients need more than the default 10 s to return. */
     private static final String RESTART_GRACE = "--startup-grace=30000";
 
+    @Tag("gate")
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @CsvSource({"V1_4_8, over-http", "V3_2_1, subscribing"})
@@ -31,7 +33,6 @@ class NacosClientIT {
         }
     }
 
-    @Tag("long")
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @EnumSource
@@ -44,7 +45,6 @@ class NacosClientIT {
         }
     }
 
-    @Tag("long")
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("io.roster.it.NacosVersion#overGrpc")
@@ -52,7 +52,6 @@ class NacosClientIT {
         returns(version, RosterProcess::kill);
     }
 
-    @Tag("long")
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @EnumSource(names = {"V2_5_1", "V3_2_1"})
@@ -60,7 +59,6 @@ class NacosClientIT {
         returns(version, RosterProcess::stop);
     }
 
-    @Tag("long")
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("io.roster.it.NacosVersion#representatives")
@@ -68,7 +66,6 @@ class NacosClientIT {
         returns(version, "persistent-restart", RosterProcess::kill);
     }
 
-    @Tag("long")
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("io.roster.it.NacosVersion#representatives")

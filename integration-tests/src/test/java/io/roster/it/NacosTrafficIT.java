@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Slow starts, zones, inheriting namespaces and waiting deregistrations with unmodified Nacos clients. */
-@Tag("long")
+@Tag("clients")
 class NacosTrafficIT {
 
     @ParameterizedTest

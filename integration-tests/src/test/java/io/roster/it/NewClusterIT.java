@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** A Nacos client waits 3 s for the answer to a change. The servers of other tests must not use this time. */
-@Tag("long")
+@Tag("cluster")
 @Isolated
 class NewClusterIT {
 

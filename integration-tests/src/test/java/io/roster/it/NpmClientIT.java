@@ -20,7 +20,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * The unmodified npm package {@code nacos} against the real jar, with default settings and with TLS and
  * authentication.
  */
-@Tag("long")
+@Tag("clients")
 @Execution(ExecutionMode.CONCURRENT)
 class NpmClientIT {
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The main port serves every protocol. */
-@Tag("long")
+@Tag("server")
 class OnePortIT {
 
     @TempDir

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Nacos clients for Go, Python, Rust and Node.js, with a login, against real servers. They are unmodified, except for the
  * workaround in {@code replaced_connections.py}.
  */
-@Tag("long")
+@Tag("clients")
 @Execution(ExecutionMode.CONCURRENT)
 class OtherClientsIT {
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The server process is stopped for longer than its clients wait for it, and then continues. */
-@Tag("long")
+@Tag("server")
 @Execution(ExecutionMode.CONCURRENT)
 class PauseIT {
 

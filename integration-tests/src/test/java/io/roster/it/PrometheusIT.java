@@ -31,7 +31,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Prometheus reads the metrics and finds instances; the dashboard and the alert rules use metrics that exist. */
-@Tag("long")
+@Tag("server")
 @Execution(ExecutionMode.CONCURRENT)
 class PrometheusIT {
 

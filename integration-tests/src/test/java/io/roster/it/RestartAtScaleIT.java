@@ -49,7 +49,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * <p>The short form has 800 streams and a low limit. The long form has the default settings of the server:
  * {@code -Droster.it.streams=20000}. {@code -Droster.it.sdkClients} sets how many of the streams belong to SDK clients.
  */
-@Tag("long")
+@Tag("server")
 @Execution(ExecutionMode.CONCURRENT)
 class RestartAtScaleIT {
 

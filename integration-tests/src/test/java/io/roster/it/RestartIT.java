@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The server restarts while one provider reconnects late and another never returns. */
-@Tag("long")
+@Tag("server")
 class RestartIT {
 
     @TempDir

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
  * <p>For measurements: {@code -Droster.rounds}, {@code -Droster.wait} for the server's deregistration-wait, and {@code
  * -Droster.delay} for the milliseconds by which lists reach the callers late.
  */
-@Tag("long")
+@Tag("spring")
 class RollingRestartIT {
 
     private static final int ROUNDS = Integer.getInteger("roster.rounds", 2);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Causes each failure of the disaster recovery page, follows the page, and checks the data on every server. */
-@Tag("long")
+@Tag("cluster")
 @Execution(ExecutionMode.CONCURRENT)
 class RunbookIT {
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A drain of one namespace in a cluster with a released server that does not know scopes. */
-@Tag("long")
+@Tag("upgrade")
 class ScopedDrainUpgradeIT {
 
     private static final Path RELEASED =

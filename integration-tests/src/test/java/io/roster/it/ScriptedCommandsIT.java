@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The command line as cron runs it: without a terminal and in the C locale. */
 @EnabledOnOs(OS.LINUX)
+@Tag("commands")
 class ScriptedCommandsIT {
 
     @AutoClose
@@ -63,7 +64,6 @@ class ScriptedCommandsIT {
 
     /** The program {@code script} gives a command a terminal. */
     @Test
-    @Tag("long")
     void onlyATerminalIsAskedBeforeANamespaceInUseIsDeleted() throws IOException {
         try (RosterClient client = SERVER.client().namespace("kid").build()) {
             client.subscribe("orders", event -> {});

@@ -17,12 +17,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The SDK against the real jar, while clients and the server are killed. */
+@Tag("server")
+@Tag("gate")
 class SdkIT {
 
     /** The server counts whole milliseconds. */
     private static final long CLOCK_STEP_MS = 2;
 
-    @Tag("long")
     @Test
     void aSubscriberReceivesARegistration() {
         try (RosterProcess server = RosterProcess.start();
@@ -36,7 +37,6 @@ class SdkIT {
         }
     }
 
-    @Tag("long")
     @Test
     void aKilledProgramStaysListedForItsGracePeriodAndNoLonger() throws Exception {
         long graceMs = 5_000;
@@ -59,7 +59,6 @@ class SdkIT {
         }
     }
 
-    @Tag("long")
     @Test
     void aReconnectWithinTheGracePeriodCausesNoPush() throws Exception {
         try (RosterProcess server = RosterProcess.start();
@@ -124,7 +123,6 @@ class SdkIT {
         }
     }
 
-    @Tag("long")
     @Test
     void clientsReturnToAStoppedServerAndNoListBecomesEmpty() throws Exception {
         RosterProcess first = RosterProcess.start();
@@ -146,7 +144,6 @@ class SdkIT {
         }
     }
 
-    @Tag("long")
     @Test
     void aClientWithTwoServersSwitchesToTheOther() throws Exception {
         try (RosterProcess one = RosterProcess.start();
@@ -164,7 +161,6 @@ class SdkIT {
         }
     }
 
-    @Tag("long")
     @Test
     void aRegistrationThatTimedOutAtAPausedServerStaysUntilItIsDeregistered() throws Exception {
         try (RosterProcess server = RosterProcess.start();

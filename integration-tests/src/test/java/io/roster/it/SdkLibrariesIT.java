@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The SDK beside the libraries of an application, as Maven resolves them. All other tests run it with the newest gRPC. */
-@Tag("long")
+@Tag("spring")
 @EnabledIfSystemProperty(named = Packages.BUILT, matches = "true")
 class SdkLibrariesIT {
 

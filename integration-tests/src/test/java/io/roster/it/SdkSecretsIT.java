@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** The SDK gives secrets to the application, and to no file or log. */
-@Tag("long")
+@Tag("security")
 class SdkSecretsIT {
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.roster.client");
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();

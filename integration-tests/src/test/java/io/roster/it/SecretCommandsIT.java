@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands that seal, decrypt and rotate. */
-@Tag("long")
+@Tag("security")
 class SecretCommandsIT {
     private Path folder;
     private SecretServer server;

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The benchmark's clients against a server with authentication, compared with one without and with the ceiling. */
-@Tag("long")
+@Tag("bench")
 @Execution(ExecutionMode.CONCURRENT)
 class SecuredBenchIT {
 

@@ -25,7 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The SDK against the real jar with TLS and authentication. */
-@Tag("long")
+@Tag("security")
+@Tag("gate")
 class SecuredIT {
 
     @TempDir

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Unmodified Nacos clients with authentication and TLS: all scenarios of {@link NacosClientIT}, and what a user may
  * not do. Clients without TLS support (see {@link NacosVersion}) log in over plain text.
  */
-@Tag("long")
+@Tag("clients")
 class SecuredNacosIT {
 
     @TempDir

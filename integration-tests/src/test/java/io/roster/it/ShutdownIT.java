@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-@Tag("long")
+@Tag("server")
 @Execution(ExecutionMode.CONCURRENT)
 class ShutdownIT {
 

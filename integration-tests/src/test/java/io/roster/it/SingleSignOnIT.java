@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Logins through a real provider in a real browser, at two members of a cluster. */
-@Tag("long")
+@Tag("security")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SingleSignOnIT {
 

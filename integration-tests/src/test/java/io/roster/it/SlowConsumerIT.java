@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
  * The server keeps no messages for a client that stops reading: when it reads again, it receives one message per service. After
  * the timeout the server disconnects it.
  */
-@Tag("long")
+@Tag("server")
 class SlowConsumerIT {
 
     private static final int READERS = 20;

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Unmodified Spring Boot applications with the starter of Spring Cloud Alibaba, against the real server. */
-@Tag("long")
+@Tag("spring")
 @Execution(ExecutionMode.CONCURRENT)
 class SpringCloudIT {
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real applications with Roster's starter, of Spring Boot 3 and 4. */
-@Tag("long")
+@Tag("spring")
 @EnabledIfSystemProperty(named = Packages.BUILT, matches = "true")
 class StarterIT {
 

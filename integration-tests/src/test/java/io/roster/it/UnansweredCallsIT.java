@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of calls of the SDK that get no answer. */
-@Tag("long")
+@Tag("server")
 class UnansweredCallsIT {
 
     @Test

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Proxyless gRPC: a stock channel finds the instances of a service with xDS, without any code of Roster. */
+@Tag("server")
 class XdsIT {
 
     private static final String SCHEME = "xds-of-this-test";
@@ -103,7 +104,6 @@ class XdsIT {
         });
     }
 
-    @Tag("long")
     @Test
     void otherNamespacesAndGroupsHaveLongerNames() throws Exception {
         HealthServer program = program();
@@ -116,7 +116,6 @@ class XdsIT {
         assertThat(program.calls()).isEqualTo(1);
     }
 
-    @Tag("long")
     @Test
     void unhealthyInstancesGetNoCalls() throws Exception {
         HealthServer healthy = program();
@@ -128,7 +127,6 @@ class XdsIT {
     }
 
     /** The channel keeps its instances while the registry is away, and follows it again afterwards. */
-    @Tag("long")
     @Test
     void callsGoOnWhileTheRegistryRestarts() throws Exception {
         HealthServer first = program();
@@ -147,7 +145,6 @@ class XdsIT {
         });
     }
 
-    @Tag("long")
     @Test
     void operatorsSeeWhatAClientHasAccepted() throws Exception {
         client.registerInstance("orders", program().instance().build());
@@ -169,7 +166,6 @@ class XdsIT {
         });
     }
 
-    @Tag("long")
     @Test
     void aServiceWithoutInstancesFailsCallsClearly() {
         ManagedChannel channel = channel("nothing");
@@ -179,7 +175,6 @@ class XdsIT {
     }
 
     /** grpc-go refuses a list that has an address twice. */
-    @Tag("long")
     @Test
     void theClientForGoFollowsInstancesAlsoAfterAKillOfTheRegistry() throws Exception {
         try (ExternalProgram go =

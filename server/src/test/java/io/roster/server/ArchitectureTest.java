@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The rules for dependencies between the server's packages, checked on the compiled classes. */
-@Tag("static")
+@Tag("server")
+@Tag("gate")
 class ArchitectureTest {
 
     private static final String ROOT = "io.roster.server";

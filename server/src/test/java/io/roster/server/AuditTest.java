@@ -129,7 +129,8 @@ class AuditTest extends Sites {
     }
 
     @Test
-    @Tag("long")
+    @Tag("security")
+    @Tag("gate")
     void aFloodOfDeniedRequestsDisplacesOnlyDenials() throws IOException {
         ApiToken token = ApiToken.random();
         Map<Setting, Object> secured = Map.of(
@@ -181,7 +182,8 @@ class AuditTest extends Sites {
     }
 
     @Test
-    @Tag("long")
+    @Tag("security")
+    @Tag("gate")
     void anyMemberContinuesASearchOfAllAndNamesAStoppedOne() {
         List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
         List<Site> members = cluster(ports, Map.of(Setting.LEAVE_GRACE, 0));

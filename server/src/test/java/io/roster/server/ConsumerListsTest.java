@@ -261,7 +261,8 @@ class ConsumerListsTest extends Sites {
     }
 
     @Test
-    @Tag("long")
+    @Tag("cluster")
+    @Tag("gate")
     void aMemberThatWasDownGetsTheSlowStartsOfPersistentInstances() throws Exception {
         List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
         List<Site> members = cluster(ports, Map.of());
@@ -300,7 +301,8 @@ class ConsumerListsTest extends Sites {
     }
 
     @Test
-    @Tag("long")
+    @Tag("cluster")
+    @Tag("gate")
     void membersAgreeOnWeightsAfterRestarts() throws Exception {
         List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
         List<Site> members = new ArrayList<>(cluster(ports, SAVED));

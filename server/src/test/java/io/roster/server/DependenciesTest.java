@@ -139,7 +139,8 @@ class DependenciesTest extends Sites {
     }
 
     @Test
-    @Tag("long")
+    @Tag("server")
+    @Tag("gate")
     void aCutListKeepsTheUnhealthyServices() throws Exception {
         Site site = site("server");
         for (int client = 0; client < 5; client++) {
@@ -157,7 +158,8 @@ class DependenciesTest extends Sites {
     }
 
     @Test
-    @Tag("long")
+    @Tag("server")
+    @Tag("gate")
     void eachMemberHasTheWholeGraphOrNamesTheSilentOnes() throws Exception {
         List<Integer> ports = List.of(Ports.free(), Ports.free());
         List<Site> members = cluster(ports, Map.of());

@@ -186,7 +186,8 @@ class DiagnosisTest extends Sites {
     }
 
     @Test
-    @Tag("long")
+    @Tag("server")
+    @Tag("gate")
     void aClusterWaitsOnceForAFrozenSubscriberAndDoesNotGuessForASilentServer() {
         List<Site> cluster =
                 cluster(List.of(Ports.free(), Ports.free(), Ports.free()), Map.of(Setting.DEREGISTRATION_WAIT, 6_000));

@@ -24,7 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Drains and traffic rules across restarts, members and a migration. */
-@Tag("long")
+@Tag("cluster")
+@Tag("gate")
 class DurableDrainTest extends Sites {
 
     @ParameterizedTest

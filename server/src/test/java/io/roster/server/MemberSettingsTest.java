@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How members report each other's users files. */
-@Tag("long")
+@Tag("cluster")
+@Tag("gate")
 class MemberSettingsTest extends Sites {
     private final ApiToken admin = ApiToken.random();
     private final List<Integer> ports = List.of(Ports.free(), Ports.free());

@@ -53,7 +53,8 @@ import org.slf4j.LoggerFactory;
  * Each kind of mirrored data, crossed with each way to lose it. One migration runs for each kind of source; the cases begin
  * with copies of its directories. The operator has chosen that Roster wins conflicts, which is the worst case.
  */
-@Tag("long")
+@Tag("migration")
+@Tag("gate")
 @Execution(ExecutionMode.CONCURRENT)
 class MoveDataLossTest extends Sites {
     private static final List<Api> APIS = List.of(Api.NACOS_2, Api.ROSTER);

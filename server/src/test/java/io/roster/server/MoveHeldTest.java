@@ -39,7 +39,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A migration whose source is empty, restored or lagging, and deletions that may not be meant for the source. */
-@Tag("long")
+@Tag("migration")
+@Tag("gate")
 @Execution(ExecutionMode.CONCURRENT)
 class MoveHeldTest extends Sites {
     private static final List<MirroredData> KINDS =

@@ -44,7 +44,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * seed fixes the changes and the order of the faults; the rules must hold however the threads run. For more seeds, set
  * {@code -Droster.model.seeds=2,3,4}.
  */
-@Tag("long")
+@Tag("migration")
+@Tag("gate")
 @Execution(ExecutionMode.CONCURRENT)
 class MoveModelTest extends Sites {
     private static final DurableFiles FILES = new DurableFiles(RatisLog::open, RatisLog::read, RatisLog::lock);

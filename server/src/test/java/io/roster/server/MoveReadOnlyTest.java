@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The first phase of a migration, which never writes to the source. */
-@Tag("long")
+@Tag("migration")
+@Tag("gate")
 class MoveReadOnlyTest extends Sites {
 
     @Test

@@ -27,7 +27,8 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A migration neither reveals nor breaks a sealed value. */
-@Tag("long")
+@Tag("migration")
+@Tag("gate")
 @Execution(ExecutionMode.CONCURRENT)
 class MoveSecretsTest extends Sites {
     private static final String PLAIN = "password=hunter2";

@@ -98,7 +98,8 @@ class MoveTest extends Sites {
         assertThat(here.status().getState()).isEqualTo(MoveStatus.State.STATE_FINISHED);
     }
 
-    @Tag("long")
+    @Tag("migration")
+    @Tag("gate")
     @ParameterizedTest
     @EnumSource
     void everythingDurableIsCopiedAndFollowedInBothDirections(Api api) throws IOException {
@@ -200,7 +201,8 @@ class MoveTest extends Sites {
     }
 
     /** Checks the history of both sides: a listed instance stays until it is deregistered, and no configuration becomes older. */
-    @Tag("long")
+    @Tag("migration")
+    @Tag("gate")
     @ParameterizedTest
     @EnumSource
     void randomChangesOnBothSidesEndEqualAndNeverGoBack(Api api) throws IOException {
@@ -250,7 +252,8 @@ class MoveTest extends Sites {
         sides.get(1).awaitEqual();
     }
 
-    @Tag("long")
+    @Tag("migration")
+    @Tag("gate")
     @ParameterizedTest
     @CsvSource({"CONFLICTS_THEIRS, theirs, theirs", "CONFLICTS_OURS, ours, ours", "CONFLICTS_NEWEST, ours, theirs"})
     void conflictsNeedAChoice(StartMoveRequest.Conflicts choice, String first, String second) throws IOException {
@@ -277,7 +280,8 @@ class MoveTest extends Sites {
         }
     }
 
-    @Tag("long")
+    @Tag("migration")
+    @Tag("gate")
     @Test
     void whatOneSideRefusesIsNamedByTheCheckAndByTheStatus() throws IOException {
         Site there = site("there");
@@ -319,7 +323,8 @@ class MoveTest extends Sites {
                 .hasMessageContaining("the sides are not equal");
     }
 
-    @Tag("long")
+    @Tag("migration")
+    @Tag("gate")
     @Test
     void aWrongPasswordAndAnAccountWithTooFewPermissionsAreProblemsOfTheCheck() throws IOException {
         ApiToken token = ApiToken.random();
@@ -424,7 +429,8 @@ class MoveTest extends Sites {
         }
     }
 
-    @Tag("long")
+    @Tag("migration")
+    @Tag("gate")
     @Test
     void onlyTheChosenNamespacesAreMirrored() throws IOException {
         Site there = site("there");
@@ -442,7 +448,8 @@ class MoveTest extends Sites {
         assertThat(there.ports("billing")).isEmpty();
     }
 
-    @Tag("long")
+    @Tag("migration")
+    @Tag("gate")
     @Test
     void twoSitesListEachOtherOnlyAsAReserve() throws IOException {
         Site there = site("there");

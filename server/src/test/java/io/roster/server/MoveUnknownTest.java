@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the lists of a source do not show. */
-@Tag("long")
+@Tag("migration")
+@Tag("gate")
 class MoveUnknownTest extends Sites {
 
     @Test

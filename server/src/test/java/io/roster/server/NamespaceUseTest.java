@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 class NamespaceUseTest extends Sites {
 
     @Test
-    @Tag("long")
+    @Tag("cluster")
+    @Tag("gate")
     void clientsOfAllMembersAndSilentMembersAreNamed() throws Exception {
         List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
         List<Site> all = cluster(ports, Map.of(Setting.CONFIG_HISTORY_VERSIONS, 1));

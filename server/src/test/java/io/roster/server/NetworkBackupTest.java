@@ -146,7 +146,8 @@ class NetworkBackupTest extends Sites {
     }
 
     @Test
-    @Tag("long")
+    @Tag("cluster")
+    @Tag("gate")
     void slowClientsDelayNoWriteAndGetTheDataOfTheirMoment() throws IOException {
         Site site = site("live");
         // More than the buffers of a connection hold.
@@ -168,7 +169,8 @@ class NetworkBackupTest extends Sites {
     }
 
     @Test
-    @Tag("long")
+    @Tag("cluster")
+    @Tag("gate")
     void eachMemberHasAllAcknowledgedWritesOrSaysThatItMayNot() throws IOException {
         List<Site> members = cluster(List.of(Ports.free(), Ports.free(), Ports.free()), Map.of(Setting.LEAVE_GRACE, 0));
         eventually(() -> members.get(0).publish("first", "x"));

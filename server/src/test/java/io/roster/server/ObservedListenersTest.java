@@ -314,7 +314,8 @@ class ObservedListenersTest extends Sites {
     }
 
     @Test
-    @Tag("long")
+    @Tag("server")
+    @Tag("gate")
     void aWatchItsReportsAndItsInstancesMayBeOnDifferentMembers() throws Exception {
         List<Site> members = cluster(List.of(Ports.free(), Ports.free()), Map.of());
         Site one = members.get(0);

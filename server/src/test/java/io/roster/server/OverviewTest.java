@@ -96,7 +96,8 @@ class OverviewTest extends Sites {
     }
 
     @Test
-    @Tag("long")
+    @Tag("server")
+    @Tag("gate")
     void eachMemberShowsTheWholeClusterAsFarAsTheCallerMayRead() throws Exception {
         ApiToken operator = ApiToken.random();
         ApiToken reader = ApiToken.random();

@@ -32,7 +32,8 @@ import org.junit.jupiter.api.Test;
  * The {@code console} blocks of the manual: each command runs against a real server and must print what the page shows,
  * except for times and the ports of clients. With {@code -Droster.docs.write=true} the page gets the present outputs.
  */
-@Tag("long")
+@Tag("commands")
+@Tag("gate")
 class PrintedOutputTest extends Sites {
 
     private static final String PROMPT = "$ ";

@@ -103,7 +103,8 @@ class ProblemsTest extends Sites {
     }
 
     @Test
-    @Tag("long")
+    @Tag("server")
+    @Tag("gate")
     void oneMemberShowsTheProblemsOfAnotherAndNamesAtMostHundredServices() throws IOException {
         List<Integer> ports = List.of(Ports.free(), Ports.free());
         List<Site> members = cluster(ports, Map.of(Setting.WARM_START, true, Setting.LEAVE_GRACE, 0));
@@ -145,7 +146,8 @@ class ProblemsTest extends Sites {
     }
 
     @Test
-    @Tag("long")
+    @Tag("server")
+    @Tag("gate")
     void aFailingRaftSnapshotIsShownUntilItsRetrySucceeds() throws IOException {
         Site site = site("one");
         site.publish("first", "x");
@@ -169,7 +171,8 @@ class ProblemsTest extends Sites {
     }
 
     @Test
-    @Tag("long")
+    @Tag("server")
+    @Tag("gate")
     void aServerThatCannotStoreAnEntryHasStoppedApplyingTheLog() throws IOException {
         Site site = site("one");
         site.register("db", Site.persistent(1));

@@ -213,7 +213,8 @@ class ProxiedClientsTest extends Sites {
     }
 
     @Test
-    @Tag("long")
+    @Tag("cluster")
+    @Tag("gate")
     void everyMemberTellsTheClientsOfALoadBalancerApart() throws Exception {
         List<Site> members = cluster(List.of(Ports.free(), Ports.free()), Map.of());
         Site home = fill(members.get(0));

@@ -39,7 +39,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients that return to restored, empty and lagging servers. {@code RestoredSdksTest} has the SDKs. */
-@Tag("long")
+@Tag("server")
+@Tag("gate")
 class RestoredClientsTest extends Sites {
 
     private static final DurableFiles FILES = new DurableFiles(RatisLog::open, RatisLog::read, RatisLog::lock);

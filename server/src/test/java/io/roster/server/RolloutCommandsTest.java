@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The commands {@code rollout ...} against a real server. */
-@Tag("long")
+@Tag("commands")
+@Tag("gate")
 class RolloutCommandsTest extends Sites {
 
     private static final String NEW = "limit: 2";

@@ -74,7 +74,8 @@ class RolloutInteractionsTest extends Sites {
                 .isEqualTo("canary");
     }
 
-    @Tag("long")
+    @Tag("server")
+    @Tag("gate")
     @Test
     void aMirrorCopiesItsContentOnlyWhenItIsPromoted() throws IOException {
         Site there = site("there");

@@ -35,7 +35,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rollouts of a configuration on real servers, with programs that listen. */
-@Tag("long")
+@Tag("server")
+@Tag("gate")
 class RolloutTest extends Sites {
 
     private static final String DEADLY = "deadly";

@@ -177,7 +177,8 @@ class SecretRotationTest extends SecretSites {
     }
 
     @Test
-    @Tag("long")
+    @Tag("security")
+    @Tag("gate")
     void sealingNeedsTheKeyOnEveryMemberAndPublishingOnThoseThatRespond() throws Exception {
         replace("other", nextKey);
         replace("token.key", SecretKeys.newKey());

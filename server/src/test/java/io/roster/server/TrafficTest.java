@@ -62,7 +62,8 @@ import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
 /** Deregistrations, drains, zones, addresses and answers, on real servers and their protocols. */
-@Tag("long")
+@Tag("server")
+@Tag("gate")
 class TrafficTest extends Sites {
 
     private static final InstanceSelector ZONE_B =

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The Helm chart as a real API server and its controllers judge it. */
-@Tag("long")
+@Tag("packages")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ChartIT {
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** No request within the message limit stops a server with 256 MB, or keeps it busy. New calls and fields are found by themselves. */
-@Tag("long")
+@Tag("limits")
 class LargeRequestsIT {
 
     private static final int CONTENT_BYTES = ConfigRules.MAX_CONTENT_BYTES - 1_024;

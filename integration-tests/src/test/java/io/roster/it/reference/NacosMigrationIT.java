@@ -28,7 +28,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A migration from a real Nacos to the reference deployment and back, with Roster restored from an older backup midway. The
  * restore affects all namespaces, so each Nacos gets a deployment of its own.
  */
-@Tag("long")
+@Tag("migration")
+@Tag("pre-release")
 @Isolated("as ReferenceDeploymentIT")
 @EnabledIfSystemProperty(
         named = "roster.nacos",

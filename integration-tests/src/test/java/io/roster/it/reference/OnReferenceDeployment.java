@@ -19,7 +19,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @Inherited
-@Tag("long")
+@Tag("reference")
 @Execution(ExecutionMode.SAME_THREAD)
 @ExtendWith(ReferenceDeploymentExtension.class)
 @interface OnReferenceDeployment {}

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every command that calls a server works through the manual's proxies, with TLS and a sub-path. */
-@Tag("long")
+@Tag("upgrade")
 class ProxiedCommandsIT {
 
     @ParameterizedTest

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Makes the folder of a {@link ReleasedState} from the jars of the build. CONTRIBUTING.md has the command. */
-@Tag("long")
+@Tag("upgrade")
 @EnabledIfSystemProperty(named = RecordReleaseIT.NAME, matches = ".+")
 class RecordReleaseIT {
 

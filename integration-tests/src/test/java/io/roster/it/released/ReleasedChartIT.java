@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The values of a released Helm chart have the same effect in today's. */
-@Tag("long")
+@Tag("upgrade")
 class ReleasedChartIT {
 
     static List<ReleasedState> states() throws IOException {

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A program with a released SDK, which it was compiled with, uses today's server. */
-@Tag("long")
+@Tag("upgrade")
 class ReleasedClientIT {
 
     static List<ReleasedState> states() throws IOException {

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Scripts get the exit codes and the JSON fields that they got from the commands of a release. */
-@Tag("long")
+@Tag("upgrade")
 class ReleasedCommandsIT {
 
     @TempDir

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that use a released JUnit extension work with today's. Only the full build has it, so it is loaded by name. */
-@Tag("long")
+@Tag("upgrade")
 class ReleasedExtensionIT {
 
     private static final String NAME = "io.roster.junit.RosterExtension";

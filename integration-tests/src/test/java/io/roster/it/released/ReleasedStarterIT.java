@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Applications that use a released Spring Boot starter work with today's. */
-@Tag("long")
+@Tag("upgrade")
 class ReleasedStarterIT {
 
     static List<ReleasedState> states() throws IOException {

@@ -31,7 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Applications with today's SDK and the released ones keep running while their server's data goes back. */
-@Tag("long")
+@Tag("upgrade")
+@Tag("gate")
 class RestoredSdksTest {
 
     private static final DurableFiles FILES = new DurableFiles(RatisLog::open, RatisLog::read, RatisLog::lock);

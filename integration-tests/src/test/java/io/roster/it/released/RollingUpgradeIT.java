@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Released servers are replaced one after the other, while programs with each released SDK and with today's use them. */
-@Tag("long")
+@Tag("upgrade")
 @Isolated("no call may fail, and a durable change fails if the machine is too busy to write it within 5 s")
 class RollingUpgradeIT {
 

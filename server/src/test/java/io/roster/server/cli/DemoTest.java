@@ -43,7 +43,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code roster demo}: what its shop shows, and how its process starts and ends. */
-@Tag("long")
+@Tag("commands")
+@Tag("gate")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DemoTest {
 

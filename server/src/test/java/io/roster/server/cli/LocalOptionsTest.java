@@ -24,7 +24,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** No command that works without a running server ignores an option in silence. */
-@Tag("long")
+@Tag("commands")
+@Tag("gate")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LocalOptionsTest {
 

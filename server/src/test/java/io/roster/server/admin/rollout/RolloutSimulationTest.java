@@ -32,7 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Seeded rollouts among server restarts, deployments and reconnects. The oracle counts what the simulated processes have
  * received; it uses only the step number and the outcome of the rollout. {@code -Droster.rollouts=N} runs more seeds.
  */
-@Tag("long")
+@Tag("server")
+@Tag("gate")
 class RolloutSimulationTest {
 
     private static final int ROLLOUTS = Integer.getInteger("roster.rollouts", 1_000);

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Apply, diff and conditional put, from the command to the Raft log. */
-@Tag("long")
+@Tag("commands")
+@Tag("gate")
 class ConfigAsCodeTest {
 
     private static ConfigServer server;

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands about configurations that need a process of their own. */
-@Tag("long")
+@Tag("commands")
+@Tag("gate")
 class ConfigFollowTest {
 
     private final List<Process> processes = new ArrayList<>();

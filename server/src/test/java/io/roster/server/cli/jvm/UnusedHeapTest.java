@@ -13,7 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Tag("long")
+@Tag("limits")
+@Tag("gate")
 class UnusedHeapTest {
 
     /** What G1 still has to do when the burst is over. */

@@ -34,7 +34,8 @@ class ScheduleTest {
 
     /** {@code -Droster.schedules} sets their number. */
     @Test
-    @Tag("long")
+    @Tag("cluster")
+    @Tag("gate")
     @Timeout(value = 2, unit = TimeUnit.HOURS)
     void randomSchedules() {
         Property.checkExactly(Integer.getInteger("roster.schedules", 1_000), values -> {

@@ -35,7 +35,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How members learn and keep the commit index. */
-@Tag("long")
+@Tag("cluster")
+@Tag("gate")
 @Execution(ExecutionMode.CONCURRENT)
 @SuppressWarnings("NullAway.Init") // JUnit sets the fields.
 class CommitIndexTest {

@@ -18,7 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A network has held the calls to a member. It delivers them all at once, after their callers have given up. */
-@Tag("long")
+@Tag("cluster")
+@Tag("gate")
 class LateCallsTest {
 
     private static final int LATE_CALLS = 4;

@@ -25,7 +25,8 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Several servers with one durable log. */
-@Tag("long")
+@Tag("cluster")
+@Tag("gate")
 @Execution(ExecutionMode.CONCURRENT)
 class LogGroupTest {
 

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What operators see when a copy of the durable log does not work. */
-@Tag("long")
+@Tag("cluster")
+@Tag("gate")
 class LogHealthTest {
 
     @Test

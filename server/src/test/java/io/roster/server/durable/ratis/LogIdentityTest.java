@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers with different durable logs do not mix their data. */
-@Tag("long")
+@Tag("cluster")
+@Tag("gate")
 class LogIdentityTest {
 
     @TempDir

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Four servers: three count for the majority, the fourth one only has a copy. */
-@Tag("long")
+@Tag("cluster")
+@Tag("gate")
 class LogVotersTest {
 
     private ConnectedLogs logs;

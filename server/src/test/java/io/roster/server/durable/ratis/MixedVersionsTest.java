@@ -30,7 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster whose servers are updated one after the other. */
-@Tag("long")
+@Tag("cluster")
+@Tag("gate")
 class MixedVersionsTest {
 
     @TempDir
