@@ -10,7 +10,8 @@ SPDX-License-Identifier: Apache-2.0
 
   <groupId>io.roster</groupId>
   <artifactId>roster-parent</artifactId>
-  <version>0.1.0</version>
+  <!-- The version is set in .mvn/maven.config, which also reaches the modules that have no parent. -->
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Roster</name>
   <description>Service discovery and configuration management over gRPC, compatible with Nacos clients.</description>
@@ -495,7 +496,29 @@ SPDX-License-Identifier: Apache-2.0
         </executions>
       </plugin>
 
-      <!-- Writes the commit into target, if the sources are a Git work tree of their own. -->
+      <!-- Other projects get a pom with the version in place of ${revision}. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.8.0</version>
+        <executions>
+          <execution>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+            <configuration>
+              <flattenMode>resolveCiFriendliesOnly</flattenMode>
+              <updatePomFile>true</updatePomFile>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+              <flattenedPomFilename>published.pom</flattenedPomFilename>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
+      <!-- Writes the commit into target, if the sources are a Git work tree of their own. Otherwise a digest of the server's
+           sources tells two builds apart, so that a server notices an upgrade and saves a copy of its data. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
@@ -506,16 +529,31 @@ SPDX-License-Identifier: Apache-2.0
               <goal>run</goal>
             </goals>
             <configuration>
-              <target>
+              <target xmlns:unless="ant:unless">
                 <exec executable="git" failifexecutionfails="false" outputproperty="git.output" errorproperty="git.error"
                       resultproperty="git.result">
                   <arg value="--git-dir=${maven.multiModuleProjectDirectory}/.git"/>
                   <arg value="--work-tree=${maven.multiModuleProjectDirectory}"/>
                   <arg line="describe --always --abbrev=12 --exclude=* --dirty"/>
                 </exec>
-                <condition property="roster.commit" value="${git.output}" else="without-git">
+                <condition property="roster.commit" value="${git.output}">
                   <equals arg1="${git.result}" arg2="0"/>
                 </condition>
+                <concat unless:set="roster.commit" destfile="${project.build.directory}/sources" binary="true">
+                  <sort>
+                    <fileset dir="${maven.multiModuleProjectDirectory}"
+                             includes="pom.xml server/pom.xml server/src/main/** proto/src/** proto/server/src/**"/>
+                  </sort>
+                </concat>
+                <checksum unless:set="roster.commit" file="${project.build.directory}/sources" property="sources.digest"
+                          algorithm="SHA-256"/>
+                <delete file="${project.build.directory}/sources" quiet="true"/>
+                <loadresource unless:set="roster.commit" property="roster.commit">
+                  <propertyresource name="sources.digest"/>
+                  <filterchain>
+                    <replaceregex pattern="(.{12}).*" replace="without-git.\1"/>
+                  </filterchain>
+                </loadresource>
                 <echo file="${project.build.directory}/commit" message="${roster.commit}"/>
                 <echo file="${project.build.directory}/commit.mf" message="Roster-Commit: ${roster.commit}&#10;"/>
               </target>

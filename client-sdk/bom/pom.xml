@@ -12,7 +12,7 @@ It has no parent: projects that import it would get the versions of all librarie
 
   <groupId>io.roster</groupId>
   <artifactId>roster-bom</artifactId>
-  <version>0.1.0</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Roster BOM</name>
 
@@ -55,6 +55,26 @@ It has no parent: projects that import it would get the versions of all librarie
       <plugin>
         <artifactId>maven-install-plugin</artifactId>
         <version>3.2.0</version>
+      </plugin>
+      <!-- Other projects get a pom with the version in place of ${revision}. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.8.0</version>
+        <executions>
+          <execution>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+            <configuration>
+              <flattenMode>resolveCiFriendliesOnly</flattenMode>
+              <updatePomFile>true</updatePomFile>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+              <flattenedPomFilename>published.pom</flattenedPomFilename>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <!-- `mvn spotless:apply` runs in each module. -->
       <plugin>

@@ -11,7 +11,7 @@ SPDX-License-Identifier: Apache-2.0
   <parent>
     <groupId>io.roster</groupId>
     <artifactId>roster-parent</artifactId>
-    <version>0.1.0</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 

@@ -94,7 +94,7 @@ Puts the files of all packages together: target/root is what the archive, the De
       <attribute name="module"/>
       <attribute name="to" default="${release}/maven/io/roster/@{name}/${version}"/>
       <sequential>
-        <copy file="../../@{module}/pom.xml" tofile="@{to}/@{name}-${version}.pom"/>
+        <copy file="../../@{module}/target/published.pom" tofile="@{to}/@{name}-${version}.pom"/>
         <copy todir="@{to}">
           <fileset dir="../../@{module}/target" includes="@{name}-${version}*.jar" erroronmissingdir="false"/>
         </copy>

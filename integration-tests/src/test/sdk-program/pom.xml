@@ -26,7 +26,7 @@ Each module fetches the jars of an application that has the SDK and a gRPC of it
       <dependency>
         <groupId>io.roster</groupId>
         <artifactId>roster-bom</artifactId>
-        <version>0.1.0</version>
+        <version>${revision}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

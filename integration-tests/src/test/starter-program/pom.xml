@@ -31,7 +31,7 @@ An application with Roster's starter and a test with Roster's JUnit extension. E
       <dependency>
         <groupId>io.roster</groupId>
         <artifactId>roster-bom</artifactId>
-        <version>0.1.0</version>
+        <version>${revision}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -58,7 +58,7 @@ class CommandLineIT {
                     .singleElement()
                     .asString()
                     .as("the version and the commit of the build")
-                    .matches("Roster [0-9][^+ ]*\\+([0-9a-f]{12,}(-dirty)?|without-git)");
+                    .matches("Roster [0-9][^+ ]*\\+([0-9a-f]{12,}(-dirty)?|without-git\\.[0-9a-f]{12})");
         }
     }
 

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.Reader;
+import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -15,17 +17,31 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
 
 /** The packages that the profile full builds, and what their tests have in common. */
-final class Packages {
+public final class Packages {
 
     /** The system property that says whether they were built. */
     static final String BUILT = "roster.packages";
 
-    static final String VERSION = "0.1.0";
+    /** The version of the build, from the one place that sets it. */
+    public static final String VERSION = readVersion();
+
     static final Path FOLDER = Document.ROOT.resolve("target/release");
 
     private Packages() {}
+
+    private static String readVersion() {
+        Properties options = new Properties();
+        try (Reader file = Files.newBufferedReader(Document.ROOT.resolve(".mvn/maven.config"))) {
+            options.load(file);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+        return Objects.requireNonNull(options.getProperty("-Drevision"), "the version");
+    }
 
     record Result(int exitCode, String output) {
 

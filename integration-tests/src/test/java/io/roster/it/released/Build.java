@@ -4,6 +4,7 @@ package io.roster.it.released;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.roster.it.Packages;
 import io.roster.it.ServerProgram;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ final class Build {
     }
 
     static Path jar(String module, String artifact) {
-        return file(module + "/target/" + artifact + "-0.1.0.jar");
+        return file(module + "/target/" + artifact + '-' + Packages.VERSION + ".jar");
     }
 
     static Path starter() {

@@ -15,8 +15,8 @@ public final class ServerVersion {
     private ServerVersion() {}
 
     /**
-     * The version and the commit of the build, such as {@code 0.1.0+1a2b3c4d5e6f}; {@code 0.1.0+without-git} if the build did
-     * not know the commit, and {@code dev} when run from classes.
+     * The version and the commit of the build, such as {@code 0.5.0+1a2b3c4d5e6f}. A build without Git has a digest of its
+     * sources instead, as in {@code 0.5.0+without-git.1a2b3c4d5e6f}. It is {@code dev} when run from classes.
      */
     public static String text() {
         return TEXT;
