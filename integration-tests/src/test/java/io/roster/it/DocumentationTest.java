@@ -15,12 +15,15 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The form of the documents: line lengths, links, and the classes that they name. {@link DocumentationIT} runs their blocks. */
+@Tag("commands")
+@Tag("gate")
 class DocumentationTest {
 
     private static final int MAX_LINE = 120;

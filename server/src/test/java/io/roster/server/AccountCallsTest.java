@@ -35,10 +35,13 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Users, roles and tokens that operators manage with the Operator service. */
+@Tag("security")
+@Tag("gate")
 class AccountCallsTest {
 
     private static final Grant READ =

@@ -34,9 +34,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Walks all calls and routes of a server. A new one fails this test until {@code audit/routes.txt} says what it records. */
+@Tag("security")
+@Tag("gate")
 class AuditCoverageTest extends Sites {
     private static final ApiToken TOKEN = ApiToken.random();
     private static final String OLD_KEY = SecretKeys.newKey();

@@ -30,6 +30,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Searches the audit logs of real servers through the API and the command. */
+@Tag("security")
+@Tag("gate")
 class AuditTest extends Sites {
 
     private static ListAuditEventsRequest.Builder all() {
@@ -129,8 +131,6 @@ class AuditTest extends Sites {
     }
 
     @Test
-    @Tag("security")
-    @Tag("gate")
     void aFloodOfDeniedRequestsDisplacesOnlyDenials() throws IOException {
         ApiToken token = ApiToken.random();
         Map<Setting, Object> secured = Map.of(
@@ -182,8 +182,6 @@ class AuditTest extends Sites {
     }
 
     @Test
-    @Tag("security")
-    @Tag("gate")
     void anyMemberContinuesASearchOfAllAndNamesAStoppedOne() {
         List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
         List<Site> members = cluster(ports, Map.of(Setting.LEAVE_GRACE, 0));

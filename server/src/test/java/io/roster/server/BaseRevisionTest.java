@@ -10,9 +10,12 @@ import io.roster.proto.v1.GrayRule;
 import io.roster.proto.v1.PublishConfigRequest;
 import io.roster.proto.v1.StartRolloutRequest;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A content that was made from a stable version, but does not replace it. */
+@Tag("server")
+@Tag("gate")
 class BaseRevisionTest extends Sites {
 
     @Test

@@ -46,6 +46,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -53,6 +54,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Servers that are added to a cluster and removed from it while it works. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("cluster")
+@Tag("gate")
 class ChangingClusterTest {
 
     private static final ServiceRef SERVICE =

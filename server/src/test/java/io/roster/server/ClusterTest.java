@@ -56,6 +56,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -64,6 +65,8 @@ import org.slf4j.LoggerFactory;
 
 /** Two servers that are connected over real ports. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("cluster")
+@Tag("gate")
 class ClusterTest {
 
     private static final ServiceRef SERVICE =

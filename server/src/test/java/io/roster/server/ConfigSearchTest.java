@@ -8,9 +8,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.roster.proto.v1.SearchConfigsRequest;
 import io.roster.proto.v1.SearchConfigsResponse;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Config.Search, called by a user who may decrypt. */
+@Tag("server")
+@Tag("gate")
 class ConfigSearchTest extends SecretSites {
 
     @Test

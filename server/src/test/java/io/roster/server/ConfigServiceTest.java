@@ -50,10 +50,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Configurations over the native protocol, also after a restart. {@code ConfigStateTest} has the rules themselves. */
+@Tag("server")
+@Tag("gate")
 class ConfigServiceTest {
 
     private static final ConfigKey KEY =

@@ -36,6 +36,8 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine.ParameterException;
 
 /** What {@code why}, {@code explain} and {@code callers} say, and how commands find an instance. */
+@Tag("server")
+@Tag("gate")
 class DiagnosisTest extends Sites {
     private static final Map<Setting, Object> IN_MEMORY = Map.of(Setting.DURABLE, false, Setting.WARM_START, true);
 
@@ -186,8 +188,6 @@ class DiagnosisTest extends Sites {
     }
 
     @Test
-    @Tag("server")
-    @Tag("gate")
     void aClusterWaitsOnceForAFrozenSubscriberAndDoesNotGuessForASilentServer() {
         List<Site> cluster =
                 cluster(List.of(Ports.free(), Ports.free(), Ports.free()), Map.of(Setting.DEREGISTRATION_WAIT, 6_000));

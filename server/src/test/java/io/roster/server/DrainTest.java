@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,8 @@ import picocli.CommandLine.ParameterException;
 
 /** Drains and traffic rules beside the other features, through the commands. Each test has its own services and zones. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("server")
+@Tag("gate")
 class DrainTest {
 
     private final HttpClient http =

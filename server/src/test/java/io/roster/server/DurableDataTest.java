@@ -53,6 +53,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -60,6 +61,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What survives a restart of the server, through the native protocol. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("cluster")
+@Tag("gate")
 class DurableDataTest {
 
     private static final ServiceRef DATABASE =

@@ -64,6 +64,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A mirror between two servers, over each API that a source can have. */
+@Tag("migration")
+@Tag("gate")
 class MoveTest extends Sites {
     @Test
     void bothSidesListTheInstancesOfTheOtherOneAsCopiesUntilTheMoveIsFinished() throws IOException {
@@ -98,8 +100,6 @@ class MoveTest extends Sites {
         assertThat(here.status().getState()).isEqualTo(MoveStatus.State.STATE_FINISHED);
     }
 
-    @Tag("migration")
-    @Tag("gate")
     @ParameterizedTest
     @EnumSource
     void everythingDurableIsCopiedAndFollowedInBothDirections(Api api) throws IOException {
@@ -201,8 +201,6 @@ class MoveTest extends Sites {
     }
 
     /** Checks the history of both sides: a listed instance stays until it is deregistered, and no configuration becomes older. */
-    @Tag("migration")
-    @Tag("gate")
     @ParameterizedTest
     @EnumSource
     void randomChangesOnBothSidesEndEqualAndNeverGoBack(Api api) throws IOException {
@@ -252,8 +250,6 @@ class MoveTest extends Sites {
         sides.get(1).awaitEqual();
     }
 
-    @Tag("migration")
-    @Tag("gate")
     @ParameterizedTest
     @CsvSource({"CONFLICTS_THEIRS, theirs, theirs", "CONFLICTS_OURS, ours, ours", "CONFLICTS_NEWEST, ours, theirs"})
     void conflictsNeedAChoice(StartMoveRequest.Conflicts choice, String first, String second) throws IOException {
@@ -280,8 +276,6 @@ class MoveTest extends Sites {
         }
     }
 
-    @Tag("migration")
-    @Tag("gate")
     @Test
     void whatOneSideRefusesIsNamedByTheCheckAndByTheStatus() throws IOException {
         Site there = site("there");
@@ -323,8 +317,6 @@ class MoveTest extends Sites {
                 .hasMessageContaining("the sides are not equal");
     }
 
-    @Tag("migration")
-    @Tag("gate")
     @Test
     void aWrongPasswordAndAnAccountWithTooFewPermissionsAreProblemsOfTheCheck() throws IOException {
         ApiToken token = ApiToken.random();
@@ -429,8 +421,6 @@ class MoveTest extends Sites {
         }
     }
 
-    @Tag("migration")
-    @Tag("gate")
     @Test
     void onlyTheChosenNamespacesAreMirrored() throws IOException {
         Site there = site("there");
@@ -448,8 +438,6 @@ class MoveTest extends Sites {
         assertThat(there.ports("billing")).isEmpty();
     }
 
-    @Tag("migration")
-    @Tag("gate")
     @Test
     void twoSitesListEachOtherOnlyAsAReserve() throws IOException {
         Site there = site("there");

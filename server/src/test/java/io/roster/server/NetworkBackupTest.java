@@ -38,6 +38,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Backups of running servers, taken with {@code roster download-backup}. */
+@Tag("cluster")
+@Tag("gate")
 class NetworkBackupTest extends Sites {
 
     private Path file() {
@@ -146,8 +148,6 @@ class NetworkBackupTest extends Sites {
     }
 
     @Test
-    @Tag("cluster")
-    @Tag("gate")
     void slowClientsDelayNoWriteAndGetTheDataOfTheirMoment() throws IOException {
         Site site = site("live");
         // More than the buffers of a connection hold.
@@ -169,8 +169,6 @@ class NetworkBackupTest extends Sites {
     }
 
     @Test
-    @Tag("cluster")
-    @Tag("gate")
     void eachMemberHasAllAcknowledgedWritesOrSaysThatItMayNot() throws IOException {
         List<Site> members = cluster(List.of(Ports.free(), Ports.free(), Ports.free()), Map.of(Setting.LEAVE_GRACE, 0));
         eventually(() -> members.get(0).publish("first", "x"));

@@ -40,6 +40,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What servers observe about the listeners of each protocol. The tests choose the clients of a rollout by hand. */
+@Tag("server")
+@Tag("gate")
 class ObservedListenersTest extends Sites {
 
     private static final ConfigKey KEY = new ConfigKey("public", "DEFAULT_GROUP", "a");
@@ -314,8 +316,6 @@ class ObservedListenersTest extends Sites {
     }
 
     @Test
-    @Tag("server")
-    @Tag("gate")
     void aWatchItsReportsAndItsInstancesMayBeOnDifferentMembers() throws Exception {
         List<Site> members = cluster(List.of(Ports.free(), Ports.free()), Map.of());
         Site one = members.get(0);

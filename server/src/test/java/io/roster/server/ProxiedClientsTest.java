@@ -39,6 +39,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients behind a proxy get their own zones and configurations, and operators can tell them apart. */
+@Tag("cluster")
+@Tag("gate")
 class ProxiedClientsTest extends Sites {
     private static final String CLIENT = "127.1.0.7";
     private static final String OTHER = "127.1.0.8";
@@ -213,8 +215,6 @@ class ProxiedClientsTest extends Sites {
     }
 
     @Test
-    @Tag("cluster")
-    @Tag("gate")
     void everyMemberTellsTheClientsOfALoadBalancerApart() throws Exception {
         List<Site> members = cluster(List.of(Ports.free(), Ports.free()), Map.of());
         Site home = fill(members.get(0));

@@ -21,9 +21,12 @@ import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which content each client gets, and when listeners are notified. */
+@Tag("security")
+@Tag("gate")
 class SecretDeliveryTest extends SecretSites {
 
     private static final String CHANGE = "ConfigChangeNotifyRequest";

@@ -31,9 +31,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Neither plain text nor its MD5 reaches a disk, an administrative response or a user without the grant. */
+@Tag("security")
+@Tag("gate")
 class SecretLeaksTest extends SecretSites {
 
     @Test

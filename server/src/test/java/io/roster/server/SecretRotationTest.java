@@ -39,6 +39,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Sealing, the key file and its rotation. */
+@Tag("security")
+@Tag("gate")
 class SecretRotationTest extends SecretSites {
 
     private final String nextKey = SecretKeys.newKey();
@@ -177,8 +179,6 @@ class SecretRotationTest extends SecretSites {
     }
 
     @Test
-    @Tag("security")
-    @Tag("gate")
     void sealingNeedsTheKeyOnEveryMemberAndPublishingOnThoseThatRespond() throws Exception {
         replace("other", nextKey);
         replace("token.key", SecretKeys.newKey());

@@ -17,6 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -29,6 +30,8 @@ import org.slf4j.LoggerFactory;
  * agree with the {@link Oracle}. {@code -Droster.model.seeds=20} also runs the seeds that follow {@link Seed}.
  */
 @Isolated("it reads the log of all SDK clients in this process")
+@Tag("server")
+@Tag("gate")
 class TrafficModelTest {
     private final Logger sdkLog = (Logger) LoggerFactory.getLogger("io.roster.client.internal.subscription");
     private final List<String> sdkWarnings = new CopyOnWriteArrayList<>();

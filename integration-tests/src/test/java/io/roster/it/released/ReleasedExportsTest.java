@@ -13,11 +13,14 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Today's server accepts the configurations that a release has accepted, also from an export of that release. */
+@Tag("upgrade")
+@Tag("gate")
 class ReleasedExportsTest {
 
     @TempDir

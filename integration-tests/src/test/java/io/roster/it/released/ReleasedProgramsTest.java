@@ -15,11 +15,14 @@ import java.util.List;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Programs that use a released SDK run with today's, and compile. */
+@Tag("upgrade")
+@Tag("gate")
 class ReleasedProgramsTest {
 
     @TempDir

@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -48,6 +49,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>{@code -Droster.nacos.record=2.5.1=HOST:PORT,...} runs it against real servers instead, and records them again. They must
  * be new and disposable. 2.5.1 has authentication on; the others have their defaults. The account is nacos/nacos.
  */
+@Tag("migration")
+@Tag("gate")
 final class NacosContractTest {
     private static final Path RECORDINGS = Path.of("src/test/resources/nacos");
     private static final Map<String, String> REAL = Splitter.on(',')

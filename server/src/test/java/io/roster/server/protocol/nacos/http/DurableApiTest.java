@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -24,6 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Durable data over the HTTP APIs: what each version accepts survives a restart. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("cluster")
+@Tag("gate")
 class DurableApiTest {
 
     private static final String INSTANCE = "?serviceName=db&ip=10.0.0.1&port=3306&ephemeral=false";

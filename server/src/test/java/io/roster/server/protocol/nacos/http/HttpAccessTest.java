@@ -25,10 +25,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Calls all routes of the main port without credentials and with too small a role. */
+@Tag("security")
+@Tag("gate")
 class HttpAccessTest {
 
     /** Users may change their own passwords without a permission. */

@@ -10,12 +10,15 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Users, roles and permissions that operators manage with the calls of Nacos. They are durable data. */
+@Tag("security")
+@Tag("gate")
 class UserApiTest {
 
     @TempDir
