@@ -1,0 +1,71 @@
+# SPDX-FileCopyrightText: The Roster authors
+# SPDX-License-Identifier: Apache-2.0
+name: Nightly
+
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  list:
+    name: List the suites
+    runs-on: ubuntu-24.04
+    outputs:
+      suites: ${{ steps.list.outputs.suites }}
+    steps:
+      - uses: actions/checkout@v5
+      - id: list
+        run: echo "suites=$(awk '!/^#/ { print $1 }' .ci/suites | jq -Rcn '[inputs]')" >>"$GITHUB_OUTPUT"
+
+  suite:
+    name: Suite ${{ matrix.suite }}
+    needs: list
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        suite: ${{ fromJSON(needs.list.outputs.suites) }}
+    # The suites use Debian's packages, and create network and mount namespaces as root.
+    container:
+      image: debian:12
+      options: --privileged --init
+    env:
+      LANG: C.UTF-8
+    steps:
+      - name: Install what the actions need
+        run: |
+          apt-get update -qq
+          apt-get install -y -qq --no-install-recommends bzip2 ca-certificates curl git procps unzip
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v5
+        with:
+          # The upgrade tests build the released servers from the history.
+          fetch-depth: 0
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: integration-tests/src/test/go/go.mod
+          cache-dependency-path: integration-tests/src/test/go/*.sum
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 20
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: .ci/run "$SUITE" -Droster.seed=random
+        env:
+          SUITE: ${{ matrix.suite }}
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports-${{ matrix.suite }}
+          path: '**/target/*-reports'
