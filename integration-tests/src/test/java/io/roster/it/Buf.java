@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -17,9 +18,13 @@ final class Buf {
 
     private static final JsonMapper JSON = new JsonMapper();
 
+    private static final Path PROGRAM = Path.of(System.getProperty("roster.buf", "node_modules/.bin/buf"));
+
     private final int grpcPort;
 
+    /** The test is skipped if buf is not installed. */
     Buf(int grpcPort) {
+        TestTools.assumeFile(PROGRAM);
         this.grpcPort = grpcPort;
     }
 
@@ -50,7 +55,7 @@ final class Buf {
 
     private Process start(String method, String body) throws IOException {
         List<String> command = List.of(
-                System.getProperty("roster.buf", "node_modules/.bin/buf"),
+                PROGRAM.toString(),
                 "curl",
                 "--protocol",
                 "grpc",

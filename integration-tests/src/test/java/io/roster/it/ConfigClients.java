@@ -50,6 +50,8 @@ final class ConfigClients implements AutoCloseable {
     private final List<Runnable> ends = new ArrayList<>();
 
     private ConfigClients(String servers) {
+        TestTools.assumeNodePackage("nacos");
+        TestTools.assumeJavaPrograms("maintainer-program", "spring-program", "dubbo-program");
         this.servers = servers;
         // Otherwise a Nacos client sends only five equal requests in a second.
         options.add("-DlimitTime=100000");

@@ -25,6 +25,7 @@ class ConfigClientsIT {
 
     @Test
     void theMaintainerClientManagesConfigurations() {
+        TestTools.assumeJavaPrograms("maintainer-program");
         try (RosterProcess server = RosterProcess.start().openLog();
                 ExternalProgram program = ExternalProgram.java(
                         List.of(),

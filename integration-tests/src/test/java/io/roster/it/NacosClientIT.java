@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -22,13 +22,12 @@ class NacosClientIT {
 
     @Tag("gate")
     @Execution(ExecutionMode.CONCURRENT)
-    @ParameterizedTest
-    @CsvSource({"V1_4_8, over-http", "V3_2_1, subscribing"})
-    void theOldestAndTheNewestClientFindInstancesAndConfigurations(NacosVersion version, String naming)
-            throws Exception {
+    @Test
+    void theNewestClientFindsInstancesAndConfigurations() throws Exception {
         try (RosterProcess server =
                         RosterProcess.start("--startup-grace", "600000").openLog();
-                NacosProgram program = NacosProgram.start(version, server.port(), naming, "configs")) {
+                NacosProgram program =
+                        NacosProgram.start(NacosVersion.V3_2_1, server.port(), "subscribing", "configs")) {
             assertThat(program.passes()).as("%s", program.output()).isTrue();
         }
     }

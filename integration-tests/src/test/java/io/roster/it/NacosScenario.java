@@ -58,6 +58,7 @@ final class NacosScenario {
             case "selectors" -> new NacosSubscribeScenarios(this).selectors();
             case "fuzzy" -> NacosFuzzyWatchScenario.run(this);
             case "over-http" -> new NacosSubscribeScenarios(this).overHttp();
+            case "heartbeats" -> new NacosSubscribeScenarios(this).heartbeats();
             case "many" -> new NacosSubscribeScenarios(this).many();
             case "granted" -> new NacosPublishScenarios(this).granted();
             case "wrong-password" -> new NacosPublishScenarios(this).wrongPassword();

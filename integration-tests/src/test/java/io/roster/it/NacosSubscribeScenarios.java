@@ -113,10 +113,15 @@ final class NacosSubscribeScenarios {
         NacosScenario.check("one", naming.selectOneHealthyInstance("legacy").getPort() == 2);
         NacosScenario.check("up", naming.getServerStatus().equals("UP"));
         NacosScenario.check("names", naming.getServicesOfServer(1, 10).getData().contains("legacy"));
+        provider.shutDown();
+    }
+
+    /** Waits for the default heartbeat timeout of 15 s and one health check. */
+    void heartbeats() throws Exception {
+        naming.registerInstance("beating", "10.0.0.1", 1);
         TimeUnit.SECONDS.sleep(20);
         NacosScenario.check(
-                "beats keep it", naming.selectInstances("legacy", true, false).size() == 1);
-        provider.shutDown();
+                "beats keep it", naming.selectInstances("beating", true, false).size() == 1);
     }
 
     void selectors() throws Exception {

@@ -52,6 +52,7 @@ final class NpmProgram implements AutoCloseable {
 
     private static NpmProgram start(Map<String, String> environment, String... arguments)
             throws IOException, InterruptedException {
+        TestTools.assumeNodePackage("nacos");
         List<String> command = new ArrayList<>(List.of("node", "src/test/js/naming.js"));
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);

@@ -41,13 +41,18 @@ public enum OtherClient {
             case GO_1_1, GO_2_2, GO_2_3 -> List.of(program(made));
             case PYTHON_2_0 -> python("over_http.py");
             case PYTHON_3_2 -> python("over_grpc.py");
-            case RUST -> List.of("node", "src/test/js/client.mjs", "rust");
-            case NPM -> List.of("node", "src/test/js/client.mjs", "npm");
+            case RUST -> node("rust");
+            case NPM -> node("npm");
         };
     }
 
     private List<String> python(String script) {
         return List.of("env", "PYTHONPATH=" + program(made), "python3", "-B", "src/test/python/" + script);
+    }
+
+    private static List<String> node(String kind) {
+        TestTools.assumeNodePackage("nacos");
+        return List.of("node", "src/test/js/client.mjs", kind);
     }
 
     boolean usesGrpc() {

@@ -6,9 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.ManagedChannel;
 import io.roster.client.Instance;
 import io.roster.client.RosterClient;
 import io.roster.client.ServiceEvent;
+import io.roster.proto.v1.ListInstancesRequest;
+import io.roster.proto.v1.RegistryGrpc;
+import io.roster.proto.v1.ServiceRef;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -18,12 +22,12 @@ import org.junit.jupiter.api.Test;
 
 /** The SDK against the real jar, while clients and the server are killed. */
 @Tag("server")
-@Tag("gate")
 class SdkIT {
 
     /** The server counts whole milliseconds. */
     private static final long CLOCK_STEP_MS = 2;
 
+    @Tag("gate")
     @Test
     void aSubscriberReceivesARegistration() {
         try (RosterProcess server = RosterProcess.start();
@@ -37,6 +41,7 @@ class SdkIT {
         }
     }
 
+    @Tag("gate")
     @Test
     void aKilledProgramStaysListedForItsGracePeriodAndNoLonger() throws Exception {
         long graceMs = 5_000;
@@ -59,12 +64,14 @@ class SdkIT {
         }
     }
 
+    @Tag("gate")
     @Test
     void aReconnectWithinTheGracePeriodCausesNoPush() throws Exception {
         try (RosterProcess server = RosterProcess.start();
                 StallingProxy proxy = new StallingProxy(server.grpcPort());
                 RosterClient provider = RosterClient.builder()
                         .servers("127.0.0.1:" + proxy.port())
+                        .gracePeriod(Timeouts.EVENT)
                         .timeout(Timeouts.EVENT)
                         .build();
                 RosterClient consumer = connect(server)) {
@@ -83,12 +90,20 @@ class SdkIT {
             provider.registerInstance("orders", "10.0.0.8", 8080);
             await().atMost(Timeouts.EVENT).until(() -> has(events, "10.0.0.8"));
             assertThat(events).hasSize(before + 1);
-            assertThat(new Buf(server.grpcPort())
-                            .call("roster.v1.Registry/GetService", "{\"service\":{\"name\":\"orders\"}}")
-                            .json()
-                            .path("revision")
-                            .asInt())
-                    .isEqualTo(2);
+            assertThat(revision(server, "orders")).isEqualTo(2);
+        }
+    }
+
+    private static long revision(RosterProcess server, String service) {
+        ManagedChannel channel = Access.open().channel(server.grpcPort()).build();
+        try {
+            return RegistryGrpc.newBlockingStub(channel)
+                    .listInstances(ListInstancesRequest.newBuilder()
+                            .setService(ServiceRef.newBuilder().setName(service))
+                            .build())
+                    .getRevision();
+        } finally {
+            channel.shutdownNow();
         }
     }
 
@@ -144,11 +159,13 @@ class SdkIT {
         }
     }
 
+    @Tag("gate")
     @Test
     void aClientWithTwoServersSwitchesToTheOther() throws Exception {
         try (RosterProcess one = RosterProcess.start();
                 RosterProcess other = RosterProcess.start();
                 RosterClient client = RosterClient.builder()
+                        .timeout(Timeouts.EVENT)
                         .servers("127.0.0.1:" + one.grpcPort(), "127.0.0.1:" + other.grpcPort())
                         .build()) {
             client.registerInstance("orders", "10.0.0.7", 8080);
@@ -161,6 +178,7 @@ class SdkIT {
         }
     }
 
+    @Tag("gate")
     @Test
     void aRegistrationThatTimedOutAtAPausedServerStaysUntilItIsDeregistered() throws Exception {
         try (RosterProcess server = RosterProcess.start();

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -54,6 +55,15 @@ class SecuredNacosIT {
         try (RosterProcess server = RosterProcess.start(options(version, data))) {
             passes(version, server, "developer", Secured.PASSWORD, "granted");
             passes(version, server, "developer", "wrong", "wrong-password");
+        }
+    }
+
+    /** The only test that waits for the heartbeats of the Java client. They must pass TLS and authentication too. */
+    @Execution(ExecutionMode.CONCURRENT)
+    @Test
+    void heartbeatsKeepAnInstanceHealthyBeyondTheTimeout(@TempDir Path data) throws Exception {
+        try (RosterProcess server = RosterProcess.start(secured.options(data))) {
+            passes(NacosVersion.V1_4_8, server, "deployer", Secured.PASSWORD, "heartbeats");
         }
     }
 
