@@ -53,6 +53,8 @@ class DocumentationTest {
             "roster-server",
             "roster-token");
 
+    private static final Pattern PACKAGE_VERSION = Pattern.compile("\\broster(?:-chart)?[-_:](\\d+\\.\\d+\\.\\d+)");
+
     private static final Pattern PROTO_NAME = Pattern.compile("\\b(?:rpc|message|enum) (\\w+)");
 
     static List<Document> documents() throws IOException {
@@ -141,6 +143,16 @@ class DocumentationTest {
                     assertThat(bom).contains("<artifactId>" + printed.group(1) + "</artifactId>");
                     assertThat(printed.group(2)).isEqualTo(Packages.VERSION);
                 });
+    }
+
+    @ParameterizedTest
+    @MethodSource("documents")
+    void printedPackagesAndImagesAreOfThisVersion(Document document) {
+        // These two pages describe earlier releases.
+        if (!document.path().endsWith("upgrading.md") && !document.path().endsWith("CHANGELOG.md")) {
+            assertThat(matches(PACKAGE_VERSION, String.join("\n", document.lines())))
+                    .isSubsetOf(Packages.VERSION);
+        }
     }
 
     @Test
