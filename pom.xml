@@ -496,7 +496,7 @@ SPDX-License-Identifier: Apache-2.0
         </executions>
       </plugin>
 
-      <!-- Other projects get a pom with the version in place of ${revision}. -->
+      <!-- Other projects get a pom that names the version itself, because they do not have the property. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>

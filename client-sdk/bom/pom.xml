@@ -56,7 +56,7 @@ It has no parent: projects that import it would get the versions of all librarie
         <artifactId>maven-install-plugin</artifactId>
         <version>3.2.0</version>
       </plugin>
-      <!-- Other projects get a pom with the version in place of ${revision}. -->
+      <!-- Other projects get a pom that names the version itself, because they do not have the property. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
