@@ -2,31 +2,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.it;
 
-import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The members of one cluster, as separate processes. Used by one thread. */
+/** A {@link TestCluster} of processes, which a test can kill, pause and disconnect. Used by one thread. */
 public final class ClusterProcesses implements AutoCloseable {
 
-    private final List<Integer> ports = new ArrayList<>();
-    private final List<Integer> clusterPorts = new ArrayList<>();
-    private final List<RosterProcess> servers = new ArrayList<>();
     private final Map<String, String> environment;
-    private final String[] settings;
     private final @Nullable MemberLinks links;
+    private final TestCluster cluster;
 
     /**
      * Starts all members and waits until they are connected.
@@ -53,33 +47,21 @@ public final class ClusterProcesses implements AutoCloseable {
      */
     public ClusterProcesses(int size, boolean hasLinks, Map<String, String> environment, String... settings) {
         this.environment = environment;
-        this.settings = settings;
-        for (int i = 0; i < size; i++) {
-            ports.add(RosterProcess.freePorts());
-            clusterPorts.add(RosterProcess.freePorts());
-        }
-        this.links = hasLinks ? new MemberLinks(clusterPorts) : null;
-        for (int i = 0; i < size; i++) {
-            servers.add(start(i, Map.of()));
-        }
-        await().atMost(Timeouts.PROCESS).until(() -> servers.stream().allMatch(this::isConnected));
+        List<Integer> clusterPorts = TestCluster.freePorts(size);
+        links = hasLinks ? new MemberLinks(clusterPorts) : null;
+        String members = links != null ? links.members() : TestCluster.addresses(clusterPorts);
+        cluster = new TestCluster(clusterPorts, members, starter(Map.of()), settings);
     }
 
-    private RosterProcess start(int i, Map<String, String> own, String... more) {
-        List<String> options = new ArrayList<>(List.of(
-                "--cluster-port=" + clusterPorts.get(i), "--cluster-advertise=127.0.0.1", "--startup-grace=2000"));
-        options.addAll(List.of(settings));
-        options.addAll(List.of(more));
-        Map<String, String> variables = new HashMap<>(environment);
-        variables.putAll(own);
-        if (links != null) {
-            variables.putAll(RosterProcess.withHosts(links.hosts(i)));
-        }
-        options.add("--cluster-members="
-                + (links != null
-                        ? links.members()
-                        : clusterPorts.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","))));
-        return RosterProcess.startOn(ports.get(i), variables, options.toArray(String[]::new));
+    private TestCluster.Starter starter(Map<String, String> own) {
+        return (member, port, options) -> {
+            Map<String, String> variables = new HashMap<>(environment);
+            variables.putAll(own);
+            if (links != null) {
+                variables.putAll(RosterProcess.withHosts(links.hosts(member)));
+            }
+            return RosterProcess.startOn(port, variables, options);
+        };
     }
 
     /** The connections between the members. */
@@ -87,34 +69,27 @@ public final class ClusterProcesses implements AutoCloseable {
         return Objects.requireNonNull(links, "this cluster was started without links");
     }
 
-    private boolean isConnected(RosterProcess server) {
-        return connectedTo(ports.size() - 1).test(server);
-    }
-
-    /** Whether a server has connected to so many others. */
+    /** Whether a server is connected to so many others. */
     static Predicate<RosterProcess> connectedTo(int others) {
-        return server -> server.output().stream()
-                        .filter(line -> line.contains("is connected: its registrations are complete"))
-                        .count()
-                >= others;
+        return server -> server.isConnectedTo(others);
     }
 
     /** The main ports of the members. */
     public List<Integer> ports() {
-        return ports;
+        return cluster.ports();
     }
 
     /** The port on which a member accepts the others. */
     int clusterPort(int i) {
-        return clusterPorts.get(i);
+        return cluster.clusterPort(i);
     }
 
     public RosterProcess server(int i) {
-        return servers.get(i);
+        return (RosterProcess) cluster.server(i);
     }
 
     public void kill(int i) throws InterruptedException {
-        servers.get(i).kill();
+        server(i).kill();
     }
 
     /** Sends SIGSTOP: the process does nothing, but its connections stay open. */
@@ -127,7 +102,7 @@ public final class ClusterProcesses implements AutoCloseable {
     }
 
     private void signal(String signal, int i) throws Exception {
-        new ProcessBuilder("kill", signal, Long.toString(servers.get(i).pid()))
+        new ProcessBuilder("kill", signal, Long.toString(server(i).pid()))
                 .start()
                 .waitFor();
     }
@@ -144,12 +119,12 @@ public final class ClusterProcesses implements AutoCloseable {
      * @param more settings of this run besides those of all members
      */
     public void restart(int i, Map<String, String> own, String... more) {
-        servers.set(i, start(i, own, more));
+        cluster.restart(i, starter(own), more);
     }
 
     /** Deletes everything that a member has saved. It must have ended. */
     void loseData(int i) throws IOException {
-        Path data = servers.get(i).directory().resolve("roster-data");
+        Path data = server(i).directory().resolve("roster-data");
         try (Stream<Path> files = Files.walk(data)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
@@ -159,7 +134,7 @@ public final class ClusterProcesses implements AutoCloseable {
 
     @Override
     public void close() {
-        servers.forEach(RosterProcess::close);
+        cluster.close();
         if (links != null) {
             links.close();
         }

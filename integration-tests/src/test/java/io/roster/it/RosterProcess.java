@@ -5,20 +5,16 @@ package io.roster.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.roster.bench.process.FreePort;
 import io.roster.bench.process.ServerProcess;
-import io.roster.client.RosterClient;
-import io.roster.client.RosterClientBuilder;
+import io.roster.server.cli.ProgramOptions;
+import io.roster.server.settings.ServerConfig;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,29 +22,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import org.awaitility.core.ConditionTimeoutException;
+import org.jspecify.annotations.Nullable;
 
-/** The real server jar in a process of its own. Closing it kills the process. */
-public final class RosterProcess implements AutoCloseable {
-
-    private static final String SERVES = " serves on ";
-
-    /** Ports that this test run has given out: a program may need a while to bind its port. */
-    private static final Set<Integer> GIVEN_PORTS = ConcurrentHashMap.newKeySet();
-
-    /**
-     * The working directories of the servers of this test run, by port. A server that is started again on its port finds
-     * its saved state, as in production; no server finds the state of another test.
-     */
-    private static final Path DIRECTORIES = Path.of(
-                    "target", "servers", Long.toString(ProcessHandle.current().pid()))
-            .toAbsolutePath();
+/**
+ * The process form of {@link TestServer}: the real jar, with signals, exit codes, output and limits. Closing it kills the process.
+ */
+public final class RosterProcess extends TestServer {
 
     private static final String MAX_OPEN_FILES = "MAX_OPEN_FILES";
 
@@ -66,17 +50,22 @@ public final class RosterProcess implements AutoCloseable {
     private static final String SMALL_DISK =
             "mkdir -p roster-data && mount -t tmpfs -o size=$" + DISK_BYTES + " tmpfs roster-data";
 
-    private static final AtomicInteger UNNUMBERED = new AtomicInteger();
-
     private final Process process;
-    private final int port;
-    private final Path directory;
+    private final Map<String, String> environment;
+    private final List<String> arguments;
     private final List<String> output = new CopyOnWriteArrayList<>();
-    private final CountDownLatch serving = new CountDownLatch(1);
-    private final CountDownLatch outputEnded = new CountDownLatch(1);
+    private final CountDownLatch outputEnded = new CountDownLatch(2);
+
+    /** Null if the coverage of this process is not measured. */
+    private final @Nullable ProcessCoverage coverage;
+
+    /** Whether a line has arrived on standard output. Its reader sets it. */
+    private volatile boolean hasPrinted;
 
     private RosterProcess(int port, Map<String, String> environment, List<String> arguments) {
-        this.port = port;
+        super(port);
+        this.environment = Map.copyOf(environment);
+        this.arguments = arguments;
         List<String> command = new ArrayList<>();
         if (environment.containsKey(NETWORK)) {
             command.addAll(TestNetwork.inside(environment.get(NETWORK), List.of()));
@@ -91,22 +80,32 @@ public final class RosterProcess implements AutoCloseable {
         command.addAll(List.of(ServerProcess.java(), "-Xmx256m"));
         command.addAll(ServerProgram.quickStart(jar));
         String changed = environment.get(CHANGED_CLASSES);
+        boolean isMeasured = changed == null
+                && !environment.containsKey(NETWORK)
+                && Path.of(jar).equals(ServerProgram.JAR);
+        coverage = isMeasured ? ProcessCoverage.ofThisRun() : null;
+        if (coverage != null) {
+            command.add(coverage.jvmOption());
+        }
         command.addAll(
                 changed == null
                         ? List.of("-jar", jar)
                         : List.of("-cp", changed + File.pathSeparator + jar, "io.roster.server.cli.Main"));
         command.addAll(arguments);
-        directory = DIRECTORIES.resolve(port == 0 ? "run-" + UNNUMBERED.incrementAndGet() : Integer.toString(port));
         try {
             process = ServerProgram.process(command, environment)
-                    .directory(Files.createDirectories(directory).toFile())
+                    .directory(directory().toFile())
+                    // The lines of a program that is only run keep their order.
+                    .redirectErrorStream(port == 0)
                     .start();
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
-        Thread reader = new Thread(this::read, "output of " + process.pid());
-        reader.setDaemon(true);
-        reader.start();
+        if (coverage != null) {
+            coverage.collect(process);
+        }
+        read(process.getInputStream(), () -> hasPrinted = true);
+        read(process.getErrorStream(), () -> {});
     }
 
     /** Runs the program; the caller waits for its exit code. */
@@ -115,7 +114,7 @@ public final class RosterProcess implements AutoCloseable {
     }
 
     /** Starts a server on free ports and waits until it accepts connections. */
-    static RosterProcess start(String... more) {
+    public static RosterProcess start(String... more) {
         return startOn(freePorts(), more);
     }
 
@@ -177,7 +176,7 @@ public final class RosterProcess implements AutoCloseable {
     /** The data directory as the server sees it. */
     Path data() {
         return Path.of("/proc", Long.toString(pid()), "root")
-                .resolve(directory.resolve("roster-data").toString().substring(1));
+                .resolve(directory().resolve("roster-data").toString().substring(1));
     }
 
     /** Starts a server with these environment variables; see {@link #startOn(int, String...)}. */
@@ -185,26 +184,8 @@ public final class RosterProcess implements AutoCloseable {
         List<String> arguments = new ArrayList<>(List.of("--port", Integer.toString(port)));
         arguments.addAll(List.of(more));
         RosterProcess server = new RosterProcess(port, environment, arguments);
-        try {
-            if (!server.serving.await(Timeouts.PROCESS.toSeconds(), TimeUnit.SECONDS)
-                    || server.output.stream().noneMatch(line -> line.contains(SERVES))) {
-                server.close();
-                throw new IllegalStateException("the server did not start: " + server.output);
-            }
-        } catch (InterruptedException interruption) {
-            throw new IllegalStateException(interruption);
-        }
+        server.awaitServing();
         return server;
-    }
-
-    /** Finds a free port whose neighbour 1,000 above is free, too. */
-    public static int freePorts() {
-        while (true) {
-            int port = FreePort.withNeighbour(1_000);
-            if (!GIVEN_PORTS.contains(port + 1_000) && !GIVEN_PORTS.contains(port - 1_000) && GIVEN_PORTS.add(port)) {
-                return port;
-            }
-        }
     }
 
     /**
@@ -220,71 +201,66 @@ public final class RosterProcess implements AutoCloseable {
                         && !Files.exists(data.resolve("registry.snapshot.outdated")));
     }
 
-    /**
-     * Registers a persistent instance and removes it. The first one opens the durable log. If the machine is busy with other programs,
-     * this takes longer than a Nacos client waits for an answer.
-     */
+    @Override
     RosterProcess openLog() {
-        for (String method : new String[] {"POST", "DELETE"}) {
-            HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port
-                            + "/nacos/v1/ns/instance?serviceName=first&ip=127.0.0.1&port=1&ephemeral=false"))
-                    .timeout(Timeouts.PROCESS)
-                    .method(method, HttpRequest.BodyPublishers.noBody())
-                    .build();
-            try {
-                HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.discarding());
-            } catch (IOException failure) {
-                throw new UncheckedIOException(failure);
-            } catch (InterruptedException interruption) {
-                throw new IllegalStateException(interruption);
-            }
-        }
+        super.openLog();
         return this;
     }
 
-    /** The working directory of the server; its state is in {@code roster-data}. */
-    public Path directory() {
-        return directory;
+    private void read(InputStream stream, Runnable onLine) {
+        Thread reader = new Thread(
+                () -> {
+                    try (BufferedReader lines =
+                            new BufferedReader(new InputStreamReader(stream, StandardCharsets.UTF_8))) {
+                        for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                            output.add(line);
+                            onLine.run();
+                        }
+                    } catch (IOException ended) {
+                        output.add(ended.toString());
+                    } finally {
+                        outputEnded.countDown();
+                    }
+                },
+                "output of " + process.pid());
+        reader.setDaemon(true);
+        reader.start();
     }
 
-    private void read() {
-        try (BufferedReader lines =
-                new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                output.add(line);
-                if (line.contains(SERVES)) {
-                    serving.countDown();
-                }
-            }
-        } catch (IOException ended) {
-            output.add(ended.toString());
-        } finally {
-            serving.countDown();
-            outputEnded.countDown();
+    /**
+     * A server logs to standard error, and prints its first line to standard output when it serves. The readiness route cannot
+     * replace this line: it answers before the program handles SIGTERM, and not in another network namespace.
+     */
+    private void awaitServing() {
+        try {
+            await().atMost(Timeouts.PROCESS)
+                    .pollInterval(Duration.ofMillis(10))
+                    .until(() -> hasPrinted || outputEnded.getCount() == 0);
+        } catch (ConditionTimeoutException late) {
+            close();
+            throw new IllegalStateException("the server did not start in time: " + output, late);
+        }
+        if (!hasPrinted) {
+            close();
+            throw new IllegalStateException("the server did not start: " + output);
         }
     }
 
-    int port() {
-        return port;
-    }
-
-    int grpcPort() {
-        return port + 1_000;
-    }
-
-    /** The DNS port; only if the server was started with one. */
-    int dnsPort() {
+    @Override
+    boolean isConnectedTo(int members) {
+        if (!environment.containsKey(NETWORK)) {
+            return super.isConnectedTo(members);
+        }
+        // The test cannot reach a port in another network namespace.
         return output.stream()
-                .filter(line -> line.contains(SERVES))
-                .map(line -> line.replaceFirst(".*DNS port ([0-9]+).*", "$1"))
-                .mapToInt(Integer::parseInt)
-                .findFirst()
-                .orElseThrow();
+                        .filter(line -> line.contains("is connected: its registrations are complete"))
+                        .count()
+                >= members;
     }
 
-    /** A builder of SDK clients of this server. Their calls do not time out on a busy machine. */
-    RosterClientBuilder client() {
-        return RosterClient.builder().servers("127.0.0.1:" + grpcPort()).timeout(Timeouts.EVENT);
+    @Override
+    ServerConfig config() {
+        return ProgramOptions.parse(arguments, environment);
     }
 
     public long pid() {
@@ -307,10 +283,14 @@ public final class RosterProcess implements AutoCloseable {
                 || !outputEnded.await(Timeouts.EVENT.toSeconds(), TimeUnit.SECONDS)) {
             throw new IllegalStateException("the program did not end: " + output);
         }
+        if (coverage != null) {
+            coverage.awaitEnd();
+        }
         return process.exitValue();
     }
 
     /** Sends SIGTERM and waits for the end of the process and of its output. */
+    @Override
     public int stop() throws InterruptedException {
         process.toHandle().destroy();
         return exitCode();
@@ -318,12 +298,20 @@ public final class RosterProcess implements AutoCloseable {
 
     /** Sends SIGKILL and waits for the end of the process. */
     public void kill() throws InterruptedException {
+        saveCoverage();
         process.toHandle().destroyForcibly();
         exitCode();
     }
 
     @Override
     public void close() {
+        saveCoverage();
         process.destroyForcibly();
+    }
+
+    private void saveCoverage() {
+        if (coverage != null && process.isAlive()) {
+            coverage.dump();
+        }
     }
 }

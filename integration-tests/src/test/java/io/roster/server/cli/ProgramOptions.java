@@ -1,0 +1,22 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli;
+
+import io.roster.server.settings.ServerConfig;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine;
+
+/** Gives tests in other packages the program's parser of options. */
+public final class ProgramOptions {
+
+    private ProgramOptions() {}
+
+    /** The configuration of a server that is started with these options and environment variables. */
+    public static ServerConfig parse(List<String> options, Map<String, String> environment) {
+        return CommandLineConfig.gather(
+                new CommandLine(CommandLineConfig.spec()).parseArgs(options.toArray(String[]::new)),
+                environment,
+                warning -> {});
+    }
+}
