@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.it;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -43,6 +45,7 @@ class ClusterDurableIT {
         writers.check();
         for (int round = 0; round < ROUNDS; round++) {
             writers.start();
+            writers.awaitAcknowledgement();
             TimeUnit.MILLISECONDS.sleep(random.nextInt(1_000));
             int first = random.nextInt(SIZE);
             cluster.kill(first);
@@ -56,5 +59,6 @@ class ClusterDurableIT {
             writers.check();
             System.out.println("round " + round + ": " + writers.changes() + " changes so far");
         }
+        assertThat(writers.acknowledgements()).isPositive();
     }
 }

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -30,6 +31,7 @@ final class DurableWriter {
 
     private int openValue;
     private int changes;
+    private final AtomicInteger acknowledgements = new AtomicInteger();
 
     DurableWriter(String name, Random random) {
         this(name, random, 0);
@@ -47,6 +49,11 @@ final class DurableWriter {
     /** How many changes it has sent. */
     int changes() {
         return changes;
+    }
+
+    /** How many of them were acknowledged. Thread: any. */
+    int acknowledgements() {
+        return acknowledgements.get();
     }
 
     /** Makes one change after the other until one is not acknowledged. */
@@ -68,6 +75,7 @@ final class DurableWriter {
                 return;
             }
             keep(entry, openValue);
+            acknowledgements.incrementAndGet();
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMs));
         } while (!Thread.currentThread().isInterrupted());
     }

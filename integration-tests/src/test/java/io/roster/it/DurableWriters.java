@@ -63,6 +63,18 @@ final class DurableWriters implements AutoCloseable {
         running.forEach(Thread::start);
     }
 
+    /** Waits until one more change is acknowledged, or all writers have ended. */
+    void awaitAcknowledgement() {
+        int before = acknowledgements();
+        await().atMost(Timeouts.PROCESS)
+                .until(() -> acknowledgements() > before || running.stream().noneMatch(Thread::isAlive));
+    }
+
+    /** How many changes of the writers were acknowledged. */
+    int acknowledgements() {
+        return writers.stream().mapToInt(DurableWriter::acknowledgements).sum();
+    }
+
     /** Waits until no writer goes on, because the servers acknowledge nothing. */
     void awaitEnd() throws InterruptedException {
         for (Thread each : running) {
