@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 
 /** What can happen to a server of a cluster. */
 enum ClusterFault {
@@ -40,15 +41,16 @@ enum ClusterFault {
     /** A regular expression for the kinds of faults that a run of the tests makes. */
     private static final String CHOSEN = System.getProperty("roster.cluster.kinds", ".*");
 
-    /** The chosen kinds in a random order. The test is skipped if this machine does not allow one. */
-    static List<ClusterFault> shuffled(Random random) throws Exception {
+    /** The chosen ones of these kinds in a random order. The test is skipped if this machine does not allow one. */
+    static List<ClusterFault> shuffled(Set<ClusterFault> candidates, Random random) throws Exception {
         List<ClusterFault> kinds = new ArrayList<>();
-        for (ClusterFault kind : values()) {
+        for (ClusterFault kind : candidates) {
             if (kind.name().matches(CHOSEN)) {
                 kind.assumePossible();
                 kinds.add(kind);
             }
         }
+        assumeTrue(!kinds.isEmpty(), "roster.cluster.kinds matches none of " + candidates);
         Collections.shuffle(kinds, random);
         return kinds;
     }
@@ -68,7 +70,7 @@ enum ClusterFault {
      */
     record Form(Duration pause, Duration cut, Duration notice) {
 
-        /** For each build. */
+        /** For the gate and the suite. */
         static final Form SHORT = new Form(Duration.ofSeconds(10), Duration.ofSeconds(10), Duration.ofSeconds(5));
 
         static final Form LONG = new Form(Duration.ofSeconds(20), Duration.ofSeconds(60), Duration.ofSeconds(2));

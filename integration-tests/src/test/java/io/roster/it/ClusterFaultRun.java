@@ -9,7 +9,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.roster.client.RosterClient;
 import io.roster.client.RosterException;
-import io.roster.proto.v1.AckLevel;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -82,7 +81,7 @@ final class ClusterFaultRun implements AutoCloseable {
         cluster.expected().during(fault);
         System.out.println(fault);
         // Nobody sends heartbeats for it: it must end, whatever happens to its server.
-        cluster.calls().get(member).register(SERVICE, cluster.newAddress(), AckLevel.ACK_LEVEL_ALL);
+        cluster.registerOnAll(member);
         long endNs = kind == ClusterFault.RESTART ? make(kind, member) : makeDuringChanges(kind, member);
         // The last change may have had no answer, so its instance may be listed or not; but everywhere alike.
         await().atMost(Timeouts.PROCESS).ignoreExceptions().until(cluster::haveAllTheSameLists);

@@ -2,8 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.it;
 
+import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 class ClusterFaultSoakIT {
 
     private static final long SEED = Seed.VALUE;
+    private static final Set<ClusterFault> ALL = EnumSet.allOf(ClusterFault.class);
 
     @Test
     @Timeout(value = 25, unit = TimeUnit.HOURS)
@@ -30,11 +33,11 @@ class ClusterFaultSoakIT {
         try (ClusterFaultRun run = new ClusterFaultRun(SEED, ClusterFault.Form.LONG)) {
             run.startNacosPrograms();
             run.startClients();
-            Iterator<ClusterFault> kinds = ClusterFault.shuffled(random).iterator();
+            Iterator<ClusterFault> kinds = ClusterFault.shuffled(ALL, random).iterator();
             while (System.nanoTime() < endNs) {
                 run.run(kinds.next());
                 if (!kinds.hasNext()) {
-                    kinds = ClusterFault.shuffled(random).iterator();
+                    kinds = ClusterFault.shuffled(ALL, random).iterator();
                 }
             }
             run.finish();

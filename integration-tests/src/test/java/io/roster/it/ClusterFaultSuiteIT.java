@@ -6,9 +6,11 @@ import static io.roster.it.ClusterUnderTest.SERVICE;
 import static org.awaitility.Awaitility.await;
 
 import io.roster.proto.v1.AckLevel;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -28,13 +30,19 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  *   <li>instances without a program end, also if their server has ended, and nothing is left in the end
  * </ul>
  *
- * This is the short form with some of the faults; {@link ClusterFaultSoakIT} is the long form.
+ * This is the short form, which injects each fault once; {@link ClusterFaultSoakIT} is the long form.
  */
 @Tag("cluster")
 @Execution(ExecutionMode.CONCURRENT)
 class ClusterFaultSuiteIT {
 
-    private static final int SOME = 3;
+    /** These need no other program and no privilege, and their checks assert no latency. */
+    private static final Set<ClusterFault> IN_THE_GATE =
+            EnumSet.of(ClusterFault.KILL, ClusterFault.PARTITION, ClusterFault.ONE_WAY);
+
+    /** Not every machine allows these, so their test may be skipped. */
+    private static final Set<ClusterFault> OF_THE_MACHINE =
+            EnumSet.of(ClusterFault.WRONG_CLOCK, ClusterFault.FULL_DISK);
 
     private static final long SEED = Seed.VALUE;
 
@@ -44,11 +52,28 @@ class ClusterFaultSuiteIT {
     @Tag("gate")
     @Test
     void allPromisesHold() throws Exception {
+        inject(IN_THE_GATE);
+    }
+
+    @Test
+    void aWrongClockAndAFullDiskBreakNoPromise() throws Exception {
+        inject(OF_THE_MACHINE);
+    }
+
+    @Test
+    void theOtherFaultsBreakNoPromise() throws Exception {
+        Set<ClusterFault> others = EnumSet.allOf(ClusterFault.class);
+        others.removeAll(IN_THE_GATE);
+        others.removeAll(OF_THE_MACHINE);
+        inject(others);
+    }
+
+    private static void inject(Set<ClusterFault> faults) throws Exception {
         System.out.println("-Droster.seed=" + SEED);
-        List<ClusterFault> kinds = ClusterFault.shuffled(new Random(SEED));
+        List<ClusterFault> kinds = ClusterFault.shuffled(faults, new Random(SEED));
         try (ClusterFaultRun run = new ClusterFaultRun(SEED, ClusterFault.Form.SHORT)) {
             run.startClients();
-            for (ClusterFault kind : kinds.subList(0, Math.min(SOME, kinds.size()))) {
+            for (ClusterFault kind : kinds) {
                 run.run(kind);
             }
             run.finish();

@@ -5,9 +5,11 @@ package io.roster.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.Status;
 import io.roster.client.RosterClient;
 import io.roster.proto.v1.AckLevel;
 import io.roster.proto.v1.ServiceSummary;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -118,10 +120,23 @@ final class ClusterUnderTest implements AutoCloseable {
         return "10.9." + addresses / 250 + '.' + (addresses % 250 + 1);
     }
 
+    /**
+     * Registers a new instance without heartbeats, and returns its address when all servers have acknowledged it. If a
+     * member is late, as on a busy machine, the server responds that the client should repeat the request.
+     */
+    String registerOnAll(int server) {
+        String address = newAddress();
+        await().atMost(Timeouts.EVENT)
+                .pollDelay(Duration.ZERO)
+                .ignoreExceptionsMatching(
+                        failure -> Status.fromThrowable(failure).getCode() == Status.Code.UNAVAILABLE)
+                .untilAsserted(() -> calls.get(server).register(SERVICE, address, AckLevel.ACK_LEVEL_ALL));
+        return address;
+    }
+
     /** An instance that all servers have acknowledged is listed by all. */
     void checkAcknowledgement(int server) {
-        String address = newAddress();
-        calls.get(server).register(SERVICE, address, AckLevel.ACK_LEVEL_ALL);
+        String address = registerOnAll(server);
         for (MemberCalls each : calls) {
             assertThat(each.addresses(SERVICE))
                     .as("acknowledged by server %d", server)
