@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class ScopedDrainUpgradeIT {
 
     private static final Path RELEASED =
-            ProgramHome.PROGRAMS.resolve("released-servers/37589e40.jar").toAbsolutePath();
+            ProgramHome.PROGRAMS.resolve("released-servers/0.3.jar").toAbsolutePath();
     private static final List<String> NAMESPACES = List.of("prod", "test");
     private static final String DRAIN = "drain --app billing -n test --force";
     private static final String TOO_OLD = "too old to narrow the command with -n test; nothing was changed";
@@ -34,7 +34,7 @@ class ScopedDrainUpgradeIT {
 
     @Test
     void theOldServerRejectsItAndAppliesThatOfAnUpgradedOne() throws Exception {
-        assumeTrue(Files.exists(RELEASED), "the released server 37589e40 is not built");
+        assumeTrue(Files.exists(RELEASED), "the released server 0.3 is not built");
         try (ClusterProcesses cluster =
                 new ClusterProcesses(2, false, Map.of(RosterProcess.SERVER_JAR, RELEASED.toString()))) {
             cluster.server(1).stop();

@@ -115,9 +115,8 @@ class SecretCommandsIT {
 
     @Test
     void anOlderMemberPreventsThePublishOfSealedValues() throws Exception {
-        Path released =
-                ProgramHome.PROGRAMS.resolve("released-servers/37589e40.jar").toAbsolutePath();
-        assumeTrue(Files.exists(released), "the released server 37589e40 is not built");
+        Path released = ProgramHome.PROGRAMS.resolve("released-servers/0.3.jar").toAbsolutePath();
+        assumeTrue(Files.exists(released), "the released server 0.3 is not built");
         ApiToken token = ApiToken.random();
         Path users = Files.writeString(folder.resolve("released.json"), """
             {"tokens": [{"name": "operator", "sha256": "%s", "grants": [{"role": "operate", "namespace": "*"}]}]}

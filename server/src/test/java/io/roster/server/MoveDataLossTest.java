@@ -266,7 +266,7 @@ class MoveDataLossTest extends Sites {
                 Files.write(data.resolve(JOURNAL), new byte[64]);
             }
             case OLDER_LOG_AND_RELEASED_PLAN -> {
-                // 37589e40 saves these two fields, and no journal.
+                // Release 0.3 saves these two fields, and no journal.
                 copy(older.resolve("durable"), log);
                 delete(data.resolve(JOURNAL));
                 SavedMove saved = SavedMove.parseFrom(Files.readAllBytes(data.resolve(PLAN)));

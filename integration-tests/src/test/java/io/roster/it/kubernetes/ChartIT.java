@@ -83,7 +83,7 @@ class ChartIT {
     @Test
     void aRestrictedNamespaceAdmitsThePodsOnlyWithTheCurrentChart() throws Exception {
         Release release = Release.in(plane, "restricted");
-        release.apply(ChartVersion.RELEASED, "--set insecure=true").succeeded();
+        release.apply(ChartVersion.FIXED_MEMBERS, "--set insecure=true").succeeded();
         await().atMost(Timeouts.EVENT)
                 .untilAsserted(
                         () -> assertThat(release.events()).anyMatch(event -> event.contains("runAsNonRoot != true")));
@@ -99,7 +99,7 @@ class ChartIT {
     void rootAndTwoReplicasKeepWorkingWithWarnings() throws Exception {
         Release release = Release.in(plane, "baseline");
         String options = "--server-side=false --set podSecurityContext.runAsUser=0,unused=1 --set-string replicas=2";
-        release.apply(ChartVersion.RELEASED, options).succeeded();
+        release.apply(ChartVersion.FIXED_MEMBERS, options).succeeded();
         JsonNode before = release.get("statefulsets/roster");
 
         assertThat(release.apply(ChartVersion.CURRENT, "--reset-values " + options)
@@ -115,7 +115,7 @@ class ChartIT {
     @Test
     void aChangeOfReplicasThatTheServersCannotFollowIsRejected() throws Exception {
         Release release = Release.in(plane, "baseline");
-        release.apply(ChartVersion.RELEASED, "").succeeded();
+        release.apply(ChartVersion.FIXED_MEMBERS, "").succeeded();
 
         assertThat(release.apply(ChartVersion.CURRENT, "--set replicas=5").failed())
                 .contains("upgrade first, then scale");

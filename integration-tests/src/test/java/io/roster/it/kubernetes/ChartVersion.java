@@ -10,27 +10,31 @@ import java.util.stream.Stream;
 
 /** A chart, and the server that its image has. */
 enum ChartVersion {
-    RELEASED("1.0.0"),
-    CURRENT("2.0.0");
+    /** Its pods have a fixed member list, and do not set {@code runAsNonRoot}. */
+    FIXED_MEMBERS("0.3.0", "released/0.3/chart"),
+    RELEASED("1.0.0", "released/" + ChartVersion.PREVIOUS_RELEASE + "/chart"),
+    CURRENT("2.0.0", "../server/release/chart");
 
-    private static final String COMMIT = "37589e40";
+    private static final String PREVIOUS_RELEASE = "0.4";
 
     private final String version;
+    private final String directory;
 
-    ChartVersion(String version) {
+    ChartVersion(String version, String directory) {
         this.version = version;
+        this.directory = directory;
     }
 
-    /** The server's jar in an image such as {@code roster:1.0.0}. */
+    /** The server's jar in an image such as {@code roster:1.0.0}. No test runs the pods of {@link #FIXED_MEMBERS}. */
     static String jarOf(String image) {
         return image.endsWith(':' + RELEASED.version)
-                ? Tool.built("released-servers/" + COMMIT + ".jar")
+                ? Tool.built("released-servers/" + PREVIOUS_RELEASE + ".jar")
                 : ServerProgram.JAR.toString();
     }
 
     /** Copies the chart to a directory that has the name of this constant. */
     void copyTo(Path folder) throws IOException {
-        Path sources = Path.of(this == CURRENT ? "../server/release/chart" : "released/" + COMMIT + "/chart");
+        Path sources = Path.of(directory);
         try (Stream<Path> files = Files.walk(sources)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 Path copy = folder.resolve(name()).resolve(sources.relativize(file));

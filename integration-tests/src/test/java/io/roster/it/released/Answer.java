@@ -50,6 +50,8 @@ record Answer(String status, JsonNode body) {
         if (body.isContainerNode()) {
             values().forEach((name, values) ->
                     form.add(name.matches("(.*\\.)?code") ? name + '=' + String.join(",", values) : name));
+            // The overview has its first sample only after some seconds. ReleasedMessagesTest checks these names.
+            form.removeIf(name -> name.startsWith("samples[]"));
         } else if (body.textValue().matches(WORD)) {
             form.add(body.textValue());
         } else {

@@ -8,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
-import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.roster.it.RosterProcess;
 import io.roster.it.ServerProgram;
@@ -29,7 +28,7 @@ import java.util.function.Predicate;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
-import java.util.stream.Collectors;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -139,6 +138,7 @@ class RecordReleaseIT {
         int sourcePort = RosterProcess.freePorts();
         Path data = temporary.resolve("data");
         Path sourceData = temporary.resolve("source");
+        publishASealedValue(data);
         try (RosterProcess server = RosterProcess.startOn(port, "--data-dir=" + data);
                 RosterProcess source = RosterProcess.startOn(sourcePort, "--data-dir=" + sourceData);
                 TextClient client = client(port);
@@ -150,6 +150,10 @@ class RecordReleaseIT {
             for (String request : requests("data.txt")) {
                 client.require(request);
             }
+            writeToTheSource(client);
+            source.stop();
+            // Only move.changes knows that the source lacks this change.
+            client.require("roster.v1.Config/Publish {key:{namespace:'legacy',dataId:'pending.yaml'},content:'a: 2'}");
             List<String> lines = new ArrayList<>();
             for (String request : requests("reads.txt")) {
                 Answer answer = client.call(request);
@@ -159,7 +163,6 @@ class RecordReleaseIT {
             Files.write(folder.resolve("data.txt"), lines);
             RosterProcess.awaitSavedState(data);
             server.stop();
-            source.stop();
         }
         zip(data, "data.zip");
         zip(sourceData, "source.zip");
@@ -167,6 +170,37 @@ class RecordReleaseIT {
                 RosterProcess.run(Map.of(), "backup", folder.resolve("backup").toString(), "--data-dir=" + data)) {
             assertThat(backup.exitCode()).as("%s", backup.output()).isZero();
         }
+    }
+
+    /** Keys need a users file, and the other requests have no token. So the server has a run of its own for this. */
+    private void publishASealedValue(Path data) throws Exception {
+        Path users = Files.copy(next.resolve(ReleasedState.USERS), folder.resolve(ReleasedState.USERS));
+        Path keys = Files.copy(next.resolve(ReleasedState.KEYS), folder.resolve(ReleasedState.KEYS));
+        int port = RosterProcess.freePorts();
+        try (RosterProcess server =
+                        RosterProcess.startOn(port, "--data-dir=" + data, "--users=" + users, "--secret-keys=" + keys);
+                TextClient client = client(port)) {
+            client.useToken(ReleasedState.TOKEN);
+            String sealed = client.require(
+                            "roster.v1.Secrets/Seal {config:'DEFAULT_GROUP/sealed.yaml',value:'p@ss: #1'}")
+                    .required("sealed")
+                    .asText();
+            client.require("roster.v1.Config/Publish {key:{dataId:'sealed.yaml'},content:'password: " + sealed + "'}");
+            // The audit log has files of their own for denied calls.
+            client.useToken("wrong");
+            assertThat(client.call("roster.v1.Config/Delete {key:{dataId:'sealed.yaml'}}")
+                            .status())
+                    .isEqualTo("UNAUTHENTICATED");
+            server.stop();
+        }
+    }
+
+    private static void writeToTheSource(TextClient client) throws Exception {
+        client.require("roster.v1.Config/Publish {key:{namespace:'legacy',dataId:'written.yaml'},content:'a: 2'}");
+        await().atMost(Timeouts.EVENT)
+                .until(
+                        () -> client.require("roster.v1.Move/ListSourceWrites {}"),
+                        log -> log.at("/writes/0/confirmed").asBoolean());
     }
 
     private static void startMigration(TextClient client, int sourcePort) throws Exception {
@@ -205,22 +239,24 @@ class RecordReleaseIT {
     }
 
     /**
-     * The jar has neither libraries nor sources. The SDK does not use the messages for operators, which are most of all. The names
-     * of their classes follow from those of the messages.
+     * The jar has neither libraries nor sources, and only the messages of the files that the SDK uses. Those for operators
+     * would double its size. The names of the generated classes follow from those in the files.
      */
     private void writeClient() throws IOException {
-        String ofOperators = new ReleasedState(folder)
-                .messages().stream()
-                        .filter(file -> file.getName().endsWith("/operator.proto"))
-                        .flatMap(file -> file.getMessageTypes().stream())
-                        .map(Descriptor::getName)
-                        .collect(Collectors.joining(
-                                "|", "io/roster/proto/v1/(Operator.*|(", ")(OrBuilder|\\$.*)?)\\.class"));
+        List<String> generated = new ArrayList<>();
+        for (FileDescriptor file : new ReleasedState(folder).messages()) {
+            if (file.getName().matches("roster/v1/(auth|config|registry)\\.proto")) {
+                file.getMessageTypes().forEach(message -> generated.add(message.getName() + "(OrBuilder)?"));
+                file.getEnumTypes().forEach(type -> generated.add(type.getName()));
+                file.getServices().forEach(service -> generated.add(service.getName() + "(Grpc|OuterClass)"));
+            }
+        }
+        Pattern kept = Pattern.compile("(io/roster/client|META-INF/services)/.*[^/]|io/roster/proto/v1/("
+                + String.join("|", generated) + ")(\\$.*)?\\.class");
         writeJar(
                 "client.jar",
                 List.of(Build.jar("client-sdk", "roster-client"), Build.jar("proto", "roster-proto")),
-                name -> name.matches("(io/roster/(client|proto/v1)|META-INF/services)/.*[^/]")
-                        && !name.matches(ofOperators));
+                kept.asMatchPredicate());
     }
 
     private void writeJar(String name, List<Path> sources, Predicate<String> isKept) throws IOException {

@@ -37,7 +37,7 @@ class ReleasedCallsTest {
 
     @Test
     void anOverrideDoesNotNeedAnInstance() throws Exception {
-        checkAnswers(new ReleasedState(ReleasedState.ALL.resolve("2b3bad8")), "overrides.txt");
+        checkAnswers(ReleasedState.of("0.1"), "overrides.txt");
     }
 
     private void checkAnswers(ReleasedState state, String file) throws Exception {

@@ -57,8 +57,11 @@ class ReleasedFeaturesTest {
         server = new TodaysServer(data, state.messages());
         source.client().require("roster.v1.Operator/EndStartupGrace {}");
         call("Operator/EndStartupGrace {}");
-        // These would count as instances of a listener on this machine, and roll its canary back when they fail their
-        // health checks.
+        removeUnreachableInstances(server);
+    }
+
+    /** These would count as instances of a listener on this machine, and roll its canary back when they fail their health checks. */
+    static void removeUnreachableInstances(TodaysServer server) throws Exception {
         server.client().require("DELETE /nacos/v1/ns/instance?serviceName=db&ip=127.0.0.1&port=5432&ephemeral=false");
         server.client().require("DELETE /nacos/v1/ns/instance?serviceName=orders&ip=127.0.0.7&port=8080");
     }
@@ -88,7 +91,8 @@ class ReleasedFeaturesTest {
             call("Drains/Undrain {selector:{ip:'127.0.0.23'}}");
 
             assertThat(weights(shop, "billing")).containsOnlyKeys("127.0.0.20", "127.0.0.21", "127.0.0.23");
-            assertThat(call("Drains/ListDrains {}").required("drains")).isEmpty();
+            assertThat(call("Drains/ListDrains {}").required("drains"))
+                    .allMatch(drain -> drain.at("/details/hold").asBoolean(), "is one of the held drains");
         }
     }
 

@@ -14,14 +14,21 @@ import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.roster.proto.cluster.v1.ClusterOuterClass;
 import io.roster.proto.cluster.v1.Log;
 import io.roster.proto.cluster.v1.SavedMove;
+import io.roster.proto.cluster.v1.WriteRecord;
 import io.roster.proto.storage.v1.Durable;
 import io.roster.proto.storage.v1.Snapshot;
 import io.roster.proto.v1.AuthOuterClass;
 import io.roster.proto.v1.ConfigOuterClass;
+import io.roster.proto.v1.DownloadBackupRequest;
 import io.roster.proto.v1.DrainEffect;
+import io.roster.proto.v1.GetDependenciesRequest;
+import io.roster.proto.v1.HeldChange;
+import io.roster.proto.v1.ListProblemsRequest;
+import io.roster.proto.v1.ListSourceWritesRequest;
 import io.roster.proto.v1.MoveStatus;
 import io.roster.proto.v1.OperatorOuterClass;
 import io.roster.proto.v1.RegistryOuterClass;
+import io.roster.proto.v1.SealRequest;
 import io.roster.proto.v1.WhyRequest;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -46,7 +53,14 @@ class ReleasedMessagesTest {
                     DrainEffect.getDescriptor().getFile(),
                     WhyRequest.getDescriptor().getFile(),
                     MoveStatus.getDescriptor().getFile(),
+                    HeldChange.getDescriptor().getFile(),
+                    ListSourceWritesRequest.getDescriptor().getFile(),
+                    GetDependenciesRequest.getDescriptor().getFile(),
+                    ListProblemsRequest.getDescriptor().getFile(),
+                    SealRequest.getDescriptor().getFile(),
+                    DownloadBackupRequest.getDescriptor().getFile(),
                     SavedMove.getDescriptor().getFile(),
+                    WriteRecord.getDescriptor().getFile(),
                     Snapshot.getDescriptor(),
                     Durable.getDescriptor(),
                     ClusterOuterClass.getDescriptor(),

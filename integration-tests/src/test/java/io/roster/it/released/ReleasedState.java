@@ -17,10 +17,12 @@ import io.roster.it.ProgramHome;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.module.ModuleDescriptor;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +38,7 @@ import java.util.zip.ZipInputStream;
 /**
  * What was recorded of a released state. {@code RecordReleaseIT} makes the folder.
  *
- * @param folder its name is the commit or the version
+ * @param folder its name is the version, such as 0.4
  */
 record ReleasedState(Path folder) {
 
@@ -45,8 +47,16 @@ record ReleasedState(Path folder) {
     /** What the next state is asked when it is recorded. */
     static final String NEXT = "next";
 
+    /** The users file and the key file with which the sealed value of the recorded data was published. */
+    static final String USERS = "users.json";
+
+    static final String KEYS = "secret.keys";
+
+    /** The API token of that users file. */
+    static final String TOKEN = "roster_only-for-tests";
+
     /** Only the numbers and types of its messages are promised, not their names. */
-    private static final String WITHOUT_NAMES = "2b3bad8";
+    private static final String WITHOUT_NAMES = "0.1";
 
     /** The length of the header of a backup, and of the part of it that names the format and its version. */
     private static final int HEADER = 24;
@@ -61,13 +71,23 @@ record ReleasedState(Path folder) {
         Set<String> ask(String request) throws Exception;
     }
 
+    /** The oldest comes first. */
     static List<ReleasedState> all() throws IOException {
         try (Stream<Path> folders = Files.list(ALL)) {
             return folders.filter(folder -> !folder.endsWith(NEXT))
-                    .sorted()
                     .map(ReleasedState::new)
+                    .sorted(Comparator.comparing(state -> ModuleDescriptor.Version.parse(state.toString())))
                     .toList();
         }
+    }
+
+    static ReleasedState of(String version) {
+        return new ReleasedState(ALL.resolve(version));
+    }
+
+    static ReleasedState newest() throws IOException {
+        List<ReleasedState> all = all();
+        return all.get(all.size() - 1);
     }
 
     /** The states whose recording has this file. */
@@ -93,7 +113,7 @@ record ReleasedState(Path folder) {
                 .collect(Collectors.joining(File.pathSeparator, client() + File.pathSeparator, ""));
     }
 
-    /** The server. {@code -Pfull} builds it from the Git history. */
+    /** The server. {@code -Pfull} builds it from the commit that the file {@code commit} names. */
     Path server() {
         return ProgramHome.PROGRAMS.resolve("released-servers/" + this + ".jar").toAbsolutePath();
     }
@@ -210,6 +230,7 @@ record ReleasedState(Path folder) {
     void copyData(Path target) throws IOException {
         unzip("data.zip", target);
         Files.deleteIfExists(target.resolve("move.plan"));
+        Files.deleteIfExists(target.resolve("move.changes"));
     }
 
     /** The same with the migration. Only the address of its source registry is replaced, in the released format. */

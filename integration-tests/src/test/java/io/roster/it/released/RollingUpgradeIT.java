@@ -31,15 +31,32 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Isolated("no call may fail, and a durable change fails if the machine is too busy to write it within 5 s")
 class RollingUpgradeIT {
 
+    private static final ReleasedState FIRST = ReleasedState.of("0.1");
+    private static final ReleasedState FIRST_WITH_CLUSTERS = ReleasedState.of("0.2");
+
+    /** It has no held drains, and all readers in a share of the addresses get the content of a rollout. */
+    private static final ReleasedState FIRST_WITH_DRAINS = ReleasedState.of("0.3");
+
     private final List<Callable<?>> programs = new ArrayList<>();
     private UpgradedServers servers;
 
-    static Stream<ReleasedState> withClusters() throws IOException {
-        return ReleasedState.all().stream().filter(ReleasedState::hasBackup);
+    static Stream<ReleasedState> recentReleases() throws IOException {
+        return ReleasedState.all().stream().filter(RollingUpgradeIT::hasDrains);
     }
 
-    static Stream<ReleasedState> withoutClusters() throws IOException {
-        return ReleasedState.all().stream().filter(state -> !state.hasBackup());
+    /** The releases with clusters, except the previous one. */
+    static Stream<ReleasedState> olderClusters() throws IOException {
+        ReleasedState previous = ReleasedState.newest();
+        return ReleasedState.all().stream().filter(state -> state.hasBackup() && !state.equals(previous));
+    }
+
+    static Stream<ReleasedState> standaloneServers() throws IOException {
+        return Stream.of(FIRST_WITH_CLUSTERS, ReleasedState.newest());
+    }
+
+    /** Whether the release has drains, traffic rules and rollouts. */
+    private static boolean hasDrains(ReleasedState state) {
+        return !state.equals(FIRST) && !state.equals(FIRST_WITH_CLUSTERS);
     }
 
     @BeforeEach
@@ -56,23 +73,23 @@ class RollingUpgradeIT {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("withoutClusters")
-    void aServerAloneIsReplacedAndGoesBack(ReleasedState state) throws Exception {
-        servers.start(state, 1);
+    @Test
+    @Tag("pre-release")
+    void aServerAloneIsReplacedAndGoesBack() throws Exception {
+        servers.start(FIRST, 1);
         startPrograms();
         overrideInstances();
         upgrade(0);
 
         stopPrograms();
-        servers.goBack(state);
+        servers.goBack(FIRST);
         assertThatOverridesApply(0);
     }
 
-    /** A standalone 83492b7 has configurations in its Raft log, but these overrides in its registry snapshot. */
-    @Test
-    void aStandaloneServerGoesBackWithBothOfItsStores() throws Exception {
-        ReleasedState state = new ReleasedState(ReleasedState.ALL.resolve("83492b7"));
+    /** A standalone server of 0.2 has configurations in its Raft log, but these overrides in its registry snapshot. */
+    @ParameterizedTest
+    @MethodSource("standaloneServers")
+    void aStandaloneServerGoesBackWithBothOfItsStores(ReleasedState state) throws Exception {
         servers.start(state, 1);
         await("the log is open")
                 .atMost(Timeouts.PROCESS)
@@ -88,7 +105,32 @@ class RollingUpgradeIT {
     }
 
     @ParameterizedTest
-    @MethodSource("withClusters")
+    @MethodSource("olderClusters")
+    void anOlderClusterIsReplacedWithAllServersStopped(ReleasedState state) throws Exception {
+        servers.start(state, 3);
+        createLog();
+        overrideInstances();
+        awaitLogOnAll();
+
+        servers.upgradeAll();
+
+        awaitLogOnAll();
+        assertThatEachServerPublishes("all-new");
+        for (int i = 0; i < servers.size(); i++) {
+            assertThatItWorks(i, "GET /nacos/v1/cs/configs?group=G&dataId=first");
+            assertThatTheUpgradeIsComplete(i);
+        }
+        assertThatOverridesApply(2);
+    }
+
+    @Test
+    @Tag("pre-release")
+    void theFirstClusterIsReplacedAndGoesBack() throws Exception {
+        threeServersAreReplacedAndGoBack(FIRST_WITH_CLUSTERS);
+    }
+
+    @ParameterizedTest
+    @MethodSource("recentReleases")
     void threeServersAreReplacedAndGoBack(ReleasedState state) throws Exception {
         servers.start(state, 3);
         createLog();
@@ -106,13 +148,13 @@ class RollingUpgradeIT {
         assertThatOverridesApply(2);
     }
 
-    /** Only a log of 83492b7 has no id. It must get one even if the server that has created it is gone. */
+    /** Only a log of 0.2 has no id. It must get one even if the server that has created it is gone. */
     @Test
+    @Tag("pre-release")
     void threeServersAreReplacedAfterAFourthWasRemoved() throws Exception {
-        ReleasedState state = new ReleasedState(ReleasedState.ALL.resolve("83492b7"));
-        servers.start(state, 4);
+        servers.start(FIRST_WITH_CLUSTERS, 4);
         createLog();
-        // A server of 83492b7 that gets a vote may hang or reject a change, so the one without a vote is replaced
+        // A server of 0.2 that gets a vote may hang or reject a change, so the one without a vote is replaced
         // first.
         String voters = members(3).at("/durableLog/voters").toString();
         servers.makeFirst(IntStream.range(0, 3)
@@ -127,7 +169,7 @@ class RollingUpgradeIT {
                 .atMost(Timeouts.EVENT)
                 .until(() -> members(1).toString(), view -> !view.contains(removed));
 
-        upgradeCluster(state);
+        upgradeCluster(FIRST_WITH_CLUSTERS);
     }
 
     private void overrideInstances() throws Exception {
@@ -199,8 +241,7 @@ class RollingUpgradeIT {
 
     private void upgradeCluster(ReleasedState state) throws Exception {
         startPrograms();
-        // The recordings have a source registry since the release that brought drains, rules and rollouts.
-        boolean hasDrains = ReleasedState.with("source.zip").contains(state);
+        boolean hasDrains = hasDrains(state);
         if (hasDrains) {
             drainAndSetARule();
         }
@@ -208,16 +249,17 @@ class RollingUpgradeIT {
         assertThatEachServerPublishes("one-new");
         if (hasDrains) {
             awaitOnAll("127.0.0.61");
-            assertThat(servers.client(0)
-                            .call("roster.v1.Drains/Drain {selector:{zone:'y'},hold:true}")
-                            .toString())
-                    .contains("that server first");
+            if (state.equals(FIRST_WITH_DRAINS)) {
+                assertThatItMustWait("roster.v1.Drains/Drain {selector:{zone:'y'},hold:true}");
+                assertThatItMustWait(
+                        "roster.v1.Config/Publish {key:{dataId:'pool'},content:'x',gray:'rollout_5:1h',rule:{percent:5}}");
+            }
             assertThatItWorks(0, "roster.v1.Drains/Undrain {selector:{zone:'y'}}");
             awaitOnAll("127.0.0.61", "127.0.0.52");
             assertThatItWorks(0, "roster.v1.Drains/Drain {selector:{zone:'y'}}");
             assertThatItWorks(0, "PUT /nacos/v1/ns/service?serviceName=stock&protectThreshold=0.1");
             awaitOnAll("127.0.0.61");
-            rollOutBesideOldServers();
+            rollOutBesideOldServers(state);
         }
         upgrade(1);
         assertThatEachServerPublishes("two-new");
@@ -247,7 +289,7 @@ class RollingUpgradeIT {
             awaitOnAll("127.0.0.61");
             assertThatItWorks(0, "roster.v1.Drains/Undrain {selector:{zone:'z'}}");
             awaitOnAll("127.0.0.61", "127.0.0.53");
-            // Once it is migrated, the rollout reaches only the listeners that it has chosen.
+            // Now also a rollout that began beside 0.3 reaches only the listeners that it has chosen.
             awaitRollout("STATE_RUNNING", "promoted");
             endRollout(true);
             awaitRollout("STATE_FINISHED", "migrated");
@@ -275,19 +317,23 @@ class RollingUpgradeIT {
     }
 
     /** Old and new servers agree on rollouts. The last one stays running. */
-    private void rollOutBesideOldServers() throws Exception {
+    private void rollOutBesideOldServers(ReleasedState state) throws Exception {
+        boolean reachesAllReaders = state.equals(FIRST_WITH_DRAINS);
+        assertThatItWorks(2, "roster.v1.Config/Publish {key:{dataId:'pool'},content:'first'}");
         startRollout(2, "promoted");
+        awaitRollout("STATE_RUNNING", reachesAllReaders ? "promoted" : "first");
         endRollout(true);
         awaitRollout("STATE_FINISHED", "promoted");
         startRollout(0, "aborted");
+        awaitRollout("STATE_RUNNING", reachesAllReaders ? "aborted" : "promoted");
         endRollout(false);
         awaitRollout("STATE_WITHDRAWN", "promoted");
-        assertThat(servers.client(0)
-                        .call(
-                                "roster.v1.Config/Publish {key:{dataId:'pool'},content:'x',gray:'rollout_5:1h',rule:{percent:5}}")
-                        .toString())
-                .contains("that server first");
         startRollout(0, "migrated");
+        awaitRollout("STATE_RUNNING", reachesAllReaders ? "migrated" : "promoted");
+    }
+
+    private void assertThatItMustWait(String change) throws Exception {
+        assertThat(servers.client(0).call(change).toString()).contains("that server first");
     }
 
     private void startRollout(int server, String content) throws Exception {
@@ -295,7 +341,6 @@ class RollingUpgradeIT {
                 server,
                 "roster.v1.Config/StartRollout {publish:{key:{dataId:'pool'},content:'" + content
                         + "'},steps:'100%:1h'}");
-        awaitRollout("STATE_RUNNING", content);
     }
 
     private void endRollout(boolean isPromoted) throws Exception {

@@ -53,6 +53,7 @@ final class TextClient implements AutoCloseable {
     private final int port;
     private final ManagedChannel channel;
     private final Map<String, MethodDescriptor> methods = new HashMap<>();
+    private String token = "";
 
     TextClient(int port, int grpcPort, Collection<FileDescriptor> files) {
         this.port = port;
@@ -65,6 +66,11 @@ final class TextClient implements AutoCloseable {
                         .forEach(method -> methods.put(service.getFullName() + '/' + method.getName(), method));
             }
         }
+    }
+
+    /** Later gRPC calls carry this API token. */
+    void useToken(String secret) {
+        token = secret;
     }
 
     Answer call(String request) throws IOException, InterruptedException {
@@ -131,7 +137,7 @@ final class TextClient implements AutoCloseable {
                                 END + status.getCode() + ' ' + Objects.requireNonNullElse(status.getDescription(), ""));
                     }
                 },
-                new Metadata());
+                headers());
         call.request(Integer.MAX_VALUE);
         List<String> answers = new ArrayList<>();
         String last = "";
@@ -160,6 +166,14 @@ final class TextClient implements AutoCloseable {
         }
         String[] codeAndDescription = last.substring(END.length()).split(" ", 2);
         return Answer.of(codeAndDescription[0], body.isEmpty() ? codeAndDescription[1] : body);
+    }
+
+    private Metadata headers() {
+        Metadata headers = new Metadata();
+        if (!token.isEmpty()) {
+            headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);
+        }
+        return headers;
     }
 
     private static String next(BlockingQueue<String> received) throws InterruptedException {

@@ -18,8 +18,12 @@ final class TodaysServer implements AutoCloseable {
     private final TextClient client;
 
     TodaysServer(Path data, Collection<FileDescriptor> messages) throws IOException {
-        server = RosterServer.builder()
-                .port(0)
+        this(RosterServer.builder(), data, messages);
+    }
+
+    /** @param settings those that a test needs in addition */
+    TodaysServer(RosterServer.Builder settings, Path data, Collection<FileDescriptor> messages) throws IOException {
+        server = settings.port(0)
                 .set(Setting.DATA_DIR, data)
                 .set(Setting.DURABLE, true)
                 .set(Setting.WARM_START, true)

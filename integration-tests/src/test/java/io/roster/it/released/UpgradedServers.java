@@ -75,6 +75,13 @@ final class UpgradedServers implements AutoCloseable {
         awaitConnections();
     }
 
+    /** Stops all servers, and starts today's in their place. */
+    void upgradeAll() throws InterruptedException {
+        stop(servers);
+        run(servers, Map.of());
+        awaitConnections();
+    }
+
     /** Returns to a released version with the backup of the first server, by the commands of the manual. */
     void goBack(ReleasedState state) throws Exception {
         List<String> steps = new ArrayList<>(Runbook.steps("Downgrade"));

@@ -8,7 +8,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates rollouts from and to the form of release 37589e40: a gray version with a percent rule and the steps in its
+ * Translates rollouts from and to the form of release 0.3: a gray version with a percent rule and the steps in its
  * name. That form is stored while an older server is a member, which then takes the steps. It has no meaning in an entry
  * that {@link ConfigEntry#isMigrated is migrated}.
  *

@@ -33,7 +33,7 @@ class LocalOptionsTest {
 
     @BeforeAll
     void start(@TempDir Path folder) throws IOException {
-        Files.copy(Path.of("../integration-tests/released/83492b7/backup"), folder.resolve("file"));
+        Files.copy(Path.of("../integration-tests/released/0.2/backup"), folder.resolve("file"));
         commands = new CommandProcess(folder, Map.of());
     }
 

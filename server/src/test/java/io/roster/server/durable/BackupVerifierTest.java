@@ -28,7 +28,7 @@ class BackupVerifierTest {
     private Path folder;
 
     @ParameterizedTest
-    @ValueSource(strings = {"83492b7", "37589e40"})
+    @ValueSource(strings = {"0.2", "0.3", "0.4"})
     void itFindsWhatARestoreLoadsAndWritesNothing(String release) throws IOException {
         Path file = Files.copy(RELEASED.resolve(release).resolve("backup"), folder.resolve("backup"));
 
@@ -44,7 +44,7 @@ class BackupVerifierTest {
 
     @Test
     void aTruncatedOrChangedFileIsRejected() throws IOException {
-        byte[] whole = Files.readAllBytes(RELEASED.resolve("37589e40/backup"));
+        byte[] whole = Files.readAllBytes(RELEASED.resolve("0.3/backup"));
         for (int at : List.of(0, 8, 19, 23, 24, whole.length / 2, whole.length - 1)) {
             byte[] changed = whole.clone();
             changed[at] ^= 1;
@@ -60,7 +60,7 @@ class BackupVerifierTest {
     @Test
     void aRightChecksumDoesNotHideAMissingContent() throws IOException {
         List<Record> records = new ArrayList<>();
-        new RecordFile(RELEASED.resolve("37589e40/backup")).read(records::add);
+        new RecordFile(RELEASED.resolve("0.3/backup")).read(records::add);
         records.remove(records.stream().filter(Record::hasContent).findFirst().orElseThrow());
         Path file = folder.resolve("backup");
         new RecordFile(file).write(records.iterator());

@@ -184,7 +184,7 @@ public final class GrpcTransport implements MemberTransport {
         return call(ClusterGrpc.getAskMethod(), question, timeoutMs);
     }
 
-    /** A member of 83492b7 knows no questions, but passes on what it has first hand. */
+    /** A member of release 0.2 knows no questions, but passes on what it has first hand. */
     @Override
     public CompletableFuture<List<FormerClaims>> askForClaims(Question question, long timeoutMs) {
         return MemberTransport.super

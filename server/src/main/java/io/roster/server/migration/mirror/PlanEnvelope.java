@@ -7,7 +7,7 @@ import io.roster.proto.v1.MoveFinding;
 import io.roster.proto.v1.MoveStatus;
 
 /**
- * The form of a plan on disk and between members. 37589e40 would ignore {@code read_only} and write to the source. So a
+ * The form of a plan on disk and between members. Release 0.3 would ignore {@code read_only} and write to the source. So a
  * read-only plan is wrapped in a failed check, which that version passes on but cannot start. Stateless.
  */
 final class PlanEnvelope {

@@ -15,7 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 
 /**
- * The file {@code move.plan}. It is one {@link SavedMove}, so that 37589e40 reads it. The checksum field comes first: a
+ * The file {@code move.plan}. It is one {@link SavedMove}, so that release 0.3 reads it. The checksum field comes first: a
  * truncated file must not look like one of that version, which has none. Used by one thread at a time.
  */
 record PlanFile(Path path) {

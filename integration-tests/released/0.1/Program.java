@@ -17,7 +17,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A program of a user with all that the SDK of 2b3bad8 offers. Argument: the gRPC address of a server. */
+/** A program of a user with all that the SDK of 0.1 offers. Argument: the gRPC address of a server. */
 public class Program {
 
     private static final int MANY = 12_000;
