@@ -27,7 +27,7 @@ class ClusterOverridesIT {
 
     @Test
     void changesOverTwoServersAtOnceAreAllKept() throws Exception {
-        try (ClusterProcesses cluster = new ClusterProcesses(3);
+        try (TestCluster cluster = TestCluster.start(3);
                 MemberCalls first = new MemberCalls(cluster.server(0).grpcPort());
                 MemberCalls second = new MemberCalls(cluster.server(1).grpcPort())) {
             cluster.server(0).openLog();

@@ -37,7 +37,7 @@ class CommandsIT {
     /** What a command has printed, and how it has ended. */
     private record Result(int code, String output) {}
 
-    private ProcessBuilder command(RosterProcess server, Map<String, String> environment, String... arguments) {
+    private ProcessBuilder command(TestServer server, Map<String, String> environment, String... arguments) {
         Map<String, String> variables = new HashMap<>(Map.of(
                 "JAVA_HOME",
                 System.getProperty("java.home"),
@@ -52,14 +52,14 @@ class CommandsIT {
                 variables);
     }
 
-    private Result run(RosterProcess server, Map<String, String> environment, String... arguments)
+    private Result run(TestServer server, Map<String, String> environment, String... arguments)
             throws IOException, InterruptedException {
         Process process = command(server, environment, arguments).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         return new Result(process.waitFor(), output);
     }
 
-    private String ok(RosterProcess server, String... arguments) throws IOException, InterruptedException {
+    private String ok(TestServer server, String... arguments) throws IOException, InterruptedException {
         Result result = run(server, Map.of(), arguments);
         assertThat(result.code())
                 .as("%s: %s", List.of(arguments), result.output())
@@ -69,7 +69,7 @@ class CommandsIT {
 
     @Test
     void anOperatorFindsAndDrainsAnInstance() throws Exception {
-        try (RosterProcess server = RosterProcess.start("--startup-grace", "0");
+        try (TestServer server = TestServer.start("--startup-grace", "0");
                 RosterClient provider = server.client().app("shop").build();
                 RosterClient consumer = server.client().app("basket").build()) {
             provider.registerInstance("orders", "10.0.0.1", 8080);
@@ -126,8 +126,7 @@ class CommandsIT {
     private String outputUntil(String expected, String... command) throws IOException, InterruptedException {
         Path output = Files.createTempFile(folder, "server", ".out");
         List<String> arguments = new ArrayList<>(List.of(command));
-        arguments.addAll(
-                List.of("--port", Integer.toString(RosterProcess.freePorts()), "--data-dir", folder + "/data"));
+        arguments.addAll(List.of("--port", Integer.toString(TestServer.freePorts()), "--data-dir", folder + "/data"));
         Process server = ServerProgram.process(arguments, Map.of("JAVA_HOME", System.getProperty("java.home")))
                 .redirectOutput(output.toFile())
                 .start();
@@ -143,7 +142,7 @@ class CommandsIT {
 
     @Test
     void errorsAreOneLineAndHaveAnExitCode() throws Exception {
-        try (RosterProcess server = RosterProcess.start()) {
+        try (TestServer server = TestServer.start()) {
             Result unknown = run(server, Map.of(), "drain", "orders", "10.0.0.9:80");
             assertThat(unknown.code()).isEqualTo(1);
             assertThat(unknown.output()).startsWith("roster: not found: ").hasLineCount(1);
@@ -172,7 +171,7 @@ class CommandsIT {
     @Test
     void aCommandLogsInWithAPasswordOrAToken() throws Exception {
         Secured secured = new Secured(folder);
-        try (RosterProcess server = RosterProcess.start(secured.options())) {
+        try (TestServer server = TestServer.start(secured.options())) {
             String authority = secured.authority().toString();
             assertThat(run(server, Map.of(), "services", "--ca", authority).output())
                     .contains("unauthenticated");
@@ -204,8 +203,8 @@ class CommandsIT {
                         .replace("public-", "public-*")
                         .replace("\n", "\r\n"),
                 StandardCharsets.UTF_16);
-        try (RosterProcess server = RosterProcess.start(secured.options());
-                RosterProcess other = RosterProcess.start(secured.optionsInTheClear(folder.resolve("other")))) {
+        try (TestServer server = TestServer.start(secured.options());
+                TestServer other = TestServer.start(secured.optionsInTheClear(folder.resolve("other")))) {
             Map<String, String> login = Map.of(
                     "ROSTER_PASSWORD",
                     Secured.PASSWORD,
@@ -268,7 +267,7 @@ class CommandsIT {
 
     @Test
     void aConfigurationIsPublishedComparedAndCopied() throws Exception {
-        try (RosterProcess server = RosterProcess.start();
+        try (TestServer server = TestServer.start();
                 RosterClient program = server.client().app("billing").build()) {
             Path file = Files.writeString(folder.resolve("content"), "limit: 1\n名: 值\n");
             assertThat(ok(server, "config", "put", "shop.yaml", file.toString(), "-m", "first"))
@@ -305,7 +304,7 @@ class CommandsIT {
     @ValueSource(strings = {"bash", "zsh", "fish"})
     void aShellCompletesCommandsAndNames(String shell) throws Exception {
         String program = DebianProgram.find(shell);
-        try (RosterProcess server = RosterProcess.start()) {
+        try (TestServer server = TestServer.start()) {
             ok(server, "register", "orders", "127.0.0.1:80");
             Path script = Files.writeString(folder.resolve("completion"), ok(server, "completion", shell));
             for (Map.Entry<String, String> typed : Map.of(

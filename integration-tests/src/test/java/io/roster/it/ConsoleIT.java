@@ -90,14 +90,14 @@ class ConsoleIT {
                 "traffic"
             })
     void aPersonUsesTheConsole(String scenario) throws Exception {
-        try (RosterProcess server = RosterProcess.start("--startup-grace", "0")) {
+        try (TestServer server = TestServer.start("--startup-grace", "0")) {
             run(scenario, server.port());
         }
     }
 
     @Test
     void aServiceFitsOneScreenAndKeepsConcurrentChanges() throws Exception {
-        try (RosterProcess server = RosterProcess.start("--startup-grace", "0");
+        try (TestServer server = TestServer.start("--startup-grace", "0");
                 RosterClient consumer = server.client().build()) {
             consumer.subscribe("orders", event -> {});
             run("service", server.port());
@@ -106,7 +106,7 @@ class ConsoleIT {
 
     @Test
     void aListenerThatRejectsAContentDoesNotHaveIt() throws Exception {
-        try (RosterProcess server = RosterProcess.start("--startup-grace", "0");
+        try (TestServer server = TestServer.start("--startup-grace", "0");
                 RosterClient applying = server.client().build();
                 RosterClient rejecting = server.client().build()) {
             applying.configs().publish("shop.yaml", "limit: 0");
@@ -120,7 +120,7 @@ class ConsoleIT {
 
     @Test
     void instancesBehindAProxyAreOneLineWithoutACorrection() throws Exception {
-        try (RosterProcess server = RosterProcess.start("--startup-grace", "0")) {
+        try (TestServer server = TestServer.start("--startup-grace", "0")) {
             run("proxy", server.port());
         }
     }
@@ -135,16 +135,15 @@ class ConsoleIT {
                     {"role": "write", "namespace": "test"}, {"role": "read", "namespace": "prod"}]}
                 ]}
                 """.replace("HASH", Secured.passwordHash()));
-        try (RosterProcess server =
-                RosterProcess.start("--startup-grace=0", "--users=" + users, "--secret-keys=" + keys)) {
+        try (TestServer server = TestServer.start("--startup-grace=0", "--users=" + users, "--secret-keys=" + keys)) {
             run("config-list", server.port(), Map.of("PASSWORD", Secured.PASSWORD), line -> {});
         }
     }
 
     @Test
     void aPersonMovesFromAnotherRegistry() throws Exception {
-        try (RosterProcess source = RosterProcess.start("--startup-grace", "0");
-                RosterProcess server = RosterProcess.start("--startup-grace", "0")) {
+        try (TestServer source = TestServer.start("--startup-grace", "0");
+                TestServer server = TestServer.start("--startup-grace", "0")) {
             run("move", server.port(), Map.of("SOURCE", "127.0.0.1:" + source.port()), line -> {});
         }
     }
@@ -163,7 +162,7 @@ class ConsoleIT {
                   {"name": "operator", "password": "HASH", "grants": [{"role": "operate", "namespace": "*"}]}
                 ]}
                 """.replace("HASH", hash));
-        try (RosterProcess server = RosterProcess.start(
+        try (TestServer server = TestServer.start(
                 "--users",
                 users.toString(),
                 "--data-dir",
@@ -203,7 +202,7 @@ class ConsoleIT {
 
     @Test
     void aPersonFollowsDependenciesToAServiceWithThousandsOfSubscribers() throws Exception {
-        try (RosterProcess server = RosterProcess.start("--startup-grace", "0");
+        try (TestServer server = TestServer.start("--startup-grace", "0");
                 RosterClient orders = server.client().build();
                 RosterClient shop = server.client().build();
                 RosterClient report = server.client().app("<b>report</b>").build();

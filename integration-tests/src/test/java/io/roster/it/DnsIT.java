@@ -40,12 +40,12 @@ class DnsIT {
     @TempDir
     private Path folder;
 
-    private RosterProcess server;
+    private TestServer server;
     private RosterClient client;
 
     @BeforeEach
     void start() {
-        server = RosterProcess.start("--dns-port", "0");
+        server = TestServer.start("--dns-port=" + TestServer.freePorts());
         client = server.client().build();
     }
 

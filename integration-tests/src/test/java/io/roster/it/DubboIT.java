@@ -26,7 +26,7 @@ class DubboIT {
     @ParameterizedTest
     @ValueSource(strings = {"interface", "instance"})
     void aConsumerCallsTheProviderThatIsRunning(String mode) {
-        try (RosterProcess server = RosterProcess.start("--startup-grace", "0");
+        try (TestServer server = TestServer.start("--startup-grace", "0");
                 ExternalProgram first = provider(server, mode);
                 ExternalProgram consumer = dubbo("consumer", List.of(), registry(server, mode))) {
             await().atMost(Timeouts.PROCESS).until(() -> first.hasPrinted("STARTED") && consumer.hasPrinted("STARTED"));
@@ -44,12 +44,12 @@ class DubboIT {
     @ValueSource(strings = {"interface", "instance"})
     void aConsumerCallsAProviderWithAPasswordOverTls(String mode, @TempDir Path folder) throws Exception {
         Secured secured = new Secured(folder);
-        try (RosterProcess server = RosterProcess.start(secured.options());
+        try (TestServer server = TestServer.start(secured.options());
                 ExternalProgram provider = dubbo(
                         "provider",
                         secured.nacosTls(),
                         secured(server, mode),
-                        Integer.toString(RosterProcess.freePorts()));
+                        Integer.toString(TestServer.freePorts()));
                 ExternalProgram consumer = dubbo("consumer", secured.nacosTls(), secured(server, mode))) {
             await().atMost(Timeouts.PROCESS)
                     .until(() -> provider.hasPrinted("STARTED") && consumer.hasPrinted("STARTED"));
@@ -58,18 +58,18 @@ class DubboIT {
     }
 
     /** Dubbo accepts no scheme in an address, but passes other parameters on to its Nacos client. */
-    private static String secured(RosterProcess server, String mode) {
+    private static String secured(TestServer server, String mode) {
         return registry(server, mode) + "&username=deployer&password=" + Secured.PASSWORD
                 + "&serverAddr=https://127.0.0.1:" + server.port();
     }
 
-    private static String registry(RosterProcess server, String mode) {
+    private static String registry(TestServer server, String mode) {
         String address = Document.propertiesForNacosClients("dubbo.").getOrDefault("dubbo.registry.address", "");
         return address.replace("8848", String.valueOf(server.port())) + "?register-mode=" + mode;
     }
 
-    private static ExternalProgram provider(RosterProcess server, String mode) {
-        return dubbo("provider", List.of(), registry(server, mode), Integer.toString(RosterProcess.freePorts()));
+    private static ExternalProgram provider(TestServer server, String mode) {
+        return dubbo("provider", List.of(), registry(server, mode), Integer.toString(TestServer.freePorts()));
     }
 
     static ExternalProgram dubbo(String role, List<String> options, String registry, String... more) {

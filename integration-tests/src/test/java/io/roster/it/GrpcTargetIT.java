@@ -21,8 +21,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 /** Stock gRPC channels and servers find each other through the registry. */
 @Tag("server")
@@ -32,10 +34,16 @@ class GrpcTargetIT {
 
     private final List<HealthServer> programs = new ArrayList<>();
     private final List<ManagedChannel> channels = new ArrayList<>();
-    private RosterProcess registry = RosterProcess.start();
-    private final RosterClient client =
-            registry.client().timeout(Duration.ofSeconds(10)).build();
-    private final RosterNameResolverProvider provider = RosterNameResolverProvider.register(client);
+    private TestServer registry;
+    private RosterClient client;
+    private RosterNameResolverProvider provider;
+
+    @BeforeEach
+    void start(TestInfo test) {
+        registry = TestServer.startFor(test);
+        client = registry.client().timeout(Duration.ofSeconds(10)).build();
+        provider = RosterNameResolverProvider.register(client);
+    }
 
     private HealthServer program() throws IOException {
         HealthServer program = new HealthServer();
@@ -82,6 +90,7 @@ class GrpcTargetIT {
     }
 
     @Test
+    @KillsServer
     void noCallFailsWhileInstancesAndTheRegistryComeAndGo() throws Exception {
         registered();
         ManagedChannel channel = channel(TARGET);
@@ -113,7 +122,7 @@ class GrpcTargetIT {
             former.stop();
             if (round == 5) {
                 int port = registry.port();
-                registry.kill();
+                ((RosterProcess) registry).kill();
                 registry = RosterProcess.startOn(port);
             }
         }
@@ -191,9 +200,10 @@ class GrpcTargetIT {
     }
 
     @Test
+    @KillsServer
     void withoutARegistryCallsFailAndRecoverWhenItIsBack() throws Exception {
         int port = registry.port();
-        registry.kill();
+        ((RosterProcess) registry).kill();
         ManagedChannel channel = channel(TARGET);
         Status status = failure(channel);
         assertThat(status.getCode()).isEqualTo(Status.Code.UNAVAILABLE);

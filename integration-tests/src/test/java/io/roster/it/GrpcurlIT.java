@@ -19,12 +19,12 @@ class GrpcurlIT {
     private static final String REGISTRY = "roster.v1.Registry/";
     private static final String OPERATOR = "roster.v1.Operator/";
 
-    private static RosterProcess server;
+    private static TestServer server;
     private static Buf buf;
 
     @BeforeAll
     static void start() {
-        server = RosterProcess.start();
+        server = TestServer.start();
         buf = new Buf(server.grpcPort());
     }
 

@@ -79,7 +79,7 @@ class HealthCheckIT {
     void nginxIsCheckedOverHttp() throws Exception {
         String nginx = DebianProgram.find("nginx");
         int port = FreePort.withNeighbour(0);
-        try (RosterProcess server = RosterProcess.start();
+        try (TestServer server = TestServer.start();
                 RosterClient client = server.client().build()) {
             Process healthy = startNginx(nginx, port, 200);
             try {
@@ -131,7 +131,7 @@ class HealthCheckIT {
                   monitor-uri /alive
                 """.formatted(port));
         for (String check : List.of("tcp;interval=1s;rise=1", "http:/alive;interval=1s;rise=1;method=HEAD")) {
-            try (RosterProcess server = RosterProcess.start();
+            try (TestServer server = TestServer.start();
                     RosterClient client = server.client().build()) {
                 register(client, port, check);
                 awaitHealth(client, false);
@@ -153,7 +153,7 @@ class HealthCheckIT {
                 .addService(health.getHealthService())
                 .build()
                 .start();
-        try (RosterProcess server = RosterProcess.start();
+        try (TestServer server = TestServer.start();
                 RosterClient client = server.client().build()) {
             health.setStatus("orders", ServingStatus.NOT_SERVING);
             register(client, target.getPort(), "grpc:orders;interval=1s;fall=1;rise=1");

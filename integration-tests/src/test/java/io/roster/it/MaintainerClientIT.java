@@ -16,7 +16,7 @@ class MaintainerClientIT {
 
     @Test
     void anOperatorManagesPersistentData() {
-        try (RosterProcess server = RosterProcess.start().openLog();
+        try (TestServer server = TestServer.start().openLog();
                 ExternalProgram program = ExternalProgram.java(
                         "maintainer-program/classes",
                         "maintainer-program/libs",

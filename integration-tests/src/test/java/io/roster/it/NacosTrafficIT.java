@@ -16,7 +16,7 @@ class NacosTrafficIT {
     @ParameterizedTest
     @MethodSource("io.roster.it.NacosVersion#representatives")
     void clientsGetWhatTheRulesSay(NacosVersion version) throws Exception {
-        try (RosterProcess server = RosterProcess.start("--startup-grace", "0").openLog()) {
+        try (TestServer server = TestServer.start("--startup-grace", "0").openLog()) {
             String address = "127.0.0.1:" + server.port();
             roster(address, "namespace create test");
             roster(address, "namespace create pr --parent test");

@@ -53,7 +53,7 @@ class OnePortIT {
     void theSdkTriesAllAddressesOfAName() throws Exception {
         Path hosts = Files.writeString(
                 folder.resolve("hosts"), "127.0.0.2 registry.test\n127.0.0.3 registry.test\n127.0.0.4 registry.test\n");
-        try (RosterProcess server = RosterProcess.start("--bind=127.0.0.3");
+        try (TestServer server = TestServer.start("--bind=127.0.0.3");
                 ExternalProgram program = ExternalProgram.onClassPath(
                         List.of("-Djdk.net.hosts.file=" + hosts),
                         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
@@ -70,7 +70,7 @@ class OnePortIT {
     @Test
     void aNacosClientWithoutAnOffsetUsesIt() throws Exception {
         // The port that it would compute is closed.
-        try (RosterProcess server = RosterProcess.start("--grpc-port=0").openLog();
+        try (TestServer server = TestServer.start("--grpc-port=0").openLog();
                 NacosProgram program = NacosProgram.start(
                         NacosVersion.V2_5_1,
                         List.of("-Dnacos.server.grpc.port.offset=0"),
@@ -85,7 +85,7 @@ class OnePortIT {
     void withACertificatePlainTextIsRefusedUnlessItIsAllowedAndThenItsClientsAreNamed() throws Exception {
         SelfSignedCertificate tls = SelfSignedCertificate.make(folder, "server");
         for (boolean isAllowed : List.of(false, true)) {
-            try (RosterProcess server = RosterProcess.start(
+            try (TestServer server = TestServer.start(
                     "--tls-cert=" + tls.certificate(), "--tls-key=" + tls.key(), "--allow-plain-text=" + isAllowed)) {
                 String summary = "://127.0.0.1:" + server.port() + "/roster.v1.Operator/GetServer";
                 String authority = tls.certificate().toString();
@@ -121,7 +121,7 @@ class OnePortIT {
 
     @Test
     void theConsoleAndTheApisOfNacosCanBeTurnedOff() throws Exception {
-        try (RosterProcess server = RosterProcess.start("--console=false", "--nacos=false");
+        try (TestServer server = TestServer.start("--console=false", "--nacos=false");
                 RosterClient client = server.client().build()) {
             client.registerInstance("orders", "127.0.0.1", 1);
             String base = "http://127.0.0.1:" + server.port();
@@ -136,7 +136,7 @@ class OnePortIT {
 
     @Test
     void oneServerAnswersForTheWholeNewCluster() throws Exception {
-        try (ClusterProcesses cluster = new ClusterProcesses(3);
+        try (TestCluster cluster = TestCluster.start(3);
                 RosterClient client = RosterClient.builder()
                         .servers("127.0.0.1:" + cluster.server(1).port())
                         .app("billing")

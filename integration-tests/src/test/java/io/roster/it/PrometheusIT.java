@@ -111,7 +111,7 @@ class PrometheusIT {
 
     @Test
     void eachQueryOfTheDashboardAndTheAlertsHasAResult() throws Exception {
-        try (RosterProcess server = RosterProcess.start();
+        try (TestServer server = TestServer.start();
                 RosterClient client = server.client().build()) {
             client.subscribe("orders", change -> {});
             Process prometheus = startPrometheus(server.port());

@@ -40,7 +40,7 @@ class RollingRestartIT {
     @Test
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void noCallFails() throws Exception {
-        try (RosterProcess server = RosterProcess.start("--startup-grace", "0", "--deregistration-wait", WAIT_MS);
+        try (TestServer server = TestServer.start("--startup-grace", "0", "--deregistration-wait", WAIT_MS);
                 StallingProxy way = new StallingProxy(server.port() + 1_000)) {
             List<Integer> first = List.of(startProvider(server), startProvider(server));
             providers.forEach(each -> awaitLine(each, "STARTED"));
@@ -74,8 +74,8 @@ class RollingRestartIT {
         }
     }
 
-    private int startProvider(RosterProcess server) {
-        int port = RosterProcess.freePorts();
+    private int startProvider(TestServer server) {
+        int port = TestServer.freePorts();
         providers.add(start(server.port(), "orders", "--server.port=" + port));
         return port;
     }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ScriptedCommandsIT {
 
     @AutoClose
-    private static final RosterProcess SERVER = RosterProcess.start();
+    private static final TestServer SERVER = TestServer.start();
 
     @TempDir
     private Path folder;

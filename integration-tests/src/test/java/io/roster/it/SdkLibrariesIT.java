@@ -29,7 +29,7 @@ class SdkLibrariesIT {
     private Path folder;
 
     /** Starts the first program of a page with the jars of a module. */
-    private ExternalProgram start(String page, String module, RosterProcess server) throws IOException {
+    private ExternalProgram start(String page, String module, TestServer server) throws IOException {
         Path path = Document.ROOT.resolve(page);
         String source = new Document(path, Files.readAllLines(path))
                 .blocks().stream()
@@ -49,7 +49,7 @@ class SdkLibrariesIT {
     @Test
     void channelsOfTheOldestGrpcFindServices() throws Exception {
         assertThat(jars("oldest-grpc").resolve("grpc-core-1.68.1.jar")).exists();
-        try (RosterProcess server = RosterProcess.start("--startup-grace=0");
+        try (TestServer server = TestServer.start("--startup-grace=0");
                 ExternalProgram program = start("server/docs/grpc.md", "oldest-grpc", server)) {
             await().atMost(Timeouts.PROCESS).until(() -> program.hasPrinted(line -> line.contains("\"directory\"")));
         }
@@ -58,7 +58,7 @@ class SdkLibrariesIT {
     @Test
     void theShadedSdkWorksBesideProtobuf3() throws Exception {
         assertThat(jars("shaded")).isDirectoryContaining("glob:**/protobuf-java-3.*.jar");
-        try (RosterProcess server = RosterProcess.start("--startup-grace=0");
+        try (TestServer server = TestServer.start("--startup-grace=0");
                 ExternalProgram program = start("README.md", "shaded", server)) {
             await().atMost(Timeouts.PROCESS)
                     .until(() -> program.hasPrinted(line -> line.startsWith("orders: [Instance")));

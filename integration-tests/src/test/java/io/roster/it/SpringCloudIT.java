@@ -32,9 +32,9 @@ class SpringCloudIT {
     @ParameterizedTest
     @ValueSource(strings = {SPRING_BOOT_4, "spring-3-program"})
     void anApplicationFindsAnotherWhileItRuns(String program) {
-        int one = RosterProcess.freePorts();
-        int two = RosterProcess.freePorts();
-        try (RosterProcess server = RosterProcess.start("--startup-grace", "0");
+        int one = TestServer.freePorts();
+        int two = TestServer.freePorts();
+        try (TestServer server = TestServer.start("--startup-grace", "0");
                 ExternalProgram stopped = application(program, server, "orders", "--server.port=" + one);
                 ExternalProgram killed = application(program, server, "orders", "--server.port=" + two);
                 ExternalProgram shop = application(program, server, "shop", CONSUMER)) {
@@ -50,8 +50,8 @@ class SpringCloudIT {
 
     @Test
     void aPersistentInstanceOutlivesItsApplication() throws Exception {
-        int port = RosterProcess.freePorts();
-        try (RosterProcess server = RosterProcess.start().openLog();
+        int port = TestServer.freePorts();
+        try (TestServer server = TestServer.start().openLog();
                 ExternalProgram orders = application(
                         server,
                         "orders",
@@ -73,8 +73,8 @@ class SpringCloudIT {
     @Test
     void anApplicationFindsAnotherWithAPasswordOverTls(@TempDir Path folder) throws Exception {
         Secured secured = new Secured(folder);
-        int port = RosterProcess.freePorts();
-        try (RosterProcess server = RosterProcess.start(secured.options());
+        int port = TestServer.freePorts();
+        try (TestServer server = TestServer.start(secured.options());
                 ExternalProgram orders = application(server, secured, "orders", "--server.port=" + port);
                 ExternalProgram shop = application(server, secured, "shop", CONSUMER)) {
             List.of(orders, shop)
@@ -92,15 +92,15 @@ class SpringCloudIT {
                 .until(() -> new ServerSocket(port, 50, InetAddress.getLoopbackAddress()), socket -> true);
     }
 
-    private static ExternalProgram application(RosterProcess server, String name, String... more) {
+    private static ExternalProgram application(TestServer server, String name, String... more) {
         return application(SPRING_BOOT_4, server, name, more);
     }
 
-    private static ExternalProgram application(String program, RosterProcess server, String name, String... more) {
+    private static ExternalProgram application(String program, TestServer server, String name, String... more) {
         return application(program, List.of(), "127.0.0.1:" + server.port(), name, more);
     }
 
-    private static ExternalProgram application(RosterProcess server, Secured secured, String name, String... more) {
+    private static ExternalProgram application(TestServer server, Secured secured, String name, String... more) {
         List<String> arguments = new ArrayList<>(List.of(more));
         arguments.add("--spring.cloud.nacos.discovery.username=deployer");
         arguments.add("--spring.cloud.nacos.discovery.password=" + Secured.PASSWORD);

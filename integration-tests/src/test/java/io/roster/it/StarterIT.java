@@ -61,11 +61,11 @@ class StarterIT {
     @ParameterizedTest
     @ValueSource(ints = {3, 4})
     void noCallFailsWhileInstancesComeAndGo(int boot) throws Exception {
-        int shopPort = RosterProcess.freePorts();
-        int oldPort = RosterProcess.freePorts();
-        int newPort = RosterProcess.freePorts();
+        int shopPort = TestServer.freePorts();
+        int oldPort = TestServer.freePorts();
+        int newPort = TestServer.freePorts();
         String patient = "--roster.timeout=1m";
-        try (RosterProcess server = RosterProcess.start("--startup-grace=0");
+        try (TestServer server = TestServer.start("--startup-grace=0");
                 ExternalProgram shop = application(boot, server.port(), "shop", shopPort, patient);
                 ExternalProgram old = application(
                         boot, server.port(), "orders", oldPort, patient, "--roster.instance.stop-delay=5s")) {
@@ -95,13 +95,13 @@ class StarterIT {
 
     @Test
     void aTokenFileAuthenticatesImportsAndTheRegistration(@TempDir Path directory) throws Exception {
-        int port = RosterProcess.freePorts();
+        int port = TestServer.freePorts();
         ApiToken token = ApiToken.random();
         Path file = Files.writeString(directory.resolve("token"), token.secret());
         Path users = Files.writeString(directory.resolve("users.json"), """
                 {"tokens": [{"name": "shop", "sha256": "%s", "grants": [{"role": "write", "namespace": "public"}]}]}
                 """.formatted(token.sha256()));
-        try (RosterProcess server = RosterProcess.start("--startup-grace=0", "--users=" + users);
+        try (TestServer server = TestServer.start("--startup-grace=0", "--users=" + users);
                 RosterClient publisher = server.client().tokenFile(file).build()) {
             publisher.configs().publish("app.yaml", "greeting: hello");
             try (ExternalProgram shop = application(
@@ -126,8 +126,8 @@ class StarterIT {
     @ParameterizedTest
     @ValueSource(ints = {3, 4})
     void configurationsAreImportedAndRefreshed(int boot) throws Exception {
-        int port = RosterProcess.freePorts();
-        try (RosterProcess server = RosterProcess.start();
+        int port = TestServer.freePorts();
+        try (TestServer server = TestServer.start();
                 RosterClient operator = server.client().build()) {
             operator.configs().publish("app.yaml", "greeting: hello");
             try (ExternalProgram shop = application(
@@ -151,8 +151,8 @@ class StarterIT {
     @ParameterizedTest
     @ValueSource(ints = {3, 4})
     void anApplicationStartsBeforeTheRegistryAndCatchesUp(int boot) throws Exception {
-        int port = RosterProcess.freePorts();
-        int registry = RosterProcess.freePorts();
+        int port = TestServer.freePorts();
+        int registry = TestServer.freePorts();
         try (ExternalProgram orders = application(
                 boot,
                 registry,
@@ -164,7 +164,7 @@ class StarterIT {
             assertThat(health(port)).isEqualTo("UP, roster UNKNOWN");
             assertThat(orders.output()).anyMatch(line -> line.contains("continuing without the optional roster:"));
 
-            try (RosterProcess server = RosterProcess.startOn(registry, "--startup-grace=0");
+            try (TestServer server = TestServer.startOn(registry, "--startup-grace=0");
                     RosterClient operator = server.client().build()) {
                 operator.configs().publish("app.yaml", "greeting: hello");
 
@@ -178,11 +178,11 @@ class StarterIT {
 
     @Test
     void anApplicationStartsFromItsCacheUnlessItMustFailFast(@TempDir Path folder) throws Exception {
-        int port = RosterProcess.freePorts();
-        int registry = RosterProcess.freePorts();
+        int port = TestServer.freePorts();
+        int registry = TestServer.freePorts();
         String imports = "--spring.config.import=roster:app.yaml";
         String cache = "--roster.cache.directory=" + folder;
-        try (RosterProcess server = RosterProcess.startOn(registry, "--startup-grace=0");
+        try (TestServer server = TestServer.startOn(registry, "--startup-grace=0");
                 RosterClient operator = server.client().build()) {
             operator.configs().publish("app.yaml", "greeting: hello");
             try (ExternalProgram orders =
@@ -211,7 +211,7 @@ class StarterIT {
 
     @Test
     void secretsReachBeansButNeitherTheLogNorTheCache(@TempDir Path folder) throws Exception {
-        int port = RosterProcess.freePorts();
+        int port = TestServer.freePorts();
         String secret = " =hunter2\\ \"#: 密😀\nä";
         Path cache = folder.resolve("cache");
         try (SecretServer server = new SecretServer(folder)) {
@@ -262,7 +262,7 @@ class StarterIT {
 
     @Test
     void aMissingConfigurationEndsTheStartUnlessItIsOptional() throws Exception {
-        try (RosterProcess server = RosterProcess.start();
+        try (TestServer server = TestServer.start();
                 ExternalProgram shop = application(
                         4, server.port(), "shop", 0, "--roster.timeout=1m", "--spring.config.import=roster:app.yaml")) {
             assertThat(shop.awaitEnd(Timeouts.PROCESS)).isTrue();

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.TestInfo;
 
 /**
  * A real server for a test. It runs in the test's JVM, or as a process with {@code -Droster.processes}. Both forms take the
@@ -65,6 +66,13 @@ public abstract sealed class TestServer implements AutoCloseable permits InJvmSe
         // Without a value, Maven sets a property to true, and java sets it to the empty string.
         boolean isProcess = Set.of("", "true").contains(System.getProperty("roster.processes", "false"));
         return isProcess ? RosterProcess.startOn(port, options) : new InJvmServer(port, options);
+    }
+
+    /** Starts a server before a test. It is a {@link RosterProcess} if the test has {@link KillsServer}. */
+    static TestServer startFor(TestInfo test) {
+        return test.getTestMethod().orElseThrow().isAnnotationPresent(KillsServer.class)
+                ? RosterProcess.start()
+                : start();
     }
 
     /** Finds a free port whose neighbour 1,000 above is free, too. */

@@ -23,7 +23,7 @@ class UnansweredCallsIT {
 
     @Test
     void aProgramThatStartsBeforeTheServerIsRegistered() {
-        int port = RosterProcess.freePorts();
+        int port = TestServer.freePorts();
         try (RosterClient early = RosterClient.builder()
                 .servers("127.0.0.1:" + (port + 1_000))
                 .timeout(Duration.ofMillis(200))
@@ -31,7 +31,7 @@ class UnansweredCallsIT {
             assertThatThrownBy(() -> early.registerInstance("orders", "127.0.0.1", 80))
                     .hasMessageContaining("as soon as a server answers");
 
-            try (RosterProcess server = RosterProcess.startOn(port);
+            try (TestServer server = TestServer.startOn(port);
                     RosterClient reader = server.client().build()) {
                 await().atMost(Timeouts.EVENT)
                         .until(() -> reader.getAllInstances("orders").size() == 1);
@@ -42,7 +42,7 @@ class UnansweredCallsIT {
     @Test
     void repeatedRemovalsRemoveNothingNewer() throws Exception {
         Instance database = Instance.builder("127.0.0.1", 5432).ephemeral(false).build();
-        try (RosterProcess server = RosterProcess.start();
+        try (TestServer server = TestServer.start();
                 Link link = new Link(server.grpcPort());
                 RosterClient other = server.client().build();
                 RosterClient slow = RosterClient.builder()

@@ -20,8 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 /** Proxyless gRPC: a stock channel finds the instances of a service with xDS, without any code of Roster. */
 @Tag("server")
@@ -31,25 +33,28 @@ class XdsIT {
 
     private final List<HealthServer> programs = new ArrayList<>();
     private final List<ManagedChannel> channels = new ArrayList<>();
-    private RosterProcess registry = RosterProcess.start();
-    private final RosterClient client = registry.client().build();
+    private TestServer registry;
+    private RosterClient client;
+    private XdsNameResolverProvider resolver;
 
-    /** What other programs have in the file that the variable GRPC_XDS_BOOTSTRAP names. */
-    private final XdsNameResolverProvider resolver = XdsNameResolverProvider.createForTest(
-            SCHEME,
-            Map.of(
-                    "node",
-                    Map.of("id", "caller-1"),
-                    "xds_servers",
-                    List.of(Map.of(
-                            "server_uri",
-                            "127.0.0.1:" + registry.port(),
-                            "channel_creds",
-                            List.of(Map.of("type", "insecure")),
-                            "server_features",
-                            List.of("xds_v3")))));
-
-    XdsIT() {
+    @BeforeEach
+    void start(TestInfo test) {
+        registry = TestServer.startFor(test);
+        client = registry.client().build();
+        // What other programs have in the file that the variable GRPC_XDS_BOOTSTRAP names.
+        resolver = XdsNameResolverProvider.createForTest(
+                SCHEME,
+                Map.of(
+                        "node",
+                        Map.of("id", "caller-1"),
+                        "xds_servers",
+                        List.of(Map.of(
+                                "server_uri",
+                                "127.0.0.1:" + registry.port(),
+                                "channel_creds",
+                                List.of(Map.of("type", "insecure")),
+                                "server_features",
+                                List.of("xds_v3")))));
         NameResolverRegistry.getDefaultRegistry().register(resolver);
     }
 
@@ -128,13 +133,14 @@ class XdsIT {
 
     /** The channel keeps its instances while the registry is away, and follows it again afterwards. */
     @Test
+    @KillsServer
     void callsGoOnWhileTheRegistryRestarts() throws Exception {
         HealthServer first = program();
         client.registerInstance("orders", first.instance().build());
         ManagedChannel channel = channel("orders");
         call(channel, 1);
         int port = registry.port();
-        registry.kill();
+        ((RosterProcess) registry).kill();
         call(channel, 50);
         registry = RosterProcess.startOn(port);
         HealthServer second = program();
@@ -176,6 +182,7 @@ class XdsIT {
 
     /** grpc-go refuses a list that has an address twice. */
     @Test
+    @KillsServer
     void theClientForGoFollowsInstancesAlsoAfterAKillOfTheRegistry() throws Exception {
         try (ExternalProgram go =
                 ExternalProgram.start(List.of(OtherClient.program("xds"), "127.0.0.1:" + registry.grpcPort()))) {
@@ -185,7 +192,7 @@ class XdsIT {
             assertThat(go.ask("orders", "done orders="))
                     .isEqualTo(Integer.toString(first.build().port()));
 
-            registry.kill();
+            ((RosterProcess) registry).kill();
             assertThat(go.ask("orders", "done orders="))
                     .isEqualTo(Integer.toString(first.build().port()));
             registry = RosterProcess.startOn(registry.port());
