@@ -30,6 +30,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -41,8 +42,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Users change both sides of a real migration, while either side restarts, is wiped or restored, or is partitioned. The
- * seed fixes the changes and the order of the faults; the rules must hold however the threads run. For more seeds, set
- * {@code -Droster.model.seeds=2,3,4}.
+ * seed fixes the changes and the order of the faults; the rules must hold however the threads run. {@code -Droster.seed}
+ * sets the first seed, as a number or {@code random}, and {@code -Droster.model.seeds=20} sets how many run.
  */
 @Tag("migration")
 @Tag("gate")
@@ -80,14 +81,15 @@ class MoveModelTest extends Sites {
 
     static Stream<Arguments> seeds() {
         List<Api> apis = List.of(Api.NACOS_2, Api.ROSTER, Api.NACOS_1, Api.NACOS_3);
-        return Stream.of(System.getProperty("roster.model.seeds", "0,1").split(",", -1))
-                .mapToInt(Integer::parseInt)
-                .mapToObj(seed -> Arguments.of(seed, apis.get(seed % apis.size())));
+        String setting = System.getProperty("roster.seed", "1");
+        long first = setting.equals("random") ? new Random().nextInt(1_000_000) : Long.parseLong(setting);
+        return LongStream.range(first, first + Integer.getInteger("roster.model.seeds", 2))
+                .mapToObj(seed -> Arguments.of(seed, apis.get(Math.floorMod(seed - 1, apis.size()))));
     }
 
     @ParameterizedTest(name = "seed {0}, {1}")
     @MethodSource("seeds")
-    void onlyUsersDeleteValuesAndTheSidesEndEqual(int seed, Api api) throws IOException {
+    void onlyUsersDeleteValuesAndTheSidesEndEqual(long seed, Api api) throws IOException {
         Random random = new Random(seed);
         List<Map.Entry<Side, Fault>> faults = new ArrayList<>();
         for (Side side : List.of(roster, source)) {
@@ -101,7 +103,8 @@ class MoveModelTest extends Sites {
         TcpProxy way = opened(new TcpProxy(source.site().port()));
         roster.site().check(api.at(way.port()));
         roster.site()
-                .start(StartMoveRequest.newBuilder().setConflicts(StartMoveRequest.Conflicts.forNumber(1 + seed % 3)));
+                .start(StartMoveRequest.newBuilder()
+                        .setConflicts(StartMoveRequest.Conflicts.forNumber(1 + Math.floorMod(seed - 1, 3))));
         way.lead(0);
         roster.suffer(Fault.RESTART, random);
         source.suffer(Fault.RESTART, random);
