@@ -9,6 +9,7 @@ import io.roster.server.settings.Setting;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class HelpTest {
@@ -39,9 +40,24 @@ class HelpTest {
 
     @Test
     void theServerShowsItsCommonOptionsFirstAndAllOnRequest() {
-        assertThat(Help.ofServer(false).lines().filter(line -> line.startsWith("  --")))
-                .hasSize(25);
-        assertThat(Help.ofServer(true).lines().filter(line -> line.startsWith("  --")))
-                .hasSameSizeAs(Setting.values());
+        List<String> all = Stream.of(Setting.values()).map(Setting::key).toList();
+        List<String> common = Stream.of(Setting.values())
+                .filter(Setting::isCommon)
+                .map(Setting::key)
+                .toList();
+
+        assertThat(options(Help.ofServer(false)))
+                .containsExactlyInAnyOrderElementsOf(common)
+                .contains("port", "data-dir")
+                .hasSizeLessThan(all.size() / 2);
+        assertThat(Help.ofServer(false)).contains("--help=all");
+        assertThat(options(Help.ofServer(true))).containsExactlyInAnyOrderElementsOf(all);
+    }
+
+    private static List<String> options(String help) {
+        return help.lines()
+                .filter(line -> line.startsWith("  --"))
+                .map(line -> line.substring("  --".length(), line.indexOf('=')))
+                .toList();
     }
 }
