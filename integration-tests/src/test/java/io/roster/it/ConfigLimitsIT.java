@@ -12,7 +12,6 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -41,6 +40,8 @@ class ConfigLimitsIT {
 
     /** One more than a Nacos client listens to with one connection. */
     private static final int LISTENERS = 3_001;
+
+    private static final int CHANGES = 20;
 
     private static RosterProcess server;
     private static NacosConfigCalls nacos;
@@ -155,7 +156,8 @@ class ConfigLimitsIT {
 
     /**
      * Clients of Nacos accept messages of 10 MiB, and the answer is longer than its content. A listener that cannot
-     * receive it must not get it several times a second.
+     * receive it must not request it again each time that it compares its MD5s with the server's. Each change of another
+     * configuration makes it compare them.
      */
     @Execution(ExecutionMode.SAME_THREAD)
     @Test
@@ -167,10 +169,18 @@ class ConfigLimitsIT {
                 NacosVersion.V3_2_1.jars(),
                 NacosConfigProgram.class.getName(),
                 "127.0.0.1:" + server.port())) {
+            double atStart = reads();
             program.ask("listen longest", "listening longest");
-            double before = reads();
-            await().atMost(Timeouts.EVENT).pollDelay(Duration.ofSeconds(10)).until(() -> true);
-            assertThat(reads() - before).isLessThan(10);
+            await().atMost(Timeouts.EVENT).until(() -> reads() > atStart);
+            program.ask("listen other", "listening other");
+            for (int change = 0; change < CHANGES; change++) {
+                grpc.publish("other", "change-" + change);
+                String received = "received other=change-" + change;
+                await().atMost(Timeouts.EVENT).until(() -> program.hasPrinted(received));
+            }
+            assertThat(reads() - atStart)
+                    .as("one read for each change, and a few of the longest content")
+                    .isBetween(CHANGES + 1.0, CHANGES * 1.5);
         }
     }
 
@@ -183,7 +193,8 @@ class ConfigLimitsIT {
                     .lines()
                     .filter(line -> line.startsWith("roster_config_reads_total "))
                     .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' '))))
-                    .sum();
+                    .findFirst()
+                    .orElseThrow(() -> new AssertionError("the metric roster_config_reads_total is missing"));
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
