@@ -2,9 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.it;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static io.roster.it.RestartWitness.inParallel;
 import static org.awaitility.Awaitility.await;
 
+import io.roster.it.RestartWitness.End;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -63,9 +64,14 @@ class ClusterClientsIT {
     }
 
     @Test
-    void noClientLosesAnInstanceDuringARollingRestart() throws Exception {
-        NacosProgram overHttp = started(NacosProgram.start(NacosVersion.V1_4_8, cluster.ports(), "restart-over-http"));
-        NacosProgram overGrpc = started(NacosProgram.start(NacosVersion.V2_5_1, cluster.ports(), "restart"));
+    void noClientLosesAnInstanceDuringARollingRestartOrWhenMembersCrash() throws Exception {
+        TestTools.assumeJavaPrograms("spring-program", "dubbo-program");
+        cluster.server(0).openLog();
+        NacosWitness newest = started(new NacosWitness(NacosVersion.V3_2_1, List.of(), servers(0)));
+        List<NacosWitness> witnesses = List.of(
+                started(new NacosWitness(NacosVersion.V1_4_8, List.of(), servers(0))),
+                started(new NacosWitness(NacosVersion.V2_5_1, List.of(), servers(0))),
+                newest);
         int port = RosterProcess.freePorts();
         ExternalProgram books =
                 started(SpringCloudIT.application(List.of(), servers(0), "books", "--server.port=" + port));
@@ -85,24 +91,25 @@ class ClusterClientsIT {
         List.of(books, shop, provider, consumer).forEach(ClusterClientsIT::awaitStart);
         awaitBooks(shop, "http://127.0.0.1:" + port);
         DubboIT.awaitAnswer(consumer, provider);
-        for (NacosProgram program : List.of(overHttp, overGrpc)) {
-            await().atMost(Timeouts.PROCESS).until(() -> program.output().contains("RESTART"));
-        }
+        inParallel(witnesses, "before the rolling restart", each -> each.prepare(End.STOP));
 
         for (int i = 0; i < SIZE; i++) {
             cluster.server(i).stop();
             cluster.restart(i);
         }
 
-        for (NacosProgram program : List.of(overHttp, overGrpc)) {
-            program.resume();
-            assertThat(program.passes()).as("%s", program.output()).isTrue();
-        }
+        inParallel(witnesses, "after the rolling restart", each -> each.check(End.STOP));
         awaitBooks(shop, "http://127.0.0.1:" + port);
         DubboIT.awaitAnswer(consumer, provider);
         npmProvider.send("register npm 10.0.0.2 80", "registered");
         npmSubscriber.awaitList("10.0.0.1:80:true", "10.0.0.2:80:true");
         books.kill();
         awaitBooks(shop, "");
+
+        inParallel(List.of(newest), "before the crashes", each -> each.prepare(End.KILL));
+        cluster.kill(0);
+        cluster.restart(0);
+        cluster.kill(1);
+        inParallel(List.of(newest), "after the crashes", each -> each.check(End.KILL));
     }
 }

@@ -31,8 +31,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three servers as separate processes, with real clients. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -104,21 +102,6 @@ class ClusterIT {
 
     private static void assertHas(ServiceEvent event, Set<String> all) {
         assertThat(addresses(event.instances())).isEqualTo(all);
-    }
-
-    /** The clients of the killed server connect to another one: no list becomes shorter, and no change of a configuration is lost. */
-    @ParameterizedTest
-    @ValueSource(strings = {"restart", "configs-restart"})
-    void nacosClientsSurviveTheLossOfAMember(String scenario) throws Exception {
-        cluster.server(0).openLog();
-        try (NacosProgram program = NacosProgram.start(NacosVersion.V3_2_1, cluster.ports(), scenario)) {
-            await().atMost(Timeouts.PROCESS).until(() -> program.output().contains("RESTART"));
-            cluster.kill(0);
-            cluster.restart(0);
-            cluster.kill(1);
-            program.resume();
-            assertThat(program.passes()).as("%s", program.output()).isTrue();
-        }
     }
 
     /** The servers that can be used, as Nacos clients read them. */

@@ -26,12 +26,6 @@ import java.util.stream.Collectors;
  */
 final class ConfigClients implements AutoCloseable {
 
-    /**
-     * The name of the Rust client. After a reconnect it learns of changes only when it compares all contents, which it
-     * does once a minute.
-     */
-    static final String RUST = "rust";
-
     /** The configuration that all clients listen to. */
     static final String SHARED = "shop.properties";
 
@@ -96,15 +90,6 @@ final class ConfigClients implements AutoCloseable {
                 .tls(secured.authority())
                 .credentials("deployer", Secured.PASSWORD));
         all.addApplications(address);
-        all.listen();
-        return all;
-    }
-
-    /** Starts the clients that do not support TLS, with a password. */
-    static ConfigClients inTheClear(int port) {
-        ConfigClients all = withPassword(port);
-        all.addNacos(NacosVersion.V2_1_2, all.servers);
-        all.addNode(RUST);
         all.listen();
         return all;
     }

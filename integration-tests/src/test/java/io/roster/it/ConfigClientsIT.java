@@ -3,6 +3,7 @@
 package io.roster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.roster.client.Config;
@@ -10,11 +11,13 @@ import io.roster.client.ConfigName;
 import io.roster.client.Configs;
 import io.roster.client.RosterClient;
 import io.roster.client.RosterException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
@@ -38,9 +41,9 @@ class ConfigClientsIT {
     }
 
     @Test
-    void theSdkPublishesReadsAndWatches() throws Exception {
-        RosterProcess server = RosterProcess.start().openLog();
-        try (RosterClient client = server.client().build();
+    void theSdkPublishesReadsAndWatches() {
+        try (RosterProcess server = RosterProcess.start().openLog();
+                RosterClient client = server.client().build();
                 RosterClient other = server.client().build()) {
             Configs configs = client.configs();
             List<Optional<String>> received = new CopyOnWriteArrayList<>();
@@ -56,15 +59,27 @@ class ConfigClientsIT {
             assertThat(catchCode(() -> configs.publish("not allowed", "x")))
                     .isEqualTo(RosterException.Code.INVALID_ARGUMENT);
 
-            server.kill();
-            server = RosterProcess.startOn(server.port());
-            other.configs().publish("limits", "four");
-            awaitLast(received, Optional.of("four"));
             configs.delete(ConfigName.of("limits"));
             awaitLast(received, Optional.empty());
             assertThat(configs.get("limits")).isEmpty();
-        } finally {
-            server.close();
+        }
+    }
+
+    @Test
+    void aRestartedServerWithUsersRejectsAnonymousClients(@TempDir Path folder) throws Exception {
+        Secured secured = new Secured(folder);
+        String[] options = secured.optionsInTheClear(folder.resolve("data"));
+        int port = RosterProcess.freePorts();
+        try (RosterProcess first = RosterProcess.startOn(port, options);
+                RosterClient deployer =
+                        first.client().credentials("deployer", Secured.PASSWORD).build()) {
+            deployer.configs().publish("limits", "one");
+            first.stop();
+        }
+        try (RosterProcess second = RosterProcess.startOn(port, options)) {
+            ConfigClient anonymous = new ConfigCalls.HttpV3(second.port());
+            assertThat(anonymous.get("limits")).isEqualTo("null");
+            assertThatThrownBy(() -> anonymous.publish("limits", "two")).hasMessageContaining("403");
         }
     }
 

@@ -5,7 +5,6 @@ package io.roster.it;
 import com.alibaba.nacos.api.config.ConfigService;
 import com.alibaba.nacos.api.config.listener.Listener;
 import com.alibaba.nacos.api.exception.NacosException;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -128,23 +127,6 @@ final class NacosConfigScenarios {
             writer.publishConfig("many-" + i, GROUP, "changed");
             NacosScenario.await("listener " + i, () -> all.get(i).content.equals("changed"));
         }
-        writer.shutDown();
-        reader.shutDown();
-    }
-
-    void restart() throws Exception {
-        ConfigService writer = scenario.configs();
-        ConfigService reader = scenario.configs();
-        Last last = new Last();
-        writer.publishConfig("stays", GROUP, "before");
-        reader.addListener("stays", GROUP, last);
-        NacosScenario.await("received", () -> last.content.equals("before"));
-        System.out.println("RESTART");
-        if (System.in.read() < 0) {
-            throw new IOException("the input ended before the server was started again");
-        }
-        NacosScenario.await("published after the restart", () -> writer.publishConfig("stays", GROUP, "after"));
-        NacosScenario.await("the listener still works", () -> last.content.equals("after"));
         writer.shutDown();
         reader.shutDown();
     }

@@ -2,10 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.it;
 
-import com.alibaba.nacos.api.exception.NacosException;
 import com.alibaba.nacos.api.naming.NamingService;
 import com.alibaba.nacos.api.naming.pojo.Instance;
-import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -27,7 +25,7 @@ final class NacosPersistentScenarios {
         this.naming = scenario.naming();
     }
 
-    private static Instance instance(String ip) {
+    static Instance instance(String ip) {
         Instance instance = new Instance();
         instance.setIp(ip);
         instance.setPort(3306);
@@ -88,25 +86,5 @@ final class NacosPersistentScenarios {
                                 .build(),
                         HttpResponse.BodyHandlers.ofString())
                 .body();
-    }
-
-    void restart() throws Exception {
-        naming.registerInstance(SERVICE, instance("10.0.0.1"));
-        System.out.println("RESTART");
-        if (System.in.read() < 0) {
-            throw new IOException("the input ended before the server was started again");
-        }
-        NacosScenario.await("listed after the restart", () -> {
-            try {
-                return list().size() == 1;
-            } catch (NacosException notConnected) {
-                return false;
-            }
-        });
-        NacosScenario.LastList received = new NacosScenario.LastList();
-        naming.subscribe(SERVICE, received);
-        received.await(Set.of("10.0.0.1"));
-        naming.deregisterInstance(SERVICE, instance("10.0.0.1"));
-        NacosScenario.await("deregistered after the restart", () -> list().isEmpty());
     }
 }

@@ -19,11 +19,6 @@ final class NacosProgram implements AutoCloseable {
         return start(version, List.of(), "127.0.0.1:" + port, scenarios);
     }
 
-    /** Starts a scenario with clients that know all servers of a cluster. */
-    static NacosProgram start(NacosVersion version, List<Integer> ports, String scenario) {
-        return start(version, List.of(), addresses(ports), scenario);
-    }
-
     /** Starts a program that keeps an instance of {@code orders} registered with a cluster. */
     static NacosProgram living(NacosVersion version, List<Integer> ports, String ip) {
         return start(version, List.of("-Droster.ip=" + ip), addresses(ports), "living");
@@ -59,11 +54,6 @@ final class NacosProgram implements AutoCloseable {
     /** The lines that the process has printed so far. */
     List<String> output() {
         return program.output();
-    }
-
-    /** Lets the scenario continue after it has printed {@code RESTART}. */
-    void resume() {
-        program.writeLine("");
     }
 
     /** Waits for the process to end; returns whether all scenarios have passed. */

@@ -5,10 +5,8 @@ package io.roster.it;
 import com.alibaba.nacos.api.exception.NacosException;
 import com.alibaba.nacos.api.naming.NamingService;
 import com.alibaba.nacos.api.naming.pojo.Instance;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
@@ -91,61 +89,6 @@ final class NacosPublishScenarios {
         NacosScenario.check("none left", naming.getAllInstances("parts", false).isEmpty());
     }
 
-    void restart() throws Exception {
-        NamingService provider = scenario.connect();
-        NamingService batchProvider = scenario.connect();
-        NacosScenario.LastList one = new NacosScenario.LastList();
-        NacosScenario.LastList three = new NacosScenario.LastList();
-        naming.subscribe("returns", one);
-        naming.subscribe("returns-all", three);
-        provider.registerInstance("returns", "10.0.0.1", 1);
-        batchProvider.batchRegisterInstance(
-                "returns-all",
-                "DEFAULT_GROUP",
-                List.of(
-                        NacosScenario.full("10.0.0.1", 1),
-                        NacosScenario.full("10.0.0.2", 2),
-                        NacosScenario.full("10.0.0.3", 3)));
-        one.await(Set.of("10.0.0.1"));
-        three.await(Set.of("10.0.0.1", "10.0.0.2", "10.0.0.3"));
-        one.fewest = 1;
-        three.fewest = 3;
-        System.out.println("RESTART");
-        if (System.in.read() < 0) {
-            throw new IOException("the input ended before the server was started again");
-        }
-        NacosScenario.await("the instance is back", () -> fresh("returns") == 1);
-        NacosScenario.await("the batch is back", () -> fresh("returns-all") == 3);
-        // After a stop the client may connect twice in a row, and forget what it has registered in between.
-        NacosScenario.await("a change arrives", () -> {
-            provider.registerInstance("returns", "10.0.0.7", 7);
-            return one.ips.equals(Set.of("10.0.0.7"));
-        });
-        NacosScenario.check("no list ever shrank", one.fewest == 1 && three.fewest == 3);
-        NacosScenario.check("up again", naming.getServerStatus().equals("UP"));
-    }
-
-    /**
-     * For clients that send heartbeats over HTTP. The client subscribes when all servers list the instance: it takes a list that
-     * arrives late for the newest one, whatever its time, so an empty list from before the registration would count.
-     */
-    void restartOverHttp() throws Exception {
-        NamingService provider = scenario.connect();
-        NacosScenario.LastList one = new NacosScenario.LastList();
-        provider.registerInstance("returns-http", "10.0.0.1", 1);
-        naming.subscribe("returns-http", one);
-        one.await(Set.of("10.0.0.1"));
-        one.fewest = 1;
-        System.out.println("RESTART");
-        if (System.in.read() < 0) {
-            throw new IOException("the input ended before the servers were started again");
-        }
-        NacosScenario.await("the instance is back", () -> fresh("returns-http") == 1);
-        provider.registerInstance("returns-http", "10.0.0.7", 7);
-        NacosScenario.await("another one follows", () -> fresh("returns-http") == 2);
-        NacosScenario.check("no list ever shrank", one.fewest == 1);
-    }
-
     /** Runs as a user who may only read services whose names begin with {@code public-}. */
     void granted() throws Exception {
         NacosScenario.check(
@@ -177,14 +120,6 @@ final class NacosPublishScenarios {
             return;
         }
         throw new AssertionError("not forbidden");
-    }
-
-    private int fresh(String service) {
-        try {
-            return naming.getAllInstances(service, false).size();
-        } catch (NacosException notConnected) {
-            return -1;
-        }
     }
 
     private static void refused(Callable<?> call) throws Exception {

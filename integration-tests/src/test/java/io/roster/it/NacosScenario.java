@@ -22,8 +22,7 @@ import java.util.concurrent.TimeUnit;
  * compiled against 3.x; calls that older versions lack are in separate classes.
  *
  * <p>Arguments: the server's address and the names of the scenarios. They run one after the other, each with new
- * clients. The program prints {@code RESTART} when the test must kill the server and start it again, and {@code
- * PASSED} at the end.
+ * clients. The program prints {@code PASSED} at the end.
  */
 final class NacosScenario {
 
@@ -66,16 +65,15 @@ final class NacosScenario {
                 naming.registerInstance("orders", System.getProperty("roster.ip"), 80);
                 var unused = System.in.read();
             }
-            case "restart" -> new NacosPublishScenarios(this).restart();
-            case "restart-over-http" -> new NacosPublishScenarios(this).restartOverHttp();
+            case "restart" -> new NacosRestartScenario(this, true).run();
+            case "restart-over-http" -> new NacosRestartScenario(this, false).run();
             case "persistent" -> new NacosPersistentScenarios(this).persistent();
             case "configs" -> new NacosConfigScenarios(this).configs();
             case "configs-cas" -> new NacosConfigScenarios(this).compareAndSet();
             case "configs-fuzzy" -> NacosConfigWatchScenario.run(this);
             case "configs-many" -> new NacosConfigScenarios(this).manyListeners();
             case "configs-cipher" -> NacosEncryptionScenario.run(this);
-            case "configs-restart" -> new NacosConfigScenarios(this).restart();
-            case "persistent-restart" -> new NacosPersistentScenarios(this).restart();
+
             default -> throw new IllegalArgumentException(name);
         }
     }

@@ -2,18 +2,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.it;
 
+import static io.roster.it.OtherClientSteps.assertNoneWasLost;
+import static io.roster.it.OtherClientSteps.awaitPython;
+import static io.roster.it.OtherClientSteps.change;
+import static io.roster.it.OtherClientSteps.join;
+import static io.roster.it.OtherClientSteps.list;
+import static io.roster.it.OtherClientSteps.watchPython;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -37,9 +40,6 @@ class OtherClientsIT {
 
     private static final long SOAK_MINUTES = Math.min(Long.getLong("roster.soak.minutes", 0), 60);
 
-    /** The Python client registers again up to 30 s after it has connected. */
-    private static final long PYTHON_S = 32;
-
     private final Deque<AutoCloseable> running = new ArrayDeque<>();
 
     @TempDir
@@ -51,12 +51,7 @@ class OtherClientsIT {
     @BeforeEach
     void prepare() throws Exception {
         network = started(new TestNetwork());
-        new Secured(folder);
-        Path users = folder.resolve("users.json");
-        Files.writeString(users, Files.readString(users).replace("write", "operate"));
-        security = new String[] {
-            "--users=" + users, "--token-key=" + Files.writeString(folder.resolve("key"), "A".repeat(44))
-        };
+        security = OtherClientSteps.security(folder);
     }
 
     @AfterEach
@@ -82,14 +77,6 @@ class OtherClientsIT {
                 .toList();
         programs.forEach(ClientProgram::awaitConnected);
         return programs;
-    }
-
-    private static String list(Stream<String> instances) {
-        return instances.sorted().collect(Collectors.joining(","));
-    }
-
-    private static String list(List<ClientProgram> programs, int weight) {
-        return list(programs.stream().map(each -> each.port + "*" + weight));
     }
 
     @ParameterizedTest
@@ -133,80 +120,6 @@ class OtherClientsIT {
         }
     }
 
-    /** Each program is in the one list, and listens to it and to a configuration. */
-    private static void join(List<ClientProgram> programs) {
-        programs.forEach(each -> each.register("all", 1));
-        programs.get(0).awaitWritable();
-        programs.get(0).ask("publish limits 1");
-        for (ClientProgram each : programs) {
-            each.ask("subscribe all");
-            each.awaitWritable();
-            each.ask("listen limits");
-            each.awaitListed("all", list(programs, 1));
-            if (each.client == OtherClient.PYTHON_3_2) {
-                // It begins to listen up to 5 s after the call.
-                each.awaitReceived("limits", "1");
-            }
-        }
-    }
-
-    private static void change(List<ClientProgram> programs, int value) {
-        programs.forEach(ClientProgram::awaitConnected);
-        // A client that is just repeating its registration may overwrite the new one.
-        await().atMost(Timeouts.PROCESS).pollInterval(Duration.ofSeconds(2)).untilAsserted(() -> {
-            programs.forEach(each -> each.register("all", value));
-            assertThat(programs)
-                    .allSatisfy(each -> assertThat(each.ask("list all"))
-                            .as("%s", each.client)
-                            .isEqualTo(list(programs, value)));
-        });
-        programs.get(0).awaitWritable();
-        programs.get(0).ask("publish limits " + value);
-        programs.stream()
-                .filter(each -> each.client.listensAgainAtOnce())
-                .forEach(each -> each.awaitReceived("limits", Integer.toString(value)));
-    }
-
-    /** Checks that no list has lost an instance that the list before it had. */
-    private static void assertNoneWasLost(List<ClientProgram> programs) {
-        for (ClientProgram each : programs) {
-            assertThat(each.received("all").stream()
-                            .map(list -> list.split("\\*", -1).length)
-                            .toList())
-                    .as("%s has received %s", each.client, each.received("all"))
-                    .isSorted();
-        }
-    }
-
-    @Test
-    void clientsLiveThroughRestartsOfTheirServer() throws Exception {
-        int port = RosterProcess.freePorts();
-        RosterProcess server = server(port, "data");
-        List<ClientProgram> programs = programs(List.of(OtherClient.values()), "127.0.0.1:" + port);
-        join(programs);
-
-        server.stop();
-        server = server(port, "data");
-        TimeUnit.SECONDS.sleep(PYTHON_S);
-        change(programs, 2);
-        RosterProcess.awaitSavedState(folder.resolve("data"));
-        server.kill();
-        server = server(port, "data");
-        change(programs, 3);
-        assertNoneWasLost(programs);
-
-        // A container without a volume.
-        server.kill();
-        server(port, "empty");
-        for (ClientProgram each : programs) {
-            each.awaitConnected();
-            each.register("later", 1);
-        }
-        for (ClientProgram each : programs) {
-            each.awaitListed("later", list(programs, 1));
-        }
-    }
-
     @Test
     void clientsMoveBetweenServersThatEnd() throws Exception {
         MovingCluster cluster = started(new MovingCluster(folder, network.ofServer(), security));
@@ -221,7 +134,7 @@ class OtherClientsIT {
             }
             cluster.restart(i);
         }
-        TimeUnit.SECONDS.sleep(PYTHON_S);
+        awaitPython(programs);
 
         change(programs, 2);
         assertNoneWasLost(programs);
@@ -244,6 +157,7 @@ class OtherClientsIT {
             services.forEach(service -> each.ask("subscribe " + service));
         }
 
+        watchPython(programs);
         long endNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(SOAK_MINUTES);
         int restarts = 0;
         do {
@@ -253,7 +167,7 @@ class OtherClientsIT {
                 cluster.restart(i);
             }
             // While a client repeats its registrations, it may overwrite a new one with the one before.
-            TimeUnit.SECONDS.sleep(PYTHON_S);
+            awaitPython(programs);
             registerAll(programs, services, weight);
         } while (System.nanoTime() < endNs);
 

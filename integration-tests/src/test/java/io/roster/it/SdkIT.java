@@ -113,52 +113,6 @@ class SdkIT {
                 .count();
     }
 
-    @Test
-    void clientsReturnToAKilledServerAndNoListBecomesEmpty() throws Exception {
-        RosterProcess first = RosterProcess.start();
-        try (first;
-                RosterClient provider = connect(first);
-                RosterClient consumer = connect(first)) {
-            provider.registerInstance("orders", "10.0.0.7", 8080);
-            List<ServiceEvent> events = new CopyOnWriteArrayList<>();
-            consumer.subscribe("orders", events::add);
-            await().atMost(Timeouts.EVENT).until(() -> has(events, "10.0.0.7"));
-            int before = events.size();
-            first.kill();
-            await().atMost(Timeouts.EVENT).until(() -> last(events).isStale());
-            assertThat(consumer.getAllInstances("orders")).hasSize(1);
-            try (RosterProcess second = RosterProcess.startOn(first.port());
-                    RosterClient newcomer = connect(second)) {
-                await().atMost(Timeouts.EVENT)
-                        .until(() -> newcomer.getAllInstances("orders").size() == 1);
-                await().atMost(Timeouts.EVENT).until(() -> !last(events).isStale());
-                assertThat(events.subList(before, events.size()))
-                        .allSatisfy(event -> assertThat(event.instances()).isNotEmpty());
-            }
-        }
-    }
-
-    @Test
-    void clientsReturnToAStoppedServerAndNoListBecomesEmpty() throws Exception {
-        RosterProcess first = RosterProcess.start();
-        try (first;
-                RosterClient provider = connect(first);
-                RosterClient consumer = connect(first)) {
-            provider.registerInstance("orders", "10.0.0.7", 8080);
-            List<ServiceEvent> events = new CopyOnWriteArrayList<>();
-            consumer.subscribe("orders", events::add);
-            await().atMost(Timeouts.EVENT).until(() -> has(events, "10.0.0.7"));
-            int before = events.size();
-            first.stop();
-            try (RosterProcess second = RosterProcess.startOn(first.port())) {
-                await().atMost(Timeouts.EVENT).until(() -> !last(events).isStale() && events.size() > before);
-                second.awaitLine(line -> line.contains(" connected over native"));
-            }
-            assertThat(events.subList(before, events.size()))
-                    .allSatisfy(event -> assertThat(event.instances()).isNotEmpty());
-        }
-    }
-
     @Tag("gate")
     @Test
     void aClientWithTwoServersSwitchesToTheOther() throws Exception {

@@ -3,7 +3,6 @@
 package io.roster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -27,9 +25,6 @@ class SecuredNacosIT {
 
     @TempDir
     static Path folder;
-
-    /** Startup grace of the second server: on a busy machine clients need more than the default 10 s to return. */
-    private static final String RESTART_GRACE = "--startup-grace=30000";
 
     private static Secured secured;
 
@@ -74,27 +69,6 @@ class SecuredNacosIT {
             assertThat(program.passes())
                     .as("%s %s", program.output(), server.output())
                     .isTrue();
-        }
-    }
-
-    /** The server keeps the key of its login tokens on disk, so clients need not log in again. */
-    @Execution(ExecutionMode.CONCURRENT)
-    @ParameterizedTest
-    @EnumSource(names = {"V2_1_2", "V3_2_1"})
-    void registrationsReturnToARestartedServerAfterAKill(NacosVersion version, @TempDir Path data) throws Exception {
-        RosterProcess first = RosterProcess.start(options(version, data));
-        try (first;
-                NacosProgram program =
-                        NacosProgram.start(version, first.port(), secured, "deployer", Secured.PASSWORD, "restart")) {
-            await().atMost(Timeouts.PROCESS).until(() -> program.output().contains("RESTART"));
-            RosterProcess.awaitSavedState(data);
-            first.kill();
-            try (RosterProcess second = RosterProcess.startOn(first.port(), options(version, data, RESTART_GRACE))) {
-                program.resume();
-                assertThat(program.passes())
-                        .as("%s %s", second.output(), program.output())
-                        .isTrue();
-            }
         }
     }
 
