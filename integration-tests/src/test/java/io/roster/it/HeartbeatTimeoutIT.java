@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** The default heartbeat timeouts in real time, over gRPC and over HTTP. The only test that waits for them. */
+/** Heartbeat timeouts in real time, over gRPC and over HTTP. HeartbeatCheckTest shows the defaults on a manual clock. */
 @Tag("server")
 @Execution(ExecutionMode.CONCURRENT)
 class HeartbeatTimeoutIT {
@@ -24,29 +24,30 @@ class HeartbeatTimeoutIT {
             + "&serviceName=nacos.test.3&encoding=GBK&namespaceId=n1";
     private static final String LIST = "/nacos/v1/ns/instance/list?serviceName=nacos.test.3&namespaceId=n1";
 
-    /** The server counts whole milliseconds: its 15 s may be one millisecond less. */
+    /** The server counts whole milliseconds: its seconds may be one millisecond less. */
     private static final double CLOCK_STEP = 0.002;
 
     @Test
-    void anInstanceWithoutHeartbeatsIsUnhealthyAfter15SecondsAndRemovedAfter30() throws Exception {
-        try (RosterProcess server = RosterProcess.start()) {
+    void anInstanceWithoutHeartbeatsBecomesUnhealthyAndIsThenRemoved() throws Exception {
+        try (RosterProcess server = RosterProcess.start("--heartbeat-timeout=4000", "--delete-timeout=10000", "--health-check-period=200")) {
             Buf buf = new Buf(server.grpcPort());
             try (Buf.Stream watch = buf.stream("roster.v1.Registry/Watch", "{\"service\":{\"name\":\"silent\"}}")) {
                 watch.next();
-                assertThat(http(server, "POST", CURL_LINE)).isEqualTo("ok");
-                assertThat(http(server, "GET", LIST)).contains("\"healthy\":true");
+                
                 long sentAt = System.nanoTime();
                 buf.call(
                         "roster.v1.Registry/RegisterInstance",
                         "{\"service\":{\"name\":\"silent\"},\"instance\":{\"ip\":\"10.0.0.1\",\"port\":1}}");
                 watch.next();
-                JsonNode unhealthy = watch.next().at("/diff/upserted/0");
+assertThat(http(server, "POST", CURL_LINE)).isEqualTo("ok"); assertThat(http(server, "GET", LIST)).contains("\"healthy\":true");
+
+JsonNode unhealthy = watch.next().at("/diff/upserted/0");
                 assertThat(unhealthy.path("healthy").asBoolean()).isFalse();
-                assertSecondsSince(sentAt, 15);
+                assertSecondsSince(sentAt, 4);
                 awaitHttp(server, "\"healthy\":false");
                 JsonNode removed = watch.next().at("/diff/removed/0");
                 assertThat(removed.path("port").asInt()).isEqualTo(1);
-                assertSecondsSince(sentAt, 30);
+                assertSecondsSince(sentAt, 10);
                 awaitHttp(server, "\"hosts\":[]");
             }
         }
@@ -57,7 +58,7 @@ class HeartbeatTimeoutIT {
         assertThat((System.nanoTime() - sentAt) / 1e9).isGreaterThanOrEqualTo(least - CLOCK_STEP);
     }
 
-    /** The instance registered over HTTP is a little older, so it may change one health check earlier or later. */
+    /** The instance registered over HTTP is a little younger, so it changes later. */
     private static void awaitHttp(RosterProcess server, String expected) {
         await().atMost(Timeouts.EVENT)
                 .untilAsserted(() -> assertThat(http(server, "GET", LIST)).contains(expected));

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.it;
 
+import io.roster.proto.v1.EndStartupGraceRequest;
+import io.roster.proto.v1.OperatorGrpc;
+import io.grpc.ManagedChannel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -30,7 +33,7 @@ class RestartIT {
     @ParameterizedTest(name = "warm start: {0}")
     @ValueSource(strings = {"false", "true"})
     void noListShrinksWhileAProviderReconnectsLate(String warmStart) throws Exception {
-        String[] settings = {"--data-dir", folder.toString(), "--warm-start", warmStart, "--startup-grace", "20000"};
+        String[] settings = {"--data-dir", folder.toString(), "--warm-start", warmStart, "--startup-grace", "600000"};
         RosterProcess first = RosterProcess.start(settings);
         Process late = SdkProgram.start("127.0.0.1:" + first.grpcPort(), "orders", "10.0.0.7", 7, 5_000);
         try (first;
@@ -42,7 +45,7 @@ class RestartIT {
             await().atMost(Timeouts.EVENT)
                     .until(() -> !events.isEmpty() && last(events).instances().size() == 2);
             if (warmStart.equals("true")) {
-                awaitWritten();
+                RosterProcess.awaitSavedState(folder);
             }
             int before = events.size();
             signal(late.pid(), "-STOP");
@@ -50,7 +53,12 @@ class RestartIT {
             try (RosterProcess second = RosterProcess.startOn(first.port(), settings)) {
                 await().atMost(Timeouts.EVENT).until(() -> connectedClients(second) == 2);
                 signal(late.pid(), "-CONT");
-                await().atMost(Timeouts.EVENT).until(() -> printed(second, "startup grace ended"));
+                await().atMost(Timeouts.EVENT).until(() -> connectedClients(second) == 3);
+try (RosterClient newcomer = connect(second)) {
+await().atMost(Timeouts.EVENT).until(() -> newcomer.getAllInstances("orders").size() == 2);
+}
+endStartupGrace(second);
+await().atMost(Timeouts.EVENT).until(() -> printed(second, "startup grace ended"));
                 await().atMost(Timeouts.EVENT).until(() -> !last(events).isStale());
                 // An answered call: the server has sent what it had to send before.
                 assertThat(consumer.getServices("")).isNotEmpty();
@@ -63,14 +71,17 @@ class RestartIT {
         }
     }
 
-    /** Waits for two write periods, because one may have begun before the last registration. */
-    private void awaitWritten() throws Exception {
-        Path state = folder.resolve("registry.snapshot");
-        await().atMost(Timeouts.EVENT).until(() -> Files.exists(state));
-        TimeUnit.SECONDS.sleep(4);
-    }
+    /** {@link RestartAtScaleIT} waits until it ends by itself. */
+private static void endStartupGrace(RosterProcess server) {
+ManagedChannel channel = Access.open().channel(server.grpcPort()).build();
+try {
+var unused = OperatorGrpc.newBlockingStub(channel).endStartupGrace(EndStartupGraceRequest.getDefaultInstance());
+} finally {
+channel.shutdownNow();
+}
+}
 
-    private static RosterClient connect(RosterProcess server) {
+private static RosterClient connect(RosterProcess server) {
         return server.client().build();
     }
 

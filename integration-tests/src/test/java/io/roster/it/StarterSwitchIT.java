@@ -84,18 +84,22 @@ class StarterSwitchIT {
     @ParameterizedTest
     @CsvSource({"spring-3-program, gateway-3-program", "spring-program, gateway-program"})
     void aGatewayAndTwoServicesChangeOnlyTheDependencyAndProperties(String service, String gateway) throws Exception {
-        for (Starter starter : Starter.values()) {
-            try (RosterProcess server = RosterProcess.start("--startup-grace=0");
-                    RosterClient operator = server.client().build()) {
-                runShop(starter, service, gateway, server.port(), operator);
-            }
-        }
-    }
+        runShop(Starter.ROSTER, service, gateway);
+}
+
+/** Shows that the applications are written for Alibaba's starters. */
+@Tag("pre-release")
+@ParameterizedTest
+@CsvSource({"spring-3-program, gateway-3-program", "spring-program, gateway-program"})
+void theSameApplicationsRunWithAlibabasStarters(String service, String gateway) throws Exception {
+runShop(Starter.ALIBABA, service, gateway);
+}
 
     @ParameterizedTest
     @ValueSource(strings = {"spring-3-program", "spring-program"})
     void theStarterWorksWithoutSpringCloud(String program) throws Exception {
-        List<Path> libraries = new ArrayList<>(Starter.ROSTER.libraries(program));
+        TestTools.assumeJavaPrograms(program);
+List<Path> libraries = new ArrayList<>(Starter.ROSTER.libraries(program));
         libraries.removeIf(jar -> jar.getFileName().toString().matches("(spring-cloud|react).*"));
         int port = RosterProcess.freePorts();
         try (RosterProcess server = RosterProcess.start("--startup-grace=0");
@@ -115,7 +119,15 @@ class StarterSwitchIT {
         }
     }
 
-    private static void runShop(Starter starter, String service, String gateway, int registry, RosterClient operator)
+    private static void runShop(Starter starter, String service, String gateway) throws IOException {
+TestTools.assumeJavaPrograms(service, gateway);
+try (RosterProcess server = RosterProcess.start("--startup-grace=0");
+RosterClient operator = server.client().build()) {
+runShop(starter, service, gateway, server.port(), operator);
+}
+}
+
+private static void runShop(Starter starter, String service, String gateway, int registry, RosterClient operator)
             throws IOException {
         int port = RosterProcess.freePorts();
         int stockPort = RosterProcess.freePorts();
