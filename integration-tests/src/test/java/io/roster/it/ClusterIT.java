@@ -25,14 +25,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Three servers as separate processes, with real clients. */
+/** Three servers with real clients. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("cluster")
 class ClusterIT {
@@ -42,24 +40,12 @@ class ClusterIT {
     /** Clients of a lost member have returned long before it ends; it must not be short on a busy machine. */
     private static final String LOSS_GRACE = "--node-loss-grace=30000";
 
-    private ClusterProcesses cluster;
-
-    @BeforeEach
-    void start() {
-        cluster = new ClusterProcesses(SIZE, LOSS_GRACE);
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
-    }
-
-    private RosterClient client(@Nullable Integer first) {
+    private static RosterClient client(List<Integer> ports, @Nullable Integer first) {
         List<String> addresses = new ArrayList<>();
         if (first != null) {
-            addresses.add("127.0.0.1:" + (cluster.ports().get(first) + 1_000));
+            addresses.add("127.0.0.1:" + (ports.get(first) + 1_000));
         } else {
-            cluster.ports().forEach(port -> addresses.add("127.0.0.1:" + (port + 1_000)));
+            ports.forEach(port -> addresses.add("127.0.0.1:" + (port + 1_000)));
         }
         return RosterClient.builder()
                 .servers(addresses.toArray(new String[0]))
@@ -72,10 +58,11 @@ class ClusterIT {
     }
 
     /** Registers an instance for each of several new clients; returns the addresses of the instances. */
-    private Set<String> register(List<RosterClient> providers, int count, @Nullable Integer first) {
+    private static Set<String> register(
+            List<Integer> ports, List<RosterClient> providers, int count, @Nullable Integer first) {
         Set<String> all = new TreeSet<>();
         for (int i = 0; i < count; i++) {
-            RosterClient provider = client(first);
+            RosterClient provider = client(ports, first);
             providers.add(provider);
             provider.registerInstance("orders", "10.0.0." + i, 80);
             all.add("10.0.0." + i);
@@ -105,11 +92,10 @@ class ClusterIT {
     }
 
     /** The servers that can be used, as Nacos clients read them. */
-    private List<String> addressesOfServers() throws Exception {
+    private static List<String> addressesOfServers(List<Integer> ports) throws Exception {
         return HttpClient.newHttpClient()
                 .send(
-                        HttpRequest.newBuilder(URI.create(
-                                        "http://127.0.0.1:" + cluster.ports().get(0) + "/nacos/serverlist"))
+                        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(0) + "/nacos/serverlist"))
                                 .build(),
                         HttpResponse.BodyHandlers.ofString())
                 .body()
@@ -124,8 +110,9 @@ class ClusterIT {
     @Test
     void clientsSpreadOverTheMembersAndStayListed() throws Exception {
         List<RosterClient> providers = new ArrayList<>();
-        try (RosterClient consumer = client(2)) {
-            Set<String> all = register(providers, 40, 0);
+        try (TestCluster cluster = TestCluster.start(SIZE, LOSS_GRACE);
+                RosterClient consumer = client(cluster.ports(), 2)) {
+            Set<String> all = register(cluster.ports(), providers, 40, 0);
             List<ServiceEvent> events = subscribe(consumer, all);
             int complete = events.size();
             List<String> ids = ids(providers);
@@ -190,8 +177,9 @@ class ClusterIT {
     @Test
     void aKilledMemberRemovesNoLivingInstanceAndReturnsWithCompleteLists() throws Exception {
         List<RosterClient> providers = new ArrayList<>();
-        try (RosterClient consumer = client(0)) {
-            Set<String> all = register(providers, 12, null);
+        try (ClusterProcesses cluster = new ClusterProcesses(SIZE, LOSS_GRACE);
+                RosterClient consumer = client(cluster.ports(), 0)) {
+            Set<String> all = register(cluster.ports(), providers, 12, null);
             List<ServiceEvent> events = subscribe(consumer, all);
             int complete = events.size();
 
@@ -200,10 +188,11 @@ class ClusterIT {
             TimeUnit.SECONDS.sleep(1);
             cluster.kill(1);
             cluster.restart(1);
-            try (RosterClient late = client(1)) {
+            try (RosterClient late = client(cluster.ports(), 1)) {
                 assertThat(addresses(late.getAllInstances("orders"))).isEqualTo(all);
             }
-            await().atMost(Timeouts.EVENT).until(() -> addressesOfServers().size() == SIZE);
+            await().atMost(Timeouts.EVENT)
+                    .until(() -> addressesOfServers(cluster.ports()).size() == SIZE);
 
             await().atMost(Timeouts.EVENT).until(() -> ids(providers).equals(ids));
             assertThat(events.subList(complete - 1, events.size())).allSatisfy(event -> assertHas(event, all));
@@ -218,7 +207,8 @@ class ClusterIT {
     /** Otherwise, the other members would list instances that this one would refuse. */
     @Test
     void aMemberWithOtherLimitsIsReported() throws Exception {
-        try (MemberCalls calls = new MemberCalls(cluster.server(0).grpcPort())) {
+        try (ClusterProcesses cluster = new ClusterProcesses(SIZE, LOSS_GRACE);
+                MemberCalls calls = new MemberCalls(cluster.server(0).grpcPort())) {
             assertThat(calls.members()).allMatch(member -> member.getDifferentSettingsCount() == 0);
             cluster.kill(1);
             cluster.restart(1, Map.of(), "--max-metadata-length=2000");

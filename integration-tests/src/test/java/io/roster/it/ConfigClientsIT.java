@@ -29,7 +29,7 @@ class ConfigClientsIT {
     @Test
     void theMaintainerClientManagesConfigurations() {
         TestTools.assumeJavaPrograms("maintainer-program");
-        try (RosterProcess server = RosterProcess.start().openLog();
+        try (TestServer server = TestServer.start().openLog();
                 ExternalProgram program = ExternalProgram.java(
                         List.of(),
                         "maintainer-program/classes",
@@ -42,7 +42,7 @@ class ConfigClientsIT {
 
     @Test
     void theSdkPublishesReadsAndWatches() {
-        try (RosterProcess server = RosterProcess.start().openLog();
+        try (TestServer server = TestServer.start().openLog();
                 RosterClient client = server.client().build();
                 RosterClient other = server.client().build()) {
             Configs configs = client.configs();
@@ -69,14 +69,14 @@ class ConfigClientsIT {
     void aRestartedServerWithUsersRejectsAnonymousClients(@TempDir Path folder) throws Exception {
         Secured secured = new Secured(folder);
         String[] options = secured.optionsInTheClear(folder.resolve("data"));
-        int port = RosterProcess.freePorts();
-        try (RosterProcess first = RosterProcess.startOn(port, options);
+        int port = TestServer.freePorts();
+        try (TestServer first = TestServer.startOn(port, options);
                 RosterClient deployer =
                         first.client().credentials("deployer", Secured.PASSWORD).build()) {
             deployer.configs().publish("limits", "one");
             first.stop();
         }
-        try (RosterProcess second = RosterProcess.startOn(port, options)) {
+        try (TestServer second = TestServer.startOn(port, options)) {
             ConfigClient anonymous = new ConfigCalls.HttpV3(second.port());
             assertThat(anonymous.get("limits")).isEqualTo("null");
             assertThatThrownBy(() -> anonymous.publish("limits", "two")).hasMessageContaining("403");

@@ -19,7 +19,7 @@ class HalfOpenIT {
 
     @Test
     void aHalfOpenConnectionIsDetectedWithoutHarmToOtherClients() throws Exception {
-        try (RosterProcess server = RosterProcess.start();
+        try (TestServer server = TestServer.start();
                 StallingProxy cable = new StallingProxy(server.grpcPort());
                 RosterClient behind = RosterClient.builder()
                         .servers("127.0.0.1:" + cable.port())

@@ -29,19 +29,21 @@ class HeartbeatTimeoutIT {
 
     @Test
     void anInstanceWithoutHeartbeatsBecomesUnhealthyAndIsThenRemoved() throws Exception {
-        try (RosterProcess server = RosterProcess.start("--heartbeat-timeout=4000", "--delete-timeout=10000", "--health-check-period=200")) {
+        try (TestServer server =
+                TestServer.start("--heartbeat-timeout=4000", "--delete-timeout=10000", "--health-check-period=200")) {
             Buf buf = new Buf(server.grpcPort());
             try (Buf.Stream watch = buf.stream("roster.v1.Registry/Watch", "{\"service\":{\"name\":\"silent\"}}")) {
                 watch.next();
-                
+
                 long sentAt = System.nanoTime();
                 buf.call(
                         "roster.v1.Registry/RegisterInstance",
                         "{\"service\":{\"name\":\"silent\"},\"instance\":{\"ip\":\"10.0.0.1\",\"port\":1}}");
                 watch.next();
-assertThat(http(server, "POST", CURL_LINE)).isEqualTo("ok"); assertThat(http(server, "GET", LIST)).contains("\"healthy\":true");
+                assertThat(http(server, "POST", CURL_LINE)).isEqualTo("ok");
+                assertThat(http(server, "GET", LIST)).contains("\"healthy\":true");
 
-JsonNode unhealthy = watch.next().at("/diff/upserted/0");
+                JsonNode unhealthy = watch.next().at("/diff/upserted/0");
                 assertThat(unhealthy.path("healthy").asBoolean()).isFalse();
                 assertSecondsSince(sentAt, 4);
                 awaitHttp(server, "\"healthy\":false");
@@ -59,12 +61,12 @@ JsonNode unhealthy = watch.next().at("/diff/upserted/0");
     }
 
     /** The instance registered over HTTP is a little younger, so it changes later. */
-    private static void awaitHttp(RosterProcess server, String expected) {
+    private static void awaitHttp(TestServer server, String expected) {
         await().atMost(Timeouts.EVENT)
                 .untilAsserted(() -> assertThat(http(server, "GET", LIST)).contains(expected));
     }
 
-    private static String http(RosterProcess server, String method, String path) throws Exception {
+    private static String http(TestServer server, String method, String path) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + path))
                 .method(method, HttpRequest.BodyPublishers.noBody())
                 .build();

@@ -44,16 +44,16 @@ class LostClientsIT {
         });
     }
 
-    private static RosterProcess startServer() {
-        return RosterProcess.start("--max-grace-period=" + ListeningPrograms.GRACE_PERIOD.toMillis());
+    private static TestServer startServer() {
+        return TestServer.start("--max-grace-period=" + ListeningPrograms.GRACE_PERIOD.toMillis());
     }
 
     /** Waits until the server has connected to each new client once. Otherwise it does not test whether a lost client has ended. */
-    private static void awaitFirstConnections(RosterProcess server, long connections) {
+    private static void awaitFirstConnections(TestServer server, long connections) {
         awaitServer(server, summary -> summary.getProbes() >= connections);
     }
 
-    private static void awaitServer(RosterProcess server, Predicate<ServerSummary> condition) {
+    private static void awaitServer(TestServer server, Predicate<ServerSummary> condition) {
         ManagedChannel channel = Grpc.newChannelBuilder(
                         "127.0.0.1:" + server.grpcPort(), InsecureChannelCredentials.create())
                 .build();
@@ -68,7 +68,7 @@ class LostClientsIT {
 
     @Test
     void crashedProgramsAreRemovedBeforeTheirGracePeriodEnds() throws Exception {
-        try (RosterProcess server = startServer();
+        try (TestServer server = startServer();
                 RosterClient subscriber = server.client().build()) {
             subscribe(subscriber);
             for (int round = 1; round <= ROUNDS; round++) {
@@ -90,7 +90,7 @@ class LostClientsIT {
 
     @Test
     void brokenConnectionsOfLivingProgramsCauseNoPush() throws Exception {
-        try (RosterProcess server = startServer();
+        try (TestServer server = startServer();
                 RosterClient subscriber = server.client().build();
                 Link link = new Link(server.grpcPort());
                 ListeningPrograms programs = ListeningPrograms.start(link.port(), SERVICE, CLIENTS)) {

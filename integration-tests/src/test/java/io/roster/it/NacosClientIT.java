@@ -19,8 +19,7 @@ class NacosClientIT {
     @Execution(ExecutionMode.CONCURRENT)
     @Test
     void theNewestClientFindsInstancesAndConfigurations() throws Exception {
-        try (RosterProcess server =
-                        RosterProcess.start("--startup-grace", "600000").openLog();
+        try (TestServer server = TestServer.start("--startup-grace", "600000").openLog();
                 NacosProgram program =
                         NacosProgram.start(NacosVersion.V3_2_1, server.port(), "subscribing", "configs")) {
             assertThat(program.passes()).as("%s", program.output()).isTrue();
@@ -32,8 +31,7 @@ class NacosClientIT {
     @EnumSource
     void anUnmodifiedClientPassesAllItsScenarios(NacosVersion version) throws Exception {
         // At its first start the server withholds nothing, however long startup grace lasts.
-        try (RosterProcess server =
-                        RosterProcess.start("--startup-grace", "600000").openLog();
+        try (TestServer server = TestServer.start("--startup-grace", "600000").openLog();
                 NacosProgram program = NacosProgram.start(version, server.port(), version.scenarios())) {
             assertThat(program.passes()).as("%s", program.output()).isTrue();
         }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * The unmodified npm package {@code nacos} against the real jar, with default settings and with TLS and
+ * The unmodified npm package {@code nacos} against a real server, with default settings and with TLS and
  * authentication.
  */
 @Tag("clients")
@@ -27,15 +27,15 @@ class NpmClientIT {
     @TempDir
     static Path folder;
 
-    private static RosterProcess server;
+    private static TestServer server;
     private static Secured secured;
-    private static RosterProcess securedServer;
+    private static TestServer securedServer;
 
     @BeforeAll
     static void start() throws Exception {
-        server = RosterProcess.start();
+        server = TestServer.start();
         secured = new Secured(folder);
-        securedServer = RosterProcess.start(secured.options());
+        securedServer = TestServer.start(secured.options());
     }
 
     @AfterAll

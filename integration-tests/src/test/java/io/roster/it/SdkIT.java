@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The SDK against the real jar, while clients and the server are killed. */
+/** The SDK against a real server, while clients and servers are killed. {@link RestartClientsIT} has the restarts. */
 @Tag("server")
 class SdkIT {
 
@@ -30,7 +30,7 @@ class SdkIT {
     @Tag("gate")
     @Test
     void aSubscriberReceivesARegistration() {
-        try (RosterProcess server = RosterProcess.start();
+        try (TestServer server = TestServer.start();
                 RosterClient provider = connect(server);
                 RosterClient consumer = connect(server)) {
             List<ServiceEvent> events = new CopyOnWriteArrayList<>();
@@ -45,7 +45,7 @@ class SdkIT {
     @Test
     void aKilledProgramStaysListedForItsGracePeriodAndNoLonger() throws Exception {
         long graceMs = 5_000;
-        try (RosterProcess server = RosterProcess.start();
+        try (TestServer server = TestServer.start();
                 RosterClient consumer = connect(server)) {
             String address = "127.0.0.1:" + server.grpcPort();
             Process withoutGrace = SdkProgram.start(address, "orders", "10.0.0.7", 8080, 0);
@@ -171,7 +171,7 @@ class SdkIT {
                 .isZero();
     }
 
-    private static RosterClient connect(RosterProcess server) {
+    private static RosterClient connect(TestServer server) {
         return server.client().build();
     }
 

@@ -46,7 +46,7 @@ class SlowConsumerIT {
 
     @Test
     void aSlowConsumerThatReadsAgainReceivesOneMessagePerService() {
-        try (RosterProcess server = RosterProcess.start();
+        try (TestServer server = TestServer.start();
                 Publisher publisher = new Publisher(server.grpcPort());
                 Operator operator = new Operator(server.grpcPort())) {
             IntStream.range(0, SERVICES).forEach(service -> publisher.register(service, 1));
@@ -78,8 +78,7 @@ class SlowConsumerIT {
 
     @Test
     void aSlowConsumerIsDisconnectedAfterTheTimeout() {
-        try (RosterProcess server =
-                        RosterProcess.start("--slow-consumer-timeout", "2000", "--health-check-period", "200");
+        try (TestServer server = TestServer.start("--slow-consumer-timeout", "2000", "--health-check-period", "200");
                 Publisher publisher = new Publisher(server.grpcPort());
                 Operator operator = new Operator(server.grpcPort())) {
             IntStream.range(0, SERVICES).forEach(service -> publisher.register(service, 1));

@@ -85,24 +85,24 @@ class StarterSwitchIT {
     @CsvSource({"spring-3-program, gateway-3-program", "spring-program, gateway-program"})
     void aGatewayAndTwoServicesChangeOnlyTheDependencyAndProperties(String service, String gateway) throws Exception {
         runShop(Starter.ROSTER, service, gateway);
-}
+    }
 
-/** Shows that the applications are written for Alibaba's starters. */
-@Tag("pre-release")
-@ParameterizedTest
-@CsvSource({"spring-3-program, gateway-3-program", "spring-program, gateway-program"})
-void theSameApplicationsRunWithAlibabasStarters(String service, String gateway) throws Exception {
-runShop(Starter.ALIBABA, service, gateway);
-}
+    /** Shows that the applications are written for Alibaba's starters. */
+    @Tag("pre-release")
+    @ParameterizedTest
+    @CsvSource({"spring-3-program, gateway-3-program", "spring-program, gateway-program"})
+    void theSameApplicationsRunWithAlibabasStarters(String service, String gateway) throws Exception {
+        runShop(Starter.ALIBABA, service, gateway);
+    }
 
     @ParameterizedTest
     @ValueSource(strings = {"spring-3-program", "spring-program"})
     void theStarterWorksWithoutSpringCloud(String program) throws Exception {
         TestTools.assumeJavaPrograms(program);
-List<Path> libraries = new ArrayList<>(Starter.ROSTER.libraries(program));
+        List<Path> libraries = new ArrayList<>(Starter.ROSTER.libraries(program));
         libraries.removeIf(jar -> jar.getFileName().toString().matches("(spring-cloud|react).*"));
-        int port = RosterProcess.freePorts();
-        try (RosterProcess server = RosterProcess.start("--startup-grace=0");
+        int port = TestServer.freePorts();
+        try (TestServer server = TestServer.start("--startup-grace=0");
                 RosterClient operator = server.client().build()) {
             publish(operator, "spring.application.name: imported");
             try (ExternalProgram plain = start(
@@ -120,17 +120,17 @@ List<Path> libraries = new ArrayList<>(Starter.ROSTER.libraries(program));
     }
 
     private static void runShop(Starter starter, String service, String gateway) throws IOException {
-TestTools.assumeJavaPrograms(service, gateway);
-try (RosterProcess server = RosterProcess.start("--startup-grace=0");
-RosterClient operator = server.client().build()) {
-runShop(starter, service, gateway, server.port(), operator);
-}
-}
+        TestTools.assumeJavaPrograms(service, gateway);
+        try (TestServer server = TestServer.start("--startup-grace=0");
+                RosterClient operator = server.client().build()) {
+            runShop(starter, service, gateway, server.port(), operator);
+        }
+    }
 
-private static void runShop(Starter starter, String service, String gateway, int registry, RosterClient operator)
+    private static void runShop(Starter starter, String service, String gateway, int registry, RosterClient operator)
             throws IOException {
-        int port = RosterProcess.freePorts();
-        int stockPort = RosterProcess.freePorts();
+        int port = TestServer.freePorts();
+        int stockPort = TestServer.freePorts();
         List<String> properties = starter.properties(registry);
         publish(operator, "greeting: hello");
         try (ExternalProgram orders = start(
