@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,10 @@ class ClusterClientsIT {
         List<Integer> ports = new ArrayList<>(cluster.ports());
         Collections.rotate(ports, first);
         return ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+    }
+
+    private List<RosterProcess> members() {
+        return IntStream.range(0, SIZE).mapToObj(cluster::server).toList();
     }
 
     private static void awaitStart(ExternalProgram program) {
@@ -98,7 +103,7 @@ class ClusterClientsIT {
             cluster.restart(i);
         }
 
-        inParallel(witnesses, "after the rolling restart", each -> each.check(End.STOP));
+        RestartWitness.checkAll(witnesses, End.STOP, members());
         awaitBooks(shop, "http://127.0.0.1:" + port);
         DubboIT.awaitAnswer(consumer, provider);
         npmProvider.send("register npm 10.0.0.2 80", "registered");
@@ -110,6 +115,6 @@ class ClusterClientsIT {
         cluster.kill(0);
         cluster.restart(0);
         cluster.kill(1);
-        inParallel(List.of(newest), "after the crashes", each -> each.check(End.KILL));
+        RestartWitness.checkAll(List.of(newest), End.KILL, members());
     }
 }

@@ -68,9 +68,7 @@ final class ConfigClients implements AutoCloseable {
                 .servers(ports.stream()
                         .map(port -> "127.0.0.1:" + (port + 1_000))
                         .toArray(String[]::new)));
-        all.addApplications(all.servers);
-        all.listen();
-        return all;
+        return all.complete(all.servers);
     }
 
     /** Starts all clients that support TLS, with a password. */
@@ -89,9 +87,19 @@ final class ConfigClients implements AutoCloseable {
                 .servers("127.0.0.1:" + (port + 1_000))
                 .tls(secured.authority())
                 .credentials("deployer", Secured.PASSWORD));
-        all.addApplications(address);
-        all.listen();
-        return all;
+        return all.complete(address);
+    }
+
+    /** Adds the applications and waits for all listeners. After a failure, no program is left running. */
+    private ConfigClients complete(String address) {
+        try {
+            addApplications(address);
+            listen();
+            return this;
+        } catch (RuntimeException | AssertionError failure) {
+            close();
+            throw failure;
+        }
     }
 
     private static ConfigClients withPassword(int port) {

@@ -105,7 +105,7 @@ class RestartClientsIT {
             }
             inParallel(witnesses, "without a server after the " + end, each -> each.checkOutage(end));
             start.run();
-            inParallel(witnesses, "after the " + end, each -> each.check(end));
+            RestartWitness.checkAll(witnesses, end, List.of(server()));
         }
     }
 

@@ -39,6 +39,17 @@ interface RestartWitness extends AutoCloseable {
         assertAll(steps.stream().<Executable>map(each -> each::join));
     }
 
+    /** Checks all witnesses after a restart. A failure also has the output of the servers. */
+    static void checkAll(List<? extends RestartWitness> witnesses, End end, List<RosterProcess> servers) {
+        try {
+            inParallel(witnesses, "after the " + end, each -> each.check(end));
+        } catch (AssertionError failure) {
+            servers.forEach(server -> failure.addSuppressed(
+                    new AssertionError("server " + server.port() + ":\n" + String.join("\n", server.output()))));
+            throw failure;
+        }
+    }
+
     private static void run(RestartWitness witness, String moment, Consumer<RestartWitness> step) {
         try {
             step.accept(witness);
