@@ -32,7 +32,7 @@ final class FaultRun {
             "--log-level=WARN");
 
     private static final Rules RULES = Rules.ofMs(10_000, 16_000, 6_000, 4_000, 4_000, 2_000, STARTUP_GRACE_MS)
-            .withWarmStarts(5_000, STARTUP_GRACE_MS);
+            .withWarmStarts(5_000);
     private static final long CONVERGE_MS = 120_000;
     private static final long EMPTY_MS = 120_000;
 
@@ -61,8 +61,9 @@ final class FaultRun {
                     new Event.PreservedService(at, Plan.PRESERVED, Plan.PRESERVED_CLIENTS.size(), Plan.MIN_LISTED));
             stage.run(plan);
             history.add(at -> new Event.FaultsStopped(at));
+            server.awaitEndOfStartupGrace();
             awaitAgreement();
-            awaitTheEndOfProbation();
+            awaitRemovalOfRestoredInstances();
             history.add(at -> new Event.ConvergenceDue(at));
             auditor.stop();
             participants.closeAll();
@@ -87,9 +88,9 @@ final class FaultRun {
     }
 
     /** After a warm start, restored instances that no client registers again must disappear. */
-    private void awaitTheEndOfProbation() throws InterruptedException {
+    private void awaitRemovalOfRestoredInstances() throws InterruptedException {
         if (plan.options().serverFault() == ServerFault.WARM_KILL) {
-            TimeUnit.NANOSECONDS.sleep(RULES.probationNs() + RULES.departureNs());
+            TimeUnit.NANOSECONDS.sleep(RULES.departureNs());
             awaitAgreement();
         }
     }

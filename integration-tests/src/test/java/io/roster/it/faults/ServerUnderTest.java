@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.it.faults;
 
+import static org.awaitility.Awaitility.await;
+
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.channelz.v1.ChannelzGrpc;
@@ -9,6 +11,7 @@ import io.grpc.channelz.v1.GetServerSocketsRequest;
 import io.grpc.channelz.v1.GetServersRequest;
 import io.roster.it.Access;
 import io.roster.it.RosterProcess;
+import io.roster.it.Timeouts;
 import io.roster.it.history.Event;
 import io.roster.it.history.History;
 import io.roster.proto.v1.ClientKind;
@@ -35,6 +38,7 @@ final class ServerUnderTest implements AutoCloseable {
     private final ManagedChannel channel;
     private final List<String> earlierOutput = new ArrayList<>();
     private RosterProcess process;
+    private StartupGraceWatch startupGrace;
 
     ServerUnderTest(History history, Access access, List<String> options) {
         this.history = history;
@@ -43,6 +47,7 @@ final class ServerUnderTest implements AutoCloseable {
         this.access = access;
         this.channel = access.channel(grpcPort()).build();
         this.process = launch();
+        this.startupGrace = new StartupGraceWatch(history, this::summary);
     }
 
     Access access() {
@@ -64,11 +69,18 @@ final class ServerUnderTest implements AutoCloseable {
 
     /** Kills the server and starts it again on the same ports. */
     void kill(long downMs) throws InterruptedException {
+        startupGrace.stop();
         history.add(at -> new Event.ServerDown(at));
         process.kill();
         earlierOutput.addAll(process.output());
         TimeUnit.MILLISECONDS.sleep(downMs);
         process = launch();
+        startupGrace = new StartupGraceWatch(history, this::summary);
+    }
+
+    /** Waits until the history has the end of this run's startup grace. */
+    void awaitEndOfStartupGrace() {
+        await("the end of startup grace").atMost(Timeouts.EVENT).until(startupGrace::isOver);
     }
 
     private RosterProcess launch() {
@@ -144,6 +156,7 @@ final class ServerUnderTest implements AutoCloseable {
 
     @Override
     public void close() {
+        startupGrace.stop();
         channel.shutdownNow();
         process.close();
     }

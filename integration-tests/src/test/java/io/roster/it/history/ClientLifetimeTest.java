@@ -135,19 +135,6 @@ class ClientLifetimeTest {
         assertThat(history.add(queried(6_000)).violated()).containsExactly(Guarantee.LIST_WAS_CURRENT);
     }
 
-    @Test
-    void onlyClientsThatJoinDuringStartupGraceKeepARestoredInstanceListed() {
-        HistoryBuilder history = oneRegistration()
-                .deregistered(1_500, 1_510, 3, "p", 1, 3)
-                .received(1_520, "s", 3)
-                .serverKilled(2_000)
-                .startedWarm(2_500, 2)
-                .add(new Event.ClientJoined(HistoryBuilder.ns(4_000), "early", "early", Lifetime.STREAM, 0))
-                .add(new Event.ClientJoined(HistoryBuilder.ns(6_500), "late", "late", Lifetime.STREAM, 0));
-        assertThat(history.add(queried(6_000)).violations()).isEmpty();
-        assertThat(history.add(queried(7_500)).violated()).containsExactly(Guarantee.LIST_WAS_CURRENT);
-    }
-
     private static Event.QueryAnswered queried(long ms) {
         return new Event.QueryAnswered(
                 HistoryBuilder.ns(ms + 10),

@@ -21,6 +21,12 @@ public sealed interface Event {
      */
     record ServerUp(long atNs, long launchedNs, long epoch, boolean isWarm) implements Event {}
 
+    /**
+     * The running server has reported that its startup grace is over. A history cannot tell when that is due, because
+     * each connect, failed reconnect and process pause extends it, including those of subscribers.
+     */
+    record StartupGraceEnded(long atNs) implements Event {}
+
     /** The server is about to be killed. */
     record ServerDown(long atNs) implements Event {}
 

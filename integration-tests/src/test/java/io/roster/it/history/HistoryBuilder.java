@@ -16,7 +16,9 @@ final class HistoryBuilder {
 
     static final String SERVICE = "orders";
     static final Rules RULES =
-            Rules.ofMs(1_000, 8_000, 3_000, 500, 200, 500, 2_000).withWarmStarts(3_000, 2_000);
+            Rules.ofMs(1_000, 8_000, 3_000, 500, 200, 500, 2_000).withWarmStarts(3_000);
+
+    private static final long STARTUP_GRACE_MS = 2_000;
 
     /** The instances that operations 1, 2 and 3 register, on the hosts 1, 2 and 3. */
     static final Listed FIRST = listed(1, 1);
@@ -40,12 +42,23 @@ final class HistoryBuilder {
                 .received(1_015, "s", 2, FIRST);
     }
 
+    /** A cold start whose startup grace nothing extends. */
     HistoryBuilder started(long ms, long epoch) {
-        return add(new Event.ServerUp(ns(ms) + 1, ns(ms), epoch, false));
+        return launched(ms, epoch, false).startupGraceEnded(ms + STARTUP_GRACE_MS);
     }
 
+    /** The same for a warm start. */
     HistoryBuilder startedWarm(long ms, long epoch) {
-        return add(new Event.ServerUp(ns(ms) + 1, ns(ms), epoch, true));
+        return launched(ms, epoch, true).startupGraceEnded(ms + STARTUP_GRACE_MS);
+    }
+
+    /** A start whose startup grace lasts until {@link #startupGraceEnded}. */
+    HistoryBuilder launched(long ms, long epoch, boolean isWarm) {
+        return add(new Event.ServerUp(ns(ms) + 1, ns(ms), epoch, isWarm));
+    }
+
+    HistoryBuilder startupGraceEnded(long ms) {
+        return add(new Event.StartupGraceEnded(ns(ms)));
     }
 
     HistoryBuilder serverKilled(long ms) {

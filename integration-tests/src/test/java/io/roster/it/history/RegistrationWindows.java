@@ -102,10 +102,11 @@ final class RegistrationWindows {
         for (ServerRun run : timeline.runs()) {
             long start = run.span().fromNs();
             if (start > askedNs && run.isWarm() && end > start - rules.staleNs()) {
-                long probation = endOfStartupGrace(start);
-                end = diesWithTheServer
-                        ? latestRemoval(client, probation)
-                        : Math.max(end, latestRemoval(client, probation));
+                // A restored client has until the end of startup grace, or of its own grace period if that is later.
+                long restoredUntil = Math.max(
+                        latestRemoval(client, run.startupGrace().untilNs()),
+                        extended(client, start, rules.departureNs() + timeline.graceNs(client)));
+                end = diesWithTheServer ? restoredUntil : Math.max(end, restoredUntil);
             } else if (start > askedNs && diesWithTheServer) {
                 end = Math.min(end, start);
             }
@@ -113,31 +114,21 @@ final class RegistrationWindows {
         return end;
     }
 
-    /** Each client that joins during startup grace extends it. */
-    private long endOfStartupGrace(long startNs) {
-        long endNs = Span.later(startNs, rules.probationNs());
-        for (Event.ClientJoined joined : timeline.all(Event.ClientJoined.class).toList()) {
-            if (joined.atNs() > startNs && joined.atNs() < endNs) {
-                endNs = Span.later(joined.atNs(), rules.probationNs());
-            }
-        }
-        return endNs;
-    }
-
     /** The time after which nothing is listed of a client that ended at this time. */
     private long removedBy(String client, long atNs) {
         if (atNs == Span.FOREVER) {
             return Span.FOREVER;
         }
-        // A stream that breaks soon after a restart is a failed reconnect: its client stays for the startup grace,
-        // which the reconnects of other clients extend.
+        long end = latestRemoval(client, atNs);
         boolean mayBreak = timeline.isKilled(client)
                 || disturbances(client, atNs - rules.departureNs()).findAny().isPresent();
-        boolean isAfterRestart = timeline.runs().stream()
-                .skip(1)
-                .map(run -> atNs - run.span().fromNs())
-                .anyMatch(sinceNs -> sinceNs >= 0 && sinceNs < 4 * rules.probationNs());
-        return Span.later(latestRemoval(client, atNs), mayBreak && isAfterRestart ? 2 * rules.probationNs() : 0);
+        for (ServerRun run : timeline.runs()) {
+            // A stream that breaks during startup grace may be a failed reconnect, whose client stays until its end.
+            if (mayBreak && run.startupGrace().contains(atNs)) {
+                end = Math.max(end, extended(client, run.startupGrace().untilNs(), rules.departureNs()));
+            }
+        }
+        return end;
     }
 
     /** The time after which even data held back on another connection has no effect any more. */

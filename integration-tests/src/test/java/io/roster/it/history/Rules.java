@@ -17,7 +17,6 @@ import java.util.concurrent.TimeUnit;
  * @param isPauseForgiven whether a server that was stopped and continues keeps all clients
  * @param forgivenNs how long after such a pause a client may stay away
  * @param staleNs the greatest age of the stored state at a warm start
- * @param probationNs how long after a warm start restored instances stay listed if no client registers them again
  */
 public record Rules(
         long departureNs,
@@ -28,8 +27,7 @@ public record Rules(
         long graceSlackNs,
         boolean isPauseForgiven,
         long forgivenNs,
-        long staleNs,
-        long probationNs) {
+        long staleNs) {
 
     /** The same rules with other bounds for pauses of the server. */
     Rules withPauses(boolean areForgiven, long forgivenMs) {
@@ -42,12 +40,11 @@ public record Rules(
                 graceSlackNs,
                 areForgiven,
                 ns(forgivenMs),
-                staleNs,
-                probationNs);
+                staleNs);
     }
 
     /** The same rules for a server that may start warm. */
-    public Rules withWarmStarts(long staleMs, long probationMs) {
+    public Rules withWarmStarts(long staleMs) {
         return new Rules(
                 departureNs,
                 silenceNs,
@@ -57,8 +54,7 @@ public record Rules(
                 graceSlackNs,
                 isPauseForgiven,
                 forgivenNs,
-                ns(staleMs),
-                ns(probationMs));
+                ns(staleMs));
     }
 
     /** Bounds in milliseconds, for a server that keeps its clients over a pause. */
@@ -73,7 +69,6 @@ public record Rules(
                 ns(slack),
                 true,
                 ns(forgiven),
-                0,
                 0);
     }
 

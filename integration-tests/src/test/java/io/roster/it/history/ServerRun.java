@@ -9,5 +9,6 @@ package io.roster.it.history;
  * @param span from its launch to the launch of the next run
  * @param isWarm whether it started with the stored state of the run before
  * @param downNs when it was killed; {@link Span#FOREVER} if it was not
+ * @param startupGrace from its launch until it reported the end of startup grace; the whole run if it never did
  */
-record ServerRun(long epoch, Span span, boolean isWarm, long downNs) {}
+record ServerRun(long epoch, Span span, boolean isWarm, long downNs, Span startupGrace) {}

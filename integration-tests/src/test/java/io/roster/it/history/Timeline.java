@@ -78,8 +78,13 @@ final class Timeline {
                     .filter(at -> at >= from && at < next)
                     .findFirst()
                     .orElse(Span.FOREVER);
-            runs.add(new ServerRun(
-                    ups.get(i).epoch(), new Span(from, next), ups.get(i).isWarm(), down));
+            Span span = new Span(from, next);
+            long graceEnd = all(Event.StartupGraceEnded.class)
+                    .map(Event::atNs)
+                    .filter(span::contains)
+                    .findFirst()
+                    .orElse(next);
+            runs.add(new ServerRun(ups.get(i).epoch(), span, ups.get(i).isWarm(), down, new Span(from, graceEnd)));
         }
     }
 
