@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -34,6 +35,11 @@ final class Application {
     private boolean isRunning;
     private boolean isFrozen;
     private int forgottenFailures;
+
+    /** How many of this run's lists, by service, and contents belong to earlier scenarios. */
+    private final Map<String, Integer> forgottenLists = new HashMap<>();
+
+    private int forgottenConfigs;
 
     Application(Spec spec, String namespace, String ip, String registry, Path folder) {
         this.spec = spec;
@@ -96,14 +102,25 @@ final class Application {
         isFrozen = false;
     }
 
-    /** The lists that this run has received, each as weights by address. A repetition of the same list is left out. */
+    /** The lists that this run has had in this scenario, each as weights by address, without repetitions. */
     List<Map<String, Double>> lists(String service) {
-        return withoutRepetitions(printed(process(), "list " + service + '=').map(Application::parseList));
+        return withoutRepetitions(
+                printed(process(), "list " + service + '=').map(Application::parseList),
+                forgottenLists.getOrDefault(service, 0));
     }
 
-    /** The contents of the configuration that this run has received, without repetitions. */
+    /** The contents of the configuration that this run has had in this scenario, without repetitions. */
     List<String> configs() {
-        return withoutRepetitions(printed(process(), "config=").map(line -> line.replace("\\n", "\n")));
+        return withoutRepetitions(
+                printed(process(), "config=").map(line -> line.replace("\\n", "\n")), forgottenConfigs);
+    }
+
+    /** Forgets all lists and contents but the present ones. */
+    void forgetReceived() {
+        for (String service : ApplicationProgram.SERVICES) {
+            forgottenLists.merge(service, Math.max(0, lists(service).size() - 1), Integer::sum);
+        }
+        forgottenConfigs += Math.max(0, configs().size() - 1);
     }
 
     /** The failed calls of all its runs in this scenario, each as {@code SERVICE TARGET: REASON}. */
@@ -135,6 +152,8 @@ final class Application {
         command.addAll(arguments);
         runs.add(ExternalProgram.start(command));
         isRunning = true;
+        forgottenLists.clear();
+        forgottenConfigs = 0;
     }
 
     void awaitStart() {
@@ -192,10 +211,11 @@ final class Application {
                 .collect(Collectors.toMap(parts -> parts[0], parts -> Double.valueOf(parts[1])));
     }
 
-    private static <T> List<T> withoutRepetitions(Stream<T> values) {
+    private static <T> List<T> withoutRepetitions(Stream<T> values, int forgotten) {
         List<T> all = values.toList();
         return IntStream.range(0, all.size())
                 .filter(i -> i == 0 || !all.get(i).equals(all.get(i - 1)))
+                .skip(forgotten)
                 .mapToObj(all::get)
                 .toList();
     }

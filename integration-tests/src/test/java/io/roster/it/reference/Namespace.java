@@ -201,7 +201,7 @@ final class Namespace {
         start(applications);
     }
 
-    /** Returns to the standard applications and configuration, with complete lists and no failed call. */
+    /** Returns to the standard applications and configuration, with complete lists and no record of earlier events. */
     void restore() throws InterruptedException, IOException {
         for (Application each : applications()) {
             if (each.isFrozen()) {
@@ -222,6 +222,7 @@ final class Namespace {
         awaitConfig(standardConfig());
         awaitLists();
         forgetFailedCalls();
+        applications.forEach(Application::forgetReceived);
     }
 
     void close() throws InterruptedException, IOException {

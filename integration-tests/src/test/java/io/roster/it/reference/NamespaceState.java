@@ -55,10 +55,41 @@ record NamespaceState(Map<String, List<?>> facts) {
                 "overrides",
                 only(namespace, "/service/namespace", server.list("Operator/ListOverrides", "{}", "overrides")));
         facts.put("drains", server.list("Drains/ListDrains", "{scope: " + scope + '}', "drains"));
+        facts.put("quotas", only(namespace, "/namespace", server.list("Config/ListQuotas", "{}", "quotas")));
         facts.put("namespace", only(namespace, "/id", server.list("Operator/ListNamespaces", "{}", "namespaces")));
         facts.put("configurations", server.list("Config/List", scope, "configs"));
+        String config = "{key: {namespace: '%s', dataId: '%s'}}".formatted(namespace, ApplicationProgram.CONFIG);
+        facts.put("gray versions", server.list("Config/History", config, "grays"));
         facts.put("rollouts", server.list("Config/ListRollouts", scope, "rollouts"));
         return facts;
+    }
+
+    /** What operators have set on one server, except the content that {@link Namespace#restore} publishes again. */
+    static NamespaceState setByOperators(String namespace, Api server) {
+        Map<String, List<?>> facts = new HashMap<>();
+        stored(namespace, server).forEach((name, values) -> {
+            List<JsonNode> lasting = values.stream()
+                    .flatMap(value -> lasting(name, (ObjectNode) value))
+                    .toList();
+            if (!lasting.isEmpty()) {
+                facts.put(name, lasting);
+            }
+        });
+        return new NamespaceState(facts);
+    }
+
+    /** The part of a fact that does not come and go with applications and their content. */
+    private static Stream<JsonNode> lasting(String name, ObjectNode value) {
+        if (name.startsWith("instances of ")) {
+            return value.path("ephemeral").asBoolean(true) ? Stream.empty() : Stream.of(value);
+        }
+        if (name.startsWith("settings of ")) {
+            value.retain("protectionThreshold", "declaration");
+            return value.isEmpty() ? Stream.empty() : Stream.of(value);
+        }
+        // Each server has its own figures of a running rollout.
+        boolean isKeyEnough = name.equals("configurations") || name.equals("rollouts");
+        return Stream.of(isKeyEnough ? value.retain("key") : value);
     }
 
     /** One entry for each fact that differs, which begins with its name. */

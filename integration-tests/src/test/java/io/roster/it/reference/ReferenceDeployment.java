@@ -12,8 +12,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A user's site: three servers behind two proxies, and the namespaces {@code prod} and {@code test} with applications that
@@ -33,6 +35,7 @@ final class ReferenceDeployment {
     private final HttpProxy httpProxy;
     private final Namespace prod;
     private final Namespace test;
+    private final NamespaceState cleanTest;
     private NamespaceState expectedProd;
 
     private ReferenceDeployment(Path folder, List<String> serverOptions, Deque<AutoCloseable> started)
@@ -56,6 +59,7 @@ final class ReferenceDeployment {
         test.create();
         resetProd();
         test.restore();
+        cleanTest = awaitAgreementOnTest();
     }
 
     /** Creates a folder for the settings and logs of one deployment. */
@@ -148,6 +152,26 @@ final class ReferenceDeployment {
         if (!changes.isEmpty()) {
             throw new AssertionError("prod has changed:\n" + String.join("\n", changes));
         }
+    }
+
+    /** Fails if {@code test} has a drain, override, rule, rollout or other state of operators that it lacked at the start. */
+    void assertNothingLeftInTest() {
+        List<String> changes = awaitAgreementOnTest().changesSince(cleanTest);
+        if (!changes.isEmpty()) {
+            throw new AssertionError("the scenario has left state in test:\n" + String.join("\n", changes));
+        }
+    }
+
+    /** The last change of a scenario may not have reached each server yet. */
+    private NamespaceState awaitAgreementOnTest() {
+        Set<NamespaceState> states = new HashSet<>();
+        Wait.untilAsserted("the same test on all servers", () -> {
+            states.clear();
+            servers.running()
+                    .forEach(server -> states.add(NamespaceState.setByOperators(test.name(), servers.api(server))));
+            assertThat(states).hasSize(1);
+        });
+        return states.iterator().next();
     }
 
     /** Restores {@code prod} and takes its state as the expected one. Only for the start and for tests of the check itself. */

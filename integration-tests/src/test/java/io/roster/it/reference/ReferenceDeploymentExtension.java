@@ -14,7 +14,8 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
  * Shares one deployment between a test class and the classes nested in it, and ends it with that class. After each scenario
- * it asserts that {@code prod} is unchanged and restores {@code test}. After a failed one the next gets a new deployment.
+ * it asserts that {@code prod} is unchanged and that no state is left in {@code test}, and restores the applications of
+ * {@code test}. After a failed one the next gets a new deployment.
  */
 final class ReferenceDeploymentExtension
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, ParameterResolver {
@@ -59,6 +60,7 @@ final class ReferenceDeploymentExtension
         try {
             deployment.assertProdUnchanged();
             if (context.getExecutionException().isEmpty()) {
+                deployment.assertNothingLeftInTest();
                 deployment.test().restore();
                 isReusable = true;
             }

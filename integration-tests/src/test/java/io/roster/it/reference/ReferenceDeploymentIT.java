@@ -25,6 +25,9 @@ class ReferenceDeploymentIT {
     class Drains extends DrainScenarios {}
 
     @Nested
+    class Leaks extends LeakScenarios {}
+
+    @Nested
     class ProdCheck extends ProdCheckScenarios {}
 
     @Nested

@@ -11,8 +11,8 @@ import java.time.Duration;
 /** An application with Roster's SDK. */
 final class SdkApplicationProgram extends ApplicationProgram {
 
-    /** The content that this application rejects. */
-    static final String REJECTED = "pool=0";
+    /** The content that this application rejects. No scenario would choose it by chance. */
+    static final String REJECTED = "pool=unusable";
 
     private final RosterClient client;
     private final Instance own;
