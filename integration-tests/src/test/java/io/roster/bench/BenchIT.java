@@ -10,39 +10,80 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs every workload of the packaged harness once with small numbers. The figures themselves are not checked. */
+/**
+ * Runs the packaged harness with small numbers. The figures must fit what was asked; no test asserts a speed. Each
+ * workload starts its own servers, so all of them run only before a release.
+ */
 @Tag("bench")
 @Isolated
 class BenchIT {
 
-    private static final List<String> SMALL = List.of(
-            "--clients=5",
-            "--depth=2",
-            "--services=3",
-            "--instances=6",
-            "--subscribers=2",
-            "--rounds=1",
-            "--warmup=0",
-            "--seconds=0.1");
+    private static final int INSTANCES = 6;
+    private static final int ROUNDS = 2;
+
+    /** The options of each run. A result repeats those that its workload has used. */
+    private static final Map<String, String> SMALL = Map.of(
+            "clients", "5",
+            "depth", "2",
+            "services", "3",
+            "instances", Integer.toString(INSTANCES),
+            "subscribers", "2",
+            "rounds", Integer.toString(ROUNDS),
+            "warmup", "0",
+            "seconds", "0.1");
+
+    /** Each instance of a list has an address at least. */
+    private static final int LEAST_BYTES_PER_INSTANCE = "10.0.0.1".length();
 
     @TempDir
     Path directory;
 
     @Test
-    @Timeout(value = 6, unit = TimeUnit.MINUTES)
+    void aComparisonWithTheCeilingHasBothSeriesAndAReport() throws IOException, InterruptedException {
+        Path report = directory.resolve("report.html");
+        JsonNode result = runOne("query", "--vs=ceiling", "--report=" + report);
+
+        for (String series : List.of("server", "baseline")) {
+            assertThat(rounds(result.path(series), "RATE")).hasSize(ROUNDS);
+            assertThat(rounds(result.path(series), "RECEIVED_PER_OPERATION"))
+                    .hasSize(ROUNDS)
+                    .allMatch(bytes -> bytes > INSTANCES * LEAST_BYTES_PER_INSTANCE);
+        }
+        assertThat(result.at("/ratio/RATE/median").asDouble()).isPositive();
+        assertThat(report).content().contains("query over native");
+    }
+
+    @Test
+    void subscribersSeeChangesAndNoneIsIncorrect() throws IOException, InterruptedException {
+        JsonNode server = runOne("churn").path("server");
+
+        assertThat(rounds(server, "VIOLATIONS")).hasSize(ROUNDS).containsOnly(0.0);
+        assertThat(rounds(server, "CHANGES_SEEN")).hasSize(ROUNDS).allMatch(changes -> changes > 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"register", "fanout", "durable"})
+    void eachRoundHasOperations(String workload) throws IOException, InterruptedException {
+        assertThat(rounds(runOne(workload).path("server"), "RATE")).hasSize(ROUNDS);
+    }
+
+    @Test
+    @Tag("pre-release")
+    @Timeout(value = 12, unit = TimeUnit.MINUTES)
     void everyWorkloadRunsAgainstServerAndCeiling() throws IOException, InterruptedException {
         Path report = directory.resolve("report.html");
-        List<String> arguments = new ArrayList<>(List.of("all", "--vs=ceiling", "--report=" + report));
-        arguments.addAll(SMALL);
-
-        List<JsonNode> results = BenchProgram.run(directory.resolve("output"), arguments);
+        List<JsonNode> results = run(0, "all", "--vs=ceiling", "--report=" + report);
 
         assertThat(results)
                 .extracting(result -> result.path("workload").asText())
@@ -82,18 +123,16 @@ class BenchIT {
     }
 
     @Test
-    @Timeout(value = 2, unit = TimeUnit.MINUTES)
+    @Tag("pre-release")
+    @Timeout(value = 4, unit = TimeUnit.MINUTES)
     void theComparisonRunsWithoutOtherRegistries() throws IOException, InterruptedException {
-        Path output = directory.resolve("output");
-        List<String> arguments = new ArrayList<>(List.of(
+        List<JsonNode> results = run(
+                0,
                 "peers",
                 "--work=register,fanout,durable,cluster",
-                "--without=nacos,r-nacos,etcd,consul,zookeeper,eureka"));
-        arguments.addAll(SMALL);
+                "--without=nacos,r-nacos,etcd,consul,zookeeper,eureka");
 
-        List<JsonNode> results = BenchProgram.run(output, arguments);
-
-        assertThat(output)
+        assertThat(output())
                 .content()
                 .contains("|  | roster | roster-nacos |", "| register: new instances, 1/s | ")
                 .contains("| durable: configurations, 64 at a time, 1/s | ", "| cluster: no writes after a kill")
@@ -111,21 +150,70 @@ class BenchIT {
     @Test
     @Timeout(value = 2, unit = TimeUnit.MINUTES)
     void theComparisonGoesOnWithoutARegistryThatDoesNotStart() throws IOException, InterruptedException {
-        Path output = directory.resolve("output");
         Path broken = Files.writeString(directory.resolve("etcd"), "#!/bin/sh\nexit 1\n");
         assertThat(broken.toFile().setExecutable(true)).isTrue();
-        List<String> arguments = new ArrayList<>(List.of(
+
+        run(
+                1,
                 "peers",
                 "--work=query",
                 "--program=etcd=" + broken,
-                "--without=roster-nacos,nacos,r-nacos,consul,zookeeper,eureka"));
-        arguments.addAll(SMALL);
+                "--without=roster-nacos,nacos,r-nacos,consul,zookeeper,eureka");
 
-        BenchProgram.run(output, arguments, 1);
-
-        assertThat(output)
+        assertThat(output())
                 .content()
                 .contains("|  | roster | etcd |")
                 .containsPattern("\\| query: lists of 100 instances, 1/s \\| [1-9][^|]* \\| - \\|");
+    }
+
+    /** Runs one workload, which must have used the numbers that it was given. */
+    private JsonNode runOne(String... arguments) throws IOException, InterruptedException {
+        List<JsonNode> results = run(0, arguments);
+        assertThat(results)
+                .extracting(result -> result.path("workload").asText())
+                .containsExactly(arguments[0]);
+        JsonNode parameters = results.get(0).path("parameters");
+        assertThat(parameters.fieldNames()).toIterable().contains("rounds", "seconds");
+        SMALL.forEach((name, asked) ->
+                assertThat(parameters.path(name).asText(asked)).as(name).isEqualTo(asked));
+        return results.get(0);
+    }
+
+    private List<JsonNode> run(int status, String... first) throws IOException, InterruptedException {
+        List<String> arguments = new ArrayList<>(List.of(first));
+        SMALL.forEach((name, value) -> arguments.add("--" + name + '=' + value));
+        List<JsonNode> results = BenchProgram.run(output(), arguments, status);
+        assertThat(results).isNotEmpty().allSatisfy(result -> {
+            assertPlausible(result.path("server"));
+            if (result.has("baseline")) {
+                assertPlausible(result.path("baseline"));
+            }
+        });
+        return results;
+    }
+
+    private Path output() {
+        return directory.resolve("output");
+    }
+
+    private static void assertPlausible(JsonNode series) {
+        assertThat(series.findValues("rounds")).as("figures").isNotEmpty();
+        assertThat(rounds(series, "REFUSED")).as("rejected requests").allMatch(count -> count == 0);
+        assertThat(rounds(series, "VIOLATIONS")).as("incorrect lists").allMatch(count -> count == 0);
+        assertThat(rounds(series, "RATE")).as("rates").allMatch(rate -> rate > 0 && Double.isFinite(rate));
+        assertThat(Stream.of("P50", "P90", "P99", "P999", "MAX")
+                        .filter(series::has)
+                        .map(figure -> series.path(figure).path("max").asDouble()))
+                .as("percentiles")
+                .isSorted();
+    }
+
+    /** The values of a figure in each round; empty if the workload does not measure it. */
+    private static List<Double> rounds(JsonNode series, String figure) {
+        return series.path(figure)
+                .path("rounds")
+                .valueStream()
+                .map(JsonNode::asDouble)
+                .toList();
     }
 }

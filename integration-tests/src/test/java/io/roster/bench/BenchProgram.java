@@ -44,7 +44,7 @@ final class BenchProgram {
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try {
-            assertThat(bench.waitFor(5, TimeUnit.MINUTES)).isTrue();
+            assertThat(bench.waitFor(10, TimeUnit.MINUTES)).isTrue();
         } finally {
             bench.destroy();
         }
