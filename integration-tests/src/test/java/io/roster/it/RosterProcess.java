@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.roster.bench.process.ServerProcess;
 import io.roster.server.cli.ProgramOptions;
 import io.roster.server.settings.ServerConfig;
+import io.roster.server.settings.Setting;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -260,7 +261,16 @@ public final class RosterProcess extends TestServer {
 
     @Override
     ServerConfig config() {
-        return ProgramOptions.parse(arguments, environment);
+        // The names of members may be known only to the process.
+        return ProgramOptions.parseOnly(
+                arguments,
+                environment,
+                Setting.BIND,
+                Setting.PORT,
+                Setting.DNS_PORT,
+                Setting.TLS_CERT,
+                Setting.TLS_KEY,
+                Setting.USERS);
     }
 
     public long pid() {

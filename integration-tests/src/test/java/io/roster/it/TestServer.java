@@ -136,7 +136,7 @@ public abstract sealed class TestServer implements AutoCloseable permits InJvmSe
         return new MemberProbe(config()).isConnectedTo(members);
     }
 
-    /** The settings that the server was started with. */
+    /** The settings of the server; at least its address, its main and DNS ports, its certificate and its users. */
     abstract ServerConfig config();
 
     /**

@@ -3,6 +3,8 @@
 package io.roster.server.cli;
 
 import io.roster.server.settings.ServerConfig;
+import io.roster.server.settings.Setting;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
@@ -18,5 +20,19 @@ public final class ProgramOptions {
                 new CommandLine(CommandLineConfig.spec()).parseArgs(options.toArray(String[]::new)),
                 environment,
                 warning -> {});
+    }
+
+    /** Like {@link #parse}, but all other settings have their defaults and are not checked. */
+    public static ServerConfig parseOnly(List<String> options, Map<String, String> environment, Setting... settings) {
+        CommandLine.ParseResult parsed =
+                new CommandLine(CommandLineConfig.spec()).parseArgs(options.toArray(String[]::new));
+        Map<Setting, String> given = new EnumMap<>(Setting.class);
+        for (Setting setting : settings) {
+            String value = parsed.matchedOptionValue("--" + setting.key(), environment.get(setting.variable()));
+            if (value != null) {
+                given.put(setting, value);
+            }
+        }
+        return ServerConfig.of(given);
     }
 }
