@@ -52,6 +52,8 @@ record Answer(String status, JsonNode body) {
                     form.add(name.matches("(.*\\.)?code") ? name + '=' + String.join(",", values) : name));
             // The overview has its first sample only after some seconds. ReleasedMessagesTest checks these names.
             form.removeIf(name -> name.startsWith("samples[]"));
+            // A coded text is a sentence for people. Which one it is may depend on a probe that is still running.
+            form.removeIf(name -> name.matches("(.*\\.)?coded[A-Z]\\w*\\..*"));
         } else if (body.textValue().matches(WORD)) {
             form.add(body.textValue());
         } else {

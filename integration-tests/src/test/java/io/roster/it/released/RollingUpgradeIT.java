@@ -37,6 +37,8 @@ class RollingUpgradeIT {
     /** It has no held drains, and all readers in a share of the addresses get the content of a rollout. */
     private static final ReleasedState FIRST_WITH_DRAINS = ReleasedState.of("0.3");
 
+    private static final String PAUSE_MUST_WAIT = "expected: all servers are upgraded";
+
     private final List<Callable<?>> programs = new ArrayList<>();
     private UpgradedServers servers;
 
@@ -282,7 +284,8 @@ class RollingUpgradeIT {
                     .atMost(Timeouts.EVENT)
                     .until(
                             () -> servers.client(0).call(change),
-                            each -> !each.toString().contains("that server first"));
+                            each -> !each.toString().contains("that server first")
+                                    && !each.toString().contains(PAUSE_MUST_WAIT));
             assertThat(answer.isSuccess()).as("%.200s: %s", change, answer).isTrue();
         }
         if (hasDrains) {
@@ -377,9 +380,10 @@ class RollingUpgradeIT {
         for (String change : changes) {
             Answer answer = servers.client(0).call(change);
             if (!answer.isSuccess()) {
-                assertThat(answer.toString())
-                        .as("%.200s", change)
-                        .contains(servers.name(2), "update that server first");
+                List<String> reason = change.contains("/PauseRollout ")
+                        ? List.of(PAUSE_MUST_WAIT)
+                        : List.of(servers.name(2), "update that server first");
+                assertThat(answer.toString()).as("%.200s", change).contains(reason);
                 refused.add(change);
             }
         }
