@@ -4,6 +4,7 @@ package io.roster.server.protocol.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -28,6 +29,18 @@ class DnsMessageTest {
         byte[] answer = dns.server()
                 .answer(DnsFixture.query("orders.svc.roster", Type.A).toWire(), DnsFixture.address("10.0.0.9"), true);
         assertThat(DnsFixture.read(Objects.requireNonNull(answer)).getRcode()).isEqualTo(Rcode.REFUSED);
+    }
+
+    @Test
+    void messagesFromOtherNetworksAreNotParsed() {
+        byte[] query = DnsFixture.query("orders.svc.roster", Type.A).toWire();
+        byte[] malformed = Arrays.copyOf(query, query.length / 2);
+
+        byte[] allowed = dns.server().answer(malformed, DnsFixture.CLIENT, true);
+        byte[] other = dns.server().answer(malformed, DnsFixture.address("10.0.0.9"), true);
+
+        assertThat(DnsFixture.read(Objects.requireNonNull(allowed)).getRcode()).isEqualTo(Rcode.FORMERR);
+        assertThat(DnsFixture.read(Objects.requireNonNull(other)).getRcode()).isEqualTo(Rcode.REFUSED);
     }
 
     @Test
