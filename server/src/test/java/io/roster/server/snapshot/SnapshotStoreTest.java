@@ -5,6 +5,7 @@ package io.roster.server.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.server.client.CloseReason;
 import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.EarlierState;
@@ -12,9 +13,12 @@ import io.roster.server.core.model.Instance;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +39,26 @@ class SnapshotStoreTest {
         new SnapshotStore(deep, second.registry, () -> false, second.commands)
                 .restore(second.clients, second.loop, Optional.empty());
         assertThat(second.savedState()).isEqualTo(first.savedState()).isNotEmpty();
+    }
+
+    /** This takes real time, because the store waits for its thread for at least ten seconds. */
+    @Test
+    @Tag("server")
+    @Tag("gate")
+    void theLastSaveMayTakeTheWholeShutdownGrace() throws Exception {
+        AtomicBoolean isFinished = new AtomicBoolean();
+        BooleanSupplier slowStepOfTheSave = () -> {
+            Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(11));
+            isFinished.set(true);
+            return false;
+        };
+        SnapshotStore store = new SnapshotStore(folder, first.registry, slowStepOfTheSave, first.commands);
+        first.registers(first.stream("p/1"), "orders", Instance.of("10.0.0.1", 80));
+
+        store.close(60_000);
+
+        assertThat(isFinished).isTrue();
+        assertThat(restore()).isEqualTo(EarlierState.RESTORED);
     }
 
     @Test
