@@ -122,6 +122,18 @@ class SelfPreservationTest {
     }
 
     @Test
+    void anEarlierLossDoesNotShortenTheWindowOfTheNextOne() {
+        providers(20);
+        lose(0, 10);
+        node.advance(25_000);
+        lose(10, 20);
+        node.advance(45_000);
+        assertThat(node.list(ORDERS)).isNotEmpty();
+        node.advance(20_000);
+        assertThat(node.list(ORDERS)).isEmpty();
+    }
+
+    @Test
     void ifAllHeartbeatsStopOnlyHalfOfTheInstancesBecomeUnhealthy() {
         HeartbeatClient client = node.beater("b");
         IntStream.range(0, 20).forEach(i -> client.registers(ORDERS, address(i)));
