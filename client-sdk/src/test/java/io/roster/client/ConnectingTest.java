@@ -283,6 +283,26 @@ final class ConnectingTest {
         assertThat(old.stream().isHalfClosed).isFalse();
     }
 
+    /** A second deregistration could remove the instance after it has been registered again. */
+    @Test
+    void aClientThatMovesDeregistersAPersistentInstanceOnlyAtTheNewServer() {
+        FakeServer a = network.server("a:1");
+        FakeServer b = network.server("b:1");
+        RosterClient client = network.client("a:1", "b:1");
+        FakeServer old = a.streams.isEmpty() ? b : a;
+        FakeServer next = a.streams.isEmpty() ? a : b;
+        network.answer(client.registerInstanceAsync("orders", "10.0.0.7", 1));
+        old.stream().goAway(1_000);
+        network.advance(0);
+        Instance persistent = Instance.builder("10.0.0.8", 1).ephemeral(false).build();
+
+        network.answer(client.deregisterInstanceAsync(ServiceName.of("database"), persistent));
+
+        assertThat(old.stream().isHalfClosed).isFalse();
+        assertThat(old.stream().received(BodyCase.DEREGISTER)).isEmpty();
+        assertThat(next.stream().received(BodyCase.DEREGISTER)).hasSize(1);
+    }
+
     @Test
     void onGoAwayOfTheOnlyServerTheClientReconnectsAfterTheDelay() {
         FakeServer server = network.server("a:1");
