@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /** All scenarios, on one deployment. As nested classes they run without a gap, and the deployment ends after the last one. */
 @OnReferenceDeployment
+@Tag("reference")
 @Isolated("clients must log in again within node-loss-grace, which an overloaded machine does not allow")
 class ReferenceDeploymentIT {
 
