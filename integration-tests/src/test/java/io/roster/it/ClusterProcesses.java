@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.it;
 
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

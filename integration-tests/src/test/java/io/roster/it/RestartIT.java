@@ -2,19 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.it;
 
-import io.roster.proto.v1.EndStartupGraceRequest;
-import io.roster.proto.v1.OperatorGrpc;
-import io.grpc.ManagedChannel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.ManagedChannel;
 import io.roster.client.RosterClient;
 import io.roster.client.ServiceEvent;
-import java.nio.file.Files;
+import io.roster.proto.v1.EndStartupGraceRequest;
+import io.roster.proto.v1.OperatorGrpc;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -54,11 +52,12 @@ class RestartIT {
                 await().atMost(Timeouts.EVENT).until(() -> connectedClients(second) == 2);
                 signal(late.pid(), "-CONT");
                 await().atMost(Timeouts.EVENT).until(() -> connectedClients(second) == 3);
-try (RosterClient newcomer = connect(second)) {
-await().atMost(Timeouts.EVENT).until(() -> newcomer.getAllInstances("orders").size() == 2);
-}
-endStartupGrace(second);
-await().atMost(Timeouts.EVENT).until(() -> printed(second, "startup grace ended"));
+                try (RosterClient newcomer = connect(second)) {
+                    await().atMost(Timeouts.EVENT)
+                            .until(() -> newcomer.getAllInstances("orders").size() == 2);
+                }
+                endStartupGrace(second);
+                await().atMost(Timeouts.EVENT).until(() -> printed(second, "startup grace ended"));
                 await().atMost(Timeouts.EVENT).until(() -> !last(events).isStale());
                 // An answered call: the server has sent what it had to send before.
                 assertThat(consumer.getServices("")).isNotEmpty();
@@ -72,16 +71,17 @@ await().atMost(Timeouts.EVENT).until(() -> printed(second, "startup grace ended"
     }
 
     /** {@link RestartAtScaleIT} waits until it ends by itself. */
-private static void endStartupGrace(RosterProcess server) {
-ManagedChannel channel = Access.open().channel(server.grpcPort()).build();
-try {
-var unused = OperatorGrpc.newBlockingStub(channel).endStartupGrace(EndStartupGraceRequest.getDefaultInstance());
-} finally {
-channel.shutdownNow();
-}
-}
+    private static void endStartupGrace(RosterProcess server) {
+        ManagedChannel channel = Access.open().channel(server.grpcPort()).build();
+        try {
+            var unused =
+                    OperatorGrpc.newBlockingStub(channel).endStartupGrace(EndStartupGraceRequest.getDefaultInstance());
+        } finally {
+            channel.shutdownNow();
+        }
+    }
 
-private static RosterClient connect(RosterProcess server) {
+    private static RosterClient connect(RosterProcess server) {
         return server.client().build();
     }
 
