@@ -64,7 +64,7 @@ final class Program implements AutoCloseable {
         this(
                 site,
                 host,
-                Hello.newBuilder().setApp(app).setSdkName("roster-java").setSdkVersion("0.1.0"));
+                Hello.newBuilder().setApp(app).setSdkName("roster-java").setSdkVersion("0.5.0"));
     }
 
     Program(Site site, String host, Hello.Builder hello) {
