@@ -42,6 +42,8 @@ import io.roster.proto.v1.StartMoveRequest;
 import io.roster.proto.v1.WatchRequest;
 import io.roster.server.admin.Admin;
 import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.cluster.member.MemberView;
+import io.roster.server.cluster.member.Members;
 import io.roster.server.fixture.BearerToken;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.loop.Threads;
@@ -126,6 +128,15 @@ final class Site implements AutoCloseable {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
             }
         }
+    }
+
+    /** A member serves as soon as it has a quorum. Until it reaches all, the others miss what it announces. */
+    void awaitMembers(int count) {
+        Members members = admin().context().members();
+        eventually(() -> {
+            assertThat(members.all()).hasSize(count).allMatch(MemberView::isKnown);
+            assertThat(members.others().versions(1_000).join().problem()).isEmpty();
+        });
     }
 
     /** A member without a Raft log answers UNAVAILABLE until it has a copy, or knows that a quorum has none. */

@@ -59,7 +59,7 @@ abstract class Sites {
         }
     }
 
-    /** Starts the members of a cluster side by side: each waits for the others. */
+    /** Starts the members of a cluster side by side, and waits until each reaches all others. */
     final List<Site> cluster(List<Integer> ports, Map<Setting, Object> settings) {
         List<Site> members = ports.stream()
                 .map(port ->
@@ -68,6 +68,7 @@ abstract class Sites {
                 .stream()
                 .map(started -> opened(started.join()))
                 .toList();
+        members.forEach(member -> member.awaitMembers(ports.size()));
         members.forEach(Site::awaitDurableData);
         return members;
     }
