@@ -44,9 +44,13 @@ interface RestartWitness extends AutoCloseable {
         try {
             inParallel(witnesses, "after the " + end, each -> each.check(end));
         } catch (AssertionError failure) {
-            servers.forEach(server -> failure.addSuppressed(
-                    new AssertionError("server " + server.port() + ":\n" + String.join("\n", server.output()))));
-            throw failure;
+            // In the message, because the test report leaves out suppressed exceptions.
+            StringBuilder message = new StringBuilder(String.valueOf(failure.getMessage()));
+            servers.forEach(server -> message.append("\nserver ")
+                    .append(server.port())
+                    .append(":\n")
+                    .append(String.join("\n", server.output())));
+            throw new AssertionError(message.toString(), failure);
         }
     }
 
