@@ -37,6 +37,15 @@ record NacosContext(
 
         Supplier<String> requestIds) {
 
+    /** Whether clients can connect to another server of the cluster now. */
+    boolean hasAnotherServer() {
+        return shared.operator().server().members().all().stream().anyMatch(NacosContext::isAnotherServer);
+    }
+
+    private static boolean isAnotherServer(MemberView member) {
+        return member.state() != MemberView.State.SELF && member.isUsable();
+    }
+
     /**
      * A randomly chosen other server of the cluster to which clients can connect now; null if there is none. Clients find it by its
      * address without the port, so servers with the same address cannot be recommended.
@@ -45,7 +54,7 @@ record NacosContext(
     HostAndPort anotherServer() {
         List<MemberView> all = shared.operator().server().members().all();
         List<HostAndPort> others = all.stream()
-                .filter(member -> member.state() != MemberView.State.SELF && member.isUsable())
+                .filter(NacosContext::isAnotherServer)
                 .filter(member -> all.stream()
                                 .filter(other ->
                                         other.info().host().equals(member.info().host()))

@@ -154,8 +154,12 @@ final class NacosSession implements OutboundStream {
      */
     private boolean mayKeepEarlierList() {
         return context.shared().startupGrace().mayMissInstances()
-                && client.info().sdk().startsWith("Nacos-Java-Client")
+                && isJavaClient()
                 && loop.nowMs() - openedMs < RECONNECT_MS;
+    }
+
+    private boolean isJavaClient() {
+        return client.info().sdk().startsWith("Nacos-Java-Client");
     }
 
     /**
@@ -275,10 +279,20 @@ final class NacosSession implements OutboundStream {
         }
     }
 
-    /** Asks the client to connect to another server, and closes the stream soon after. */
+    /**
+     * Asks the client to connect to another server, and closes the stream soon after. If there is no other server, a Java client
+     * is not asked. It would reconnect once for the request and again for the end of its stream, and can lose what it registers
+     * between the two.
+     */
     void reset() {
-        if (!isLeaving) {
-            isLeaving = true;
+        if (isLeaving) {
+            return;
+        }
+        isLeaving = true;
+        if (isJavaClient() && !context.hasAnotherServer()) {
+            isReplaced = true;
+            close(CloseReason.GRACEFUL, "the server is stopping");
+        } else {
             askToReconnect(context.anotherServer(), LEAVING_MS, "the server is stopping");
         }
     }

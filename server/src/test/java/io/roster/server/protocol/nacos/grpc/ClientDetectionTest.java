@@ -4,6 +4,7 @@ package io.roster.server.protocol.nacos.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Status;
 import io.roster.server.core.model.ServiceName;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -100,10 +101,23 @@ class ClientDetectionTest {
 
     @Test
     void aStoppingServerAsksItsClientsToReconnect() {
+        NacosWireServer.Client go = server.client("Nacos-Go-Client:v2.3.5");
         server.reset();
-        assertThat(client.received()).singleElement().asString().startsWith("ConnectResetRequest");
-        assertThat(client.stream.status()).isNull();
+        assertThat(go.received()).singleElement().asString().startsWith("ConnectResetRequest");
+        assertThat(go.stream.status()).isNull();
         server.loops.advance(2_000);
-        assertThat(client.stream.status()).isNotNull();
+        assertThat(go.stream.status()).isNotNull();
+    }
+
+    /** With a request as well, it would reconnect twice. */
+    @Test
+    void aStoppingStandaloneServerOnlyEndsTheStreamOfAJavaClient() {
+        client.register("orders", "10.0.0.1");
+
+        server.reset();
+
+        assertThat(client.received()).isEmpty();
+        assertThat(client.stream.status()).extracting(Status::getCode).isEqualTo(Status.Code.UNAVAILABLE);
+        assertThat(server.node.list("orders")).hasSize(1);
     }
 }
