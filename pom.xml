@@ -97,6 +97,8 @@ SPDX-License-Identifier: Apache-2.0
     <test.agent></test.agent>
     <!-- A JUnit tag expression that selects the tests. Quick tests have no tag. -->
     <test.tags>none()</test.tags>
+    <surefire.tags>${test.tags}</surefire.tags>
+    <failsafe.tags>${test.tags}</failsafe.tags>
     <!-- The first seed of tests with random values, and how many times as many values they try. -->
     <roster.seed>1</roster.seed>
     <roster.tries>1</roster.tries>
@@ -447,7 +449,7 @@ SPDX-License-Identifier: Apache-2.0
             <forkCount>1</forkCount>
             <reuseForks>true</reuseForks>
             <trimStackTrace>true</trimStackTrace>
-            <groups>${test.tags}</groups>
+            <groups>${surefire.tags}</groups>
             <systemPropertyVariables>
               <roster.seed>${roster.seed}</roster.seed>
               <roster.tries>${roster.tries}</roster.tries>
@@ -463,7 +465,7 @@ SPDX-License-Identifier: Apache-2.0
             <forkCount>1</forkCount>
             <reuseForks>true</reuseForks>
             <trimStackTrace>true</trimStackTrace>
-            <groups>${test.tags}</groups>
+            <groups>${failsafe.tags}</groups>
             <argLine>${test.jvm} -Xmx${test.heap} -ea ${test.jvm.flags} @{test.agent}</argLine>
           </configuration>
         </plugin>
@@ -764,6 +766,30 @@ SPDX-License-Identifier: Apache-2.0
       <id>bench</id>
       <properties>
         <bench.skip>false</bench.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A test that is named with -Dtest runs whatever its tags. -->
+      <id>named-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <surefire.tags>any() | none()</surefire.tags>
+      </properties>
+    </profile>
+    <profile>
+      <!-- So does one that is named with -Dit.test. -->
+      <id>named-integration-test</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <failsafe.tags>any() | none()</failsafe.tags>
       </properties>
     </profile>
     <profile>

@@ -12,8 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Generates the reference pages of the manual, and fails if a committed page differs. */
 class ReferenceTest {
 
-    private static final String COMMAND =
-            "./mvnw -q test -pl server -am -Dtest=ReferenceTest -Dsurefire.failIfNoSpecifiedTests=false -Droster.docs.write=true";
+    private static final String COMMAND = ".ci/run ReferenceTest -Droster.docs.write=true";
 
     @Test
     void theSettingsPageIsCurrent() throws IOException {
