@@ -72,16 +72,14 @@ public final class AccessControl implements AutoCloseable {
         LoginTokens tokens = new LoginTokens(key, tokenLifetimeMs, System::currentTimeMillis);
         AccessControl access = new AccessControl(new UsersFile(users), tokens, nowMs);
         access.read();
+        UsersEditor file = new UsersEditor(users, access::read);
         watch.watch(before, () -> {
-            access.read();
+            file.reload();
             access.audit.changedByServer("ReloadUsers", "the users file", List.of());
         });
         watch.onEachCheck(() -> access.signOn().issuers().refreshKeys());
         access.editor = new AccountEditor(
-                new UsersEditor(users, watch.thread(), Objects.requireNonNull(access.logins), access::read),
-                watch.thread(),
-                () -> access.directory,
-                () -> access.accounts);
+                file, Objects.requireNonNull(access.logins), () -> access.directory, () -> access.accounts);
         return access;
     }
 

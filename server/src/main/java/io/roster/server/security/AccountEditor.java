@@ -9,7 +9,6 @@ import io.roster.server.text.ErrorText;
 import io.roster.server.text.Text;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,18 +27,19 @@ public final class AccountEditor {
     private static final int MAX_NAME_LENGTH = 512;
 
     private final UsersEditor file;
-    private final Executor thread;
+    private final LoginService logins;
     private final Supplier<UserDirectory> directory;
     private final Supplier<AccountStore> store;
 
     /**
      * @param file changes the users file
-     * @param thread computes hashes of passwords; may be busy for long
+     * @param logins checks and hashes passwords
      * @param directory all principals
      */
-    AccountEditor(UsersEditor file, Executor thread, Supplier<UserDirectory> directory, Supplier<AccountStore> store) {
+    AccountEditor(
+            UsersEditor file, LoginService logins, Supplier<UserDirectory> directory, Supplier<AccountStore> store) {
         this.file = file;
-        this.thread = thread;
+        this.logins = logins;
         this.directory = directory;
         this.store = store;
     }
@@ -56,31 +56,51 @@ public final class AccountEditor {
      * @param host the address of the client without the port
      */
     public CompletableFuture<Void> changePassword(String user, String oldPassword, String newPassword, String host) {
-        return file.logins()
-                .verify(user, oldPassword, host)
-                .thenCompose(known -> setOwnPassword(known.name(), newPassword)
-                        .whenComplete((done, failure) -> file.logins()
-                                .audit()
-                                .operated(
-                                        new Caller(known, host),
-                                        "ChangePassword",
-                                        known.name(),
-                                        List.of(),
-                                        AuditLog.outcome(failure))));
+        User checked = directory.get().user(user);
+        return logins.verify(user, oldPassword, host)
+                .thenCompose(known -> replacePassword(new Caller(known, host), "ChangePassword", checked, newPassword));
     }
 
-    /** The same for a user who is authenticated already. */
-    public CompletableFuture<Void> setOwnPassword(String user, String password) {
-        if (!Principal.isName(user)) {
-            throw RegistryException.precondition(
-                    user + " has no password on this server (expected: a change at its identity provider)");
+    /**
+     * The same for a caller who is authenticated already.
+     *
+     * @param action the name of the call, for the audit log
+     * @throws RegistryException if the caller has no password on this server
+     */
+    public CompletableFuture<Void> setOwnPassword(Caller caller, String action, String password) {
+        return replacePassword(caller, action, directory.get().user(caller.authenticatedName()), password);
+    }
+
+    /** Replaces only the password that the user had when the request came: a waiting change must not undo a reset. */
+    private CompletableFuture<Void> replacePassword(
+            Caller caller, String action, @Nullable User user, String password) {
+        String name = caller.principal().name();
+        if (user == null) {
+            RegistryException denial = withoutPassword(caller.principal());
+            logins.audit().refused(name, caller.from(), action, name, denial.text());
+            throw denial;
         }
-        if (password.isEmpty() || Passwords.isTooLong(password)) {
-            throw RegistryException.invalid(
-                    "new_password", "unusable", ErrorText.RANGE.of(1, ErrorText.BYTES.of(Passwords.MAX_BYTES)));
-        }
-        boolean isInFile = find(user) == null && directory.get().user(user) != null;
-        return isInFile ? file.setPassword(user, password) : setPassword(user, password);
+        Account durable = find(name);
+        boolean isDurable = durable != null && durable.secret().equals(user.hash());
+        return logins.newPasswords()
+                .hashOwn(name, password)
+                .thenCompose(hash -> isDurable
+                        ? editUser(name, present -> {
+                            if (!present.secret().equals(user.hash())) {
+                                throw UsersEditor.changedMeanwhile(name);
+                            }
+                            return present.withSecret(hash);
+                        })
+                        : file.replaceHash(name, user.hash(), hash))
+                .whenComplete((done, failure) ->
+                        logins.audit().operated(caller, action, name, List.of(), AuditLog.outcome(failure)));
+    }
+
+    private static RegistryException withoutPassword(Principal caller) {
+        String problem = caller.name() + " has no password on this server";
+        return caller.isForeign()
+                ? RegistryException.precondition(problem + " (expected: a change at its identity provider)")
+                : RegistryException.denied(caller.name(), problem + " (expected: a user, not a token or certificate)");
     }
 
     /** Gives a user of the durable data another password. NOT_FOUND if there is no such user. */
@@ -269,7 +289,7 @@ public final class AccountEditor {
     }
 
     private CompletableFuture<String> hash(String password) {
-        return CompletableFuture.supplyAsync(() -> UsersEditor.hash(password), thread);
+        return logins.newPasswords().hashAssigned(password);
     }
 
     /** Executes a command that depends on the present accounts, again if they have changed in between. */

@@ -11,7 +11,6 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -21,7 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reloads files when they change, on a separate thread. It polls, because a mounted Kubernetes secret changes by
- * replacing a symbolic link, and a watch on the file does not report this. Thread: any.
+ * replacing a symbolic link, and a watch on the file does not report this. The thread enforces revocations, so it
+ * accepts no other work: a caller could delay them. Thread: any.
  */
 public final class FileWatcher implements AutoCloseable {
 
@@ -66,11 +66,6 @@ public final class FileWatcher implements AutoCloseable {
     /** Adds a task to each check. It must neither block nor throw. */
     void onEachCheck(Runnable task) {
         checks.add(task);
-    }
-
-    /** The thread that reads the files. It may wait for the disk. */
-    Executor thread() {
-        return thread;
     }
 
     /** Starts to check the files periodically. */

@@ -37,6 +37,7 @@ public final class LoginService implements AutoCloseable {
     private final LongSupplier nowMs;
     private final PasswordChecks<User> localChecks;
     private final PasswordChecks<LdapProvider.Match> ldapChecks;
+    private final NewPasswords newPasswords;
 
     /** The number of the last login of each user from each host. */
     private final Cache<UserAtHost, Long> lastLogins =
@@ -69,6 +70,7 @@ public final class LoginService implements AutoCloseable {
         this.nowMs = nowMs;
         this.localChecks = new PasswordChecks<>("roster-login", 1, nowMs);
         this.ldapChecks = new PasswordChecks<>("roster-ldap", LDAP_THREADS, nowMs);
+        this.newPasswords = new NewPasswords(localChecks, nowMs);
     }
 
     /**
@@ -153,6 +155,10 @@ public final class LoginService implements AutoCloseable {
         return Stream.ofNullable(directory.get().ldap())
                 .filter(ldap -> ldap.isFailing() && nowMs.getAsLong() - ldapFailedMs < OUTAGE_SHOWN_MS)
                 .map(ldap -> "the LDAP directory " + ldap.name() + " was unavailable for a recent login");
+    }
+
+    NewPasswords newPasswords() {
+        return newPasswords;
     }
 
     AuditLog audit() {

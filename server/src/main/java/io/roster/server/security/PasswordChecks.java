@@ -20,6 +20,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -27,7 +28,7 @@ import java.util.function.Supplier;
  * Runs slow password checks on their own threads, and limits failed ones. Logins with the same user and password share
  * one check, and its result is cached for a minute: some clients send the password with each request, and many programs
  * of one user may start at once. Only different passwords count as failed logins, so a program with an outdated
- * password does not lock out its neighbours. Thread: any.
+ * password does not lock out its neighbours. New passwords are hashed in the same queue. Thread: any.
  *
  * @param <T> the result for a correct password
  */
@@ -53,13 +54,16 @@ final class PasswordChecks<T> implements AutoCloseable {
     /** The checks that wait or run, by digest. Guarded by this object's lock, like the next two fields. */
     private final Map<String, Check<T>> checks = new HashMap<>();
 
-    private final LoginQueue<Check<T>> waiting = new LoginQueue<>(QUEUE);
+    private final LoginQueue<Job> waiting = new LoginQueue<>(QUEUE);
 
     /** The results of recent checks by digest; empty for a wrong password. */
     private final Cache<String, Optional<T>> checked;
 
-    /** Runs {@link #checkNext} once for each check in {@link #waiting}, so its own queue is bounded, too. */
+    /** Runs {@link #runNext} once for each job in {@link #waiting}, so its own queue is bounded, too. */
     private final ThreadPoolExecutor threads;
+
+    /** Work that waits for a thread, and what ends it if it is rejected or throws. */
+    private record Job(Runnable work, Consumer<Throwable> fail) {}
 
     /**
      * A password that waits for its check.
@@ -117,7 +121,6 @@ final class PasswordChecks<T> implements AutoCloseable {
         String digest = digest(name, password) + digest(name, version);
         Source source = new Source(network, digest(name, network));
         Check<T> check;
-        Check<T> removed;
         synchronized (this) {
             Optional<T> cached = checked.getIfPresent(digest);
             if (cached != null && cached.isEmpty()) {
@@ -141,14 +144,20 @@ final class PasswordChecks<T> implements AutoCloseable {
             }
             check = new Check<>(comparison, source, digest, new AtomicInteger(1), new CompletableFuture<>());
             checks.put(digest, check);
-            removed = waiting.add(network, check);
         }
-        if (removed == null) {
-            start(check);
-        } else {
-            fail(removed, tooManyAtOnce());
-        }
+        enqueue(network, new Job(() -> compare(check), reason -> fail(check, reason)));
         return check.result().copy();
+    }
+
+    /**
+     * Hashes a new password.
+     *
+     * @param lane takes turns with the networks of the logins, as if it were one
+     */
+    CompletableFuture<String> hash(String lane, String password) {
+        CompletableFuture<String> hash = new CompletableFuture<>();
+        enqueue(lane, new Job(() -> hash.complete(Passwords.hash(password)), hash::completeExceptionally));
+        return hash;
     }
 
     /** The salted digest of a name together with another text. */
@@ -173,28 +182,36 @@ final class PasswordChecks<T> implements AutoCloseable {
         byUser.giveBack(source.user());
     }
 
-    private void start(Check<T> check) {
-        try {
-            threads.execute(this::checkNext);
-        } catch (RejectedExecutionException closed) {
-            fail(check, tooManyAtOnce());
-        }
-    }
-
-    private void checkNext() {
-        Check<T> check;
+    private void enqueue(String lane, Job job) {
+        Job removed;
         synchronized (this) {
-            check = waiting.poll();
+            removed = waiting.add(lane, job);
         }
-        if (check == null) {
+        if (removed != null) {
+            removed.fail().accept(tooManyAtOnce());
             return;
         }
         try {
-            compare(check);
+            threads.execute(this::runNext);
+        } catch (RejectedExecutionException closed) {
+            job.fail().accept(tooManyAtOnce());
+        }
+    }
+
+    private void runNext() {
+        Job job;
+        synchronized (this) {
+            job = waiting.poll();
+        }
+        if (job == null) {
+            return;
+        }
+        try {
+            job.work().run();
         } catch (RegistryException unavailable) {
-            fail(check, unavailable);
+            job.fail().accept(unavailable);
         } catch (RuntimeException | Error failure) {
-            fail(check, failure);
+            job.fail().accept(failure);
             throw failure;
         }
     }
@@ -233,10 +250,10 @@ final class PasswordChecks<T> implements AutoCloseable {
     }
 
     private static RegistryException tooManyAtOnce() {
-        return tooMany("too many logins at once", 1_000);
+        return tooMany("too many logins or password changes at once", 1_000);
     }
 
-    private static RegistryException tooMany(String what, long waitMs) {
+    static RegistryException tooMany(String what, long waitMs) {
         long seconds = TimeUnit.MILLISECONDS.toSeconds(waitMs + 999);
         return RegistryException.exhausted(ErrorText.TRY_IN_SECONDS.of(what, seconds));
     }

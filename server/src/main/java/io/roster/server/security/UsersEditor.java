@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.roster.server.files.PrivateFiles;
+import io.roster.server.loop.Threads;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.ErrorText;
 import java.io.IOException;
@@ -21,16 +22,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
  * Changes the users file: passwords and tokens. Each change replaces the whole file at once, and only if the server can read the
- * new one. The file must belong to this server alone; one that is mounted, as in Kubernetes, is not changed. Thread: any.
- *
- * @param thread may wait for the disk; runs one task at a time
- * @param reload reads the file again
+ * new one. The file must belong to this server alone; one that is mounted, as in Kubernetes, is not changed. The changes run
+ * on a thread of their own, one at a time. Thread: any.
  */
-record UsersEditor(Path file, Executor thread, LoginService logins, FileWatcher.Reload reload) {
+final class UsersEditor {
+
+    private static final int MAX_WAITING = 100;
 
     private static final JsonMapper JSON =
             JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
@@ -38,26 +41,50 @@ record UsersEditor(Path file, Executor thread, LoginService logins, FileWatcher.
     private static final String NAME = "name";
     private static final String TOKENS = "tokens";
 
-    /** Changes the password of a user. All login tokens of the user end. */
-    CompletableFuture<Void> setPassword(String user, String password) {
+    private final Path file;
+    private final FileWatcher.Reload read;
+    private final Executor thread = Threads.pool("roster-users-file", 1, MAX_WAITING, (task, full) -> {
+        throw RegistryException.exhausted("changes of the users file that wait", MAX_WAITING, ErrorText.TRY_LATER.of());
+    });
+
+    /** Keeps an older content from replacing a newer one. Fair, so that a reload never waits for a series of changes. */
+    private final Lock reading = new ReentrantLock(true);
+
+    /**
+     * @param read puts the file in force
+     */
+    UsersEditor(Path file, FileWatcher.Reload read) {
+        this.file = file;
+        this.read = read;
+    }
+
+    /** Puts the present content of the file in force. Waits for the disk. */
+    void reload() throws IOException {
+        reading.lock();
+        try {
+            read.read();
+        } finally {
+            reading.unlock();
+        }
+    }
+
+    /** Changes the password of a user, if the file still has the former one. All login tokens of the user end. */
+    CompletableFuture<Void> replaceHash(String user, String former, String next) {
         return edit(users -> {
-            String hash = hash(password);
             for (JsonNode entry : users.withArray("users")) {
-                if (entry.path(NAME).asText().equals(user)) {
-                    ((ObjectNode) entry).put("password", hash);
+                if (entry.path(NAME).asText().strip().equals(user)
+                        && entry.path("password").asText().contains(former)) {
+                    ((ObjectNode) entry).put("password", next);
+                    return;
                 }
             }
+            throw changedMeanwhile(user);
         });
     }
 
-    /** The hash of a new password; INVALID_ARGUMENT if it is too short or too long. */
-    static String hash(String password) {
-        try {
-            return Passwords.hash(password);
-        } catch (IllegalArgumentException unusable) {
-            throw RegistryException.invalid(
-                    "password", "unusable", ErrorText.RANGE.of(1, ErrorText.BYTES.of(Passwords.MAX_BYTES)));
-        }
+    static RegistryException changedMeanwhile(String user) {
+        return RegistryException.precondition(
+                "the password was not set: the account " + user + " has changed meanwhile; log in again");
     }
 
     /** Adds a token and returns it. Fails with INVALID_ARGUMENT if the name or a grant cannot be used. */
@@ -98,27 +125,31 @@ record UsersEditor(Path file, Executor thread, LoginService logins, FileWatcher.
     }
 
     private CompletableFuture<Void> edit(Consumer<ObjectNode> change) {
-        return CompletableFuture.runAsync(
-                () -> {
-                    try {
-                        replace(change);
-                    } catch (JsonProcessingException malformed) {
-                        // Its message may quote the file, and so a password that stands in the place of its hash.
-                        throw RegistryException.precondition("the users file is not valid JSON at the moment");
-                    } catch (UnusableFileException unusable) {
-                        throw RegistryException.invalid("entry", "unusable", String.valueOf(unusable.getMessage()));
-                    } catch (IOException failure) {
-                        throw RegistryException.precondition(
-                                ErrorText.USERS_FILE_UNWRITABLE.of(PrivateFiles.problem(failure)));
-                    }
-                },
-                thread);
+        return CompletableFuture.completedFuture(change)
+                .thenAcceptAsync(
+                        same -> {
+                            try {
+                                replace(same);
+                            } catch (JsonProcessingException malformed) {
+                                // Its message may quote the file, and so a password that stands in the place of its
+                                // hash.
+                                throw RegistryException.precondition("the users file is not valid JSON at the moment");
+                            } catch (UnusableFileException unusable) {
+                                throw RegistryException.invalid(
+                                        "entry", "unusable", String.valueOf(unusable.getMessage()));
+                            } catch (IOException failure) {
+                                throw RegistryException.precondition(
+                                        ErrorText.USERS_FILE_UNWRITABLE.of(PrivateFiles.problem(failure)));
+                            }
+                        },
+                        thread);
     }
 
     private void replace(Consumer<ObjectNode> change) throws IOException {
         if (Files.isSymbolicLink(file)) {
             throw new IOException("it is a link, so another program manages it");
         }
+        FileWatcher.FileStates before = FileWatcher.FileStates.of(List.of(file));
         ObjectNode users = (ObjectNode) JSON.readTree(file.toFile());
         change.accept(users);
         Path next = file.resolveSibling(file.getFileName() + ".new");
@@ -127,10 +158,14 @@ record UsersEditor(Path file, Executor thread, LoginService logins, FileWatcher.
             PrivateFiles.write(
                     next, JSON.writeValueAsBytes(users), StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
             new UsersFile(next).read();
+            // An operator may have just removed a credential, which this copy would bring back.
+            if (!before.equals(FileWatcher.FileStates.of(List.of(file)))) {
+                throw RegistryException.aborted("nothing was changed: the users file was edited meanwhile; try again");
+            }
             Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } finally {
             Files.deleteIfExists(next);
         }
-        reload.read();
+        reload();
     }
 }

@@ -57,18 +57,13 @@ public final class AccessOperations {
             List<String> details,
             Function<AccountEditor, CompletableFuture<T>> change) {
         access.authorizeAll(caller, Role.OPERATE, action);
-        return audited(caller, action, name, details, change.apply(access.editor()));
+        return change.apply(access.editor())
+                .whenComplete((done, failure) ->
+                        access.audit().operated(caller, action, name, details, AuditLog.outcome(failure)));
     }
 
     /** Gives the caller another password; this needs no permission. */
     public CompletableFuture<Void> setOwnPassword(Caller caller, String action, String password) {
-        String name = caller.authenticatedName();
-        return audited(caller, action, name, List.of(), access.editor().setOwnPassword(name, password));
-    }
-
-    private <T> CompletableFuture<T> audited(
-            Caller caller, String action, String name, List<String> details, CompletableFuture<T> change) {
-        return change.whenComplete(
-                (done, failure) -> access.audit().operated(caller, action, name, details, AuditLog.outcome(failure)));
+        return access.editor().setOwnPassword(caller, action, password);
     }
 }
